@@ -18,77 +18,42 @@ import org.jspecify.annotations.Nullable;
  * each with an empty storage. Later elections need a majority of the voters.
  */
 final class Elections {
-  private final RaftCore core;
-
-  /**
-   * When this term's leader last sent a message; valid only if a leader is known and {@link
-   * #leaderContactKnown}.
-   */
-  private long leaderContactNanos;
-
-  private boolean leaderContactKnown;
+  private final RaftState state;
 
   /**
    * The incarnation of the candidate that last got this replica's vote since the start, or null.
    */
   private @Nullable UUID votedForIncarnation;
 
-  Elections(RaftCore core, long nowNanos) {
-    this.core = core;
-    this.leaderContactNanos = nowNanos;
-  }
-
-  void heardFromLeader(long nowNanos) {
-    leaderContactNanos = nowNanos;
-    leaderContactKnown = true;
-    core.resetElectionDeadline(nowNanos);
-  }
-
-  void forgetLeaderContact() {
-    leaderContactKnown = false;
-  }
-
-  /**
-   * Whether this replica leads, or has recently heard from its leader. Then it does not help to
-   * elect another one (thesis §4.2.3). Check-quorum makes this safe: a leader without a quorum
-   * steps down.
-   */
-  private boolean leaderIsAlive(long nowNanos) {
-    return switch (core.role().kind()) {
-      case LEADER -> true;
-      case FOLLOWER ->
-          core.role().leader() != null
-              && leaderContactKnown
-              && nowNanos - leaderContactNanos < core.config.electionTimeoutNanos();
-      case PRE_CANDIDATE, CANDIDATE -> false;
-    };
+  Elections(RaftState state) {
+    this.state = state;
   }
 
   void onElectionTimeout(long nowNanos) {
-    core.resetElectionDeadline(nowNanos);
+    state.resetElectionDeadline(nowNanos);
     // On a disk slower than the election timeout, a candidate would begin the next term before its
     // vote in this one is durable, again and again.
-    if (!core.isHardStateDurable()) {
+    if (!state.isHardStateDurable()) {
       return;
     }
-    if (core.standing() == Standing.AWAITING_READMISSION) {
-      if (core.role().leader() != null) {
-        core.becomeFollower(core.term(), null, nowNanos); // silent leader; voters elect another
+    if (state.cluster.standing() == Standing.AWAITING_READMISSION) {
+      if (state.role().leader() != null) {
+        state.becomeFollower(state.term(), null, nowNanos); // silent leader; voters elect another
       }
       return;
     }
     PreCandidate preCandidate = new PreCandidate(candidacy());
-    core.setRole(preCandidate);
-    preCandidate.tally.grant(core.config.self(), core.config.incarnation());
+    state.setRole(preCandidate);
+    preCandidate.tally.grant(state.config.self(), state.config.incarnation());
     if (isWon(preCandidate.tally)) {
       stand(false, nowNanos);
       return;
     }
     PreVoteRequest request =
         new PreVoteRequest(
-            core.term() + 1, core.log.lastIndex(), core.log.lastTerm(), membersIfUnformed());
-    for (NodeId peer : core.cluster.peers()) {
-      core.sendNow(peer, request);
+            state.term() + 1, state.log.lastIndex(), state.log.lastTerm(), membersIfUnformed());
+    for (NodeId peer : state.cluster.peers()) {
+      state.outbox.sendNow(peer, request);
     }
   }
 
@@ -97,9 +62,9 @@ final class Elections {
    * none.
    */
   private @Nullable Candidate candidacy() {
-    return switch (core.role().kind()) {
-      case CANDIDATE -> (Candidate) core.role();
-      case PRE_CANDIDATE -> ((PreCandidate) core.role()).candidacy;
+    return switch (state.role().kind()) {
+      case CANDIDATE -> (Candidate) state.role();
+      case PRE_CANDIDATE -> ((PreCandidate) state.role()).candidacy;
       case FOLLOWER, LEADER -> null;
     };
   }
@@ -109,21 +74,25 @@ final class Elections {
    * counts, only when that vote is durable.
    */
   private void stand(boolean transfer, long nowNanos) {
-    core.setHardState(core.hardState().inTerm(core.term() + 1).votingFor(core.config.self()));
-    core.setRole(new Candidate(core.changesWriteId()));
-    core.resetElectionDeadline(nowNanos);
+    state.setHardState(state.hardState().inTerm(state.term() + 1).votingFor(state.config.self()));
+    state.setRole(new Candidate(state.changesWriteId()));
+    state.resetElectionDeadline(nowNanos);
     VoteRequest request =
         new VoteRequest(
-            core.term(), core.log.lastIndex(), core.log.lastTerm(), transfer, membersIfUnformed());
-    for (NodeId peer : core.cluster.peers()) {
-      core.sendWhenDurable(peer, request);
+            state.term(),
+            state.log.lastIndex(),
+            state.log.lastTerm(),
+            transfer,
+            membersIfUnformed());
+    for (NodeId peer : state.cluster.peers()) {
+      state.outbox.sendWhenDurable(peer, request);
     }
   }
 
   void onPersisted(long nowNanos) {
-    if (core.role() instanceof Candidate candidate
-        && core.writes.isDurable(candidate.ownVoteWriteId)) {
-      candidate.tally.grant(core.config.self(), core.config.incarnation());
+    if (state.role() instanceof Candidate candidate
+        && state.writes.isDurable(candidate.ownVoteWriteId)) {
+      candidate.tally.grant(state.config.self(), state.config.incarnation());
       leadIfWon(candidate, nowNanos);
     }
   }
@@ -135,24 +104,24 @@ final class Elections {
    */
   void onPreVoteRequest(Envelope envelope, PreVoteRequest request, long nowNanos) {
     boolean granted =
-        request.term() > core.term()
-            && !leaderIsAlive(nowNanos)
-            && core.isHardStateDurable()
+        request.term() > state.term()
+            && !state.leaderIsAlive(nowNanos)
+            && state.isHardStateDurable()
             && isUpToDate(request.lastTerm(), request.lastIndex())
             && mayVoteFor(envelope, request.members(), true);
-    core.replyNow(envelope, new PreVoteResponse(core.term(), request.term(), granted));
+    state.outbox.replyNow(envelope, new PreVoteResponse(state.term(), request.term(), granted));
   }
 
   void onPreVoteResponse(Envelope envelope, PreVoteResponse response, long nowNanos) {
-    if (!core.cluster.isVoter(envelope) || !countsHere(envelope)) {
+    if (!state.cluster.isVoter(envelope) || !countsHere(envelope)) {
       return;
     }
-    if (!response.granted() && response.term() > core.term()) {
-      core.becomeFollower(response.term(), null, nowNanos);
+    if (!response.granted() && response.term() > state.term()) {
+      state.becomeFollower(response.term(), null, nowNanos);
       return;
     }
-    if (!(core.role() instanceof PreCandidate preCandidate)
-        || response.requestTerm() != core.term() + 1) {
+    if (!(state.role() instanceof PreCandidate preCandidate)
+        || response.requestTerm() != state.term() + 1) {
       return;
     }
     if (response.granted()) {
@@ -164,35 +133,35 @@ final class Elections {
   }
 
   void onVoteRequest(Envelope envelope, VoteRequest request, long nowNanos) {
-    boolean disturbs = request.term() > core.term() && leaderIsAlive(nowNanos);
+    boolean disturbs = request.term() > state.term() && state.leaderIsAlive(nowNanos);
     if (disturbs && !request.transfer()) {
       return;
     }
     boolean upToDate = isUpToDate(request.lastTerm(), request.lastIndex());
-    if (request.term() < core.term() || !mayVoteFor(envelope, request.members(), upToDate)) {
-      core.replyWhenDurable(envelope, new VoteResponse(core.term(), false));
+    if (request.term() < state.term() || !mayVoteFor(envelope, request.members(), upToDate)) {
+      state.outbox.replyWhenDurable(envelope, new VoteResponse(state.term(), false));
       return;
     }
-    if (request.term() > core.term()) {
-      core.becomeFollower(request.term(), null, nowNanos);
+    if (request.term() > state.term()) {
+      state.becomeFollower(request.term(), null, nowNanos);
     }
-    NodeId votedFor = core.hardState().votedFor();
+    NodeId votedFor = state.hardState().votedFor();
     boolean granted =
-        (votedFor == null ? core.role().leader() == null : votedForThis(envelope, votedFor))
+        (votedFor == null ? state.role().leader() == null : votedForThis(envelope, votedFor))
             && upToDate;
     if (granted) {
-      if (core.role().kind() == Role.Kind.PRE_CANDIDATE) {
+      if (state.role().kind() == Role.Kind.PRE_CANDIDATE) {
         // A late pre-vote must not make this replica stand against the candidate that it votes for.
-        core.becomeFollower(core.term(), null, nowNanos);
+        state.becomeFollower(state.term(), null, nowNanos);
       }
-      core.setHardState(core.hardState().votingFor(envelope.from()));
+      state.setHardState(state.hardState().votingFor(envelope.from()));
       votedForIncarnation = envelope.fromIncarnation();
       if (PeerRecognition.isFormed(envelope)) {
-        core.setHardState(core.hardState().formedAs(envelope.formation()));
+        state.setHardState(state.hardState().formedAs(envelope.formation()));
       }
-      core.resetElectionDeadline(nowNanos);
+      state.resetElectionDeadline(nowNanos);
     }
-    core.replyWhenDurable(envelope, new VoteResponse(core.term(), granted));
+    state.outbox.replyWhenDurable(envelope, new VoteResponse(state.term(), granted));
   }
 
   /**
@@ -206,15 +175,15 @@ final class Elections {
   }
 
   void onVoteResponse(Envelope envelope, VoteResponse response, long nowNanos) {
-    if (!core.cluster.isVoter(envelope) || !countsHere(envelope)) {
+    if (!state.cluster.isVoter(envelope) || !countsHere(envelope)) {
       return;
     }
-    if (response.term() > core.term()) {
-      core.becomeFollower(response.term(), null, nowNanos);
+    if (response.term() > state.term()) {
+      state.becomeFollower(response.term(), null, nowNanos);
       return;
     }
     Candidate candidate = candidacy();
-    if (response.term() < core.term() || candidate == null) {
+    if (response.term() < state.term() || candidate == null) {
       return;
     }
     if (response.granted()) {
@@ -222,36 +191,36 @@ final class Elections {
       leadIfWon(candidate, nowNanos);
     } else {
       candidate.tally.refuse(envelope.from(), envelope.fromIncarnation());
-      if (candidate == core.role() && candidate.tally.isLost(core.log.membership())) {
-        core.becomeFollower(core.term(), null, nowNanos);
+      if (candidate == state.role() && candidate.tally.isLost(state.log.membership())) {
+        state.becomeFollower(state.term(), null, nowNanos);
       }
     }
   }
 
   void onTimeoutNow(Envelope envelope, long term, long nowNanos) {
-    boolean fromLeader = term == core.term() && envelope.from().equals(core.role().leader());
-    if (fromLeader && core.standing() == Standing.VOTER) {
+    boolean fromLeader = term == state.term() && envelope.from().equals(state.role().leader());
+    if (fromLeader && state.cluster.standing() == Standing.VOTER) {
       stand(true, nowNanos);
     }
   }
 
   private void leadIfWon(Candidate candidate, long nowNanos) {
-    if (core.writes.isDurable(candidate.ownVoteWriteId) && isWon(candidate.tally)) {
-      core.becomeLeader(candidate.tally, nowNanos);
+    if (state.writes.isDurable(candidate.ownVoteWriteId) && isWon(candidate.tally)) {
+      state.becomeLeader(candidate.tally, nowNanos);
     }
   }
 
   private boolean isWon(VoteTally tally) {
-    return tally.isWon(core.log.membership(), core.config.members());
+    return tally.isWon(state.log.membership(), state.config.members());
   }
 
   private List<NodeId> membersIfUnformed() {
-    return core.standing() == Standing.UNFORMED ? core.config.members() : List.of();
+    return state.cluster.standing() == Standing.UNFORMED ? state.config.members() : List.of();
   }
 
   /** Whether a response counts: an unformed replica counts only responses of unformed replicas. */
   private boolean countsHere(Envelope envelope) {
-    return core.hardState().isFormed() || !PeerRecognition.isFormed(envelope);
+    return state.hardState().isFormed() || !PeerRecognition.isFormed(envelope);
   }
 
   /**
@@ -267,14 +236,14 @@ final class Elections {
    */
   private boolean mayVoteFor(Envelope envelope, List<NodeId> members, boolean upToDate) {
     if (PeerRecognition.isFormed(envelope)) {
-      return core.cluster.recognisesOrNotices(envelope)
-          && (upToDate || core.cluster.isVoter(envelope));
+      return state.cluster.recognisesOrNotices(envelope)
+          && (upToDate || state.cluster.isVoter(envelope));
     }
-    if (core.hardState().isFormed()) {
+    if (state.hardState().isFormed()) {
       return false;
     }
-    if (!members.equals(core.config.members())) {
-      core.notice(Notice.Kind.MEMBERS_DIFFER, envelope.from());
+    if (!members.equals(state.config.members())) {
+      state.outbox.notice(Notice.Kind.MEMBERS_DIFFER, envelope.from());
       return false;
     }
     return true;
@@ -285,7 +254,7 @@ final class Elections {
    * long.
    */
   private boolean isUpToDate(long lastTerm, long lastIndex) {
-    return lastTerm > core.log.lastTerm()
-        || (lastTerm == core.log.lastTerm() && lastIndex >= core.log.lastIndex());
+    return lastTerm > state.log.lastTerm()
+        || (lastTerm == state.log.lastTerm() && lastIndex >= state.log.lastIndex());
   }
 }

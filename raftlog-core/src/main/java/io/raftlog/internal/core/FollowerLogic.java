@@ -17,26 +17,25 @@ final class FollowerLogic {
           + " were restored; if the log shall go on without these entries, start this node with an"
           + " empty storage: ";
 
-  private final RaftCore core;
+  private final RaftState state;
 
   /** Whether an append or a read on this node waits for a commit. */
   private boolean wantsCommit;
 
-  FollowerLogic(RaftCore core) {
-    this.core = core;
+  FollowerLogic(RaftState state) {
+    this.state = state;
   }
 
   void onAppendRequest(Envelope envelope, AppendRequest request, long nowNanos) {
-    boolean isForThisIncarnation = core.cluster.recognisesOrNotices(envelope);
-    if (request.term() < core.term()) {
+    boolean isForThisIncarnation = state.cluster.recognisesOrNotices(envelope);
+    if (request.term() < state.term()) {
       // The response has request id 0: the sender may lead in the newer term already, and would
       // take the old request's id for one of its new ones, for instance to confirm a read.
-      core.sendWhenDurable(
-          envelope.from(),
-          new AppendResponse(core.term(), 0, false, 0, 0, 0, 0, 0, wantsCommit, false));
+      state.outbox.sendWhenDurable(
+          envelope.from(), AppendResponse.newerTerm(state.term(), wantsCommit));
       return;
     }
-    if (!isForThisIncarnation && !core.hardState().isFormed()) {
+    if (!isForThisIncarnation && !state.hardState().isFormed()) {
       introduceItself(envelope, request, nowNanos);
       return;
     }
@@ -47,31 +46,35 @@ final class FollowerLogic {
     Follower follower = follow(envelope, request.term(), nowNanos);
     follower.requestId = Math.max(follower.requestId, request.requestId());
     follower.leaderCommitIndex = Math.max(follower.leaderCommitIndex, request.commitIndex());
-    EntryLog log = core.log;
+    EntryLog log = state.log;
     long prev = request.prevIndex();
     boolean matches =
-        prev <= core.commitIndex()
+        prev <= state.commitIndex()
             || (prev <= log.lastIndex() && log.termAt(prev) == request.prevTerm());
     if (!matches) {
       // §5.3, "the follower can include the term of the conflicting entry and the first index it
       // stores for that term": the leader then skips the whole term at once.
       long at = Math.min(prev, log.lastIndex());
-      long first = Math.max(log.firstIndexOfTermAt(at), core.commitIndex() + 1);
-      core.sendWhenDurable(envelope.from(), rejection(request, at, log.termAt(at), first));
+      long first = Math.max(log.firstIndexOfTermAt(at), state.commitIndex() + 1);
+      state.outbox.sendWhenDurable(
+          envelope.from(),
+          AppendResponse.conflict(request, at, log.termAt(at), first, wantsCommit));
       return;
     }
     Invariants.check(
-        prev > core.commitIndex() || log.termAt(prev) < 0 || log.termAt(prev) == request.prevTerm(),
+        prev > state.commitIndex()
+            || log.termAt(prev) < 0
+            || log.termAt(prev) == request.prevTerm(),
         LOST_ELSEWHERE + "a leader disagrees about a committed entry",
         prev,
         request.prevTerm());
     append(request);
-    core.cluster.noticeUnlessVoter(envelope.from());
+    state.cluster.noticeUnlessVoter(envelope.from());
     long verified = prev + request.entries().size();
     follower.verifiedIndex = Math.max(follower.verifiedIndex, verified);
     // Not min(leader's commit, last index): beyond what this message verified, the log may still
     // hold another leader's entries.
-    core.advanceCommitTo(Math.min(request.commitIndex(), verified));
+    state.advanceCommitTo(Math.min(request.commitIndex(), verified));
     boolean isHeartbeat = request.entries().isEmpty();
     follower.owesResponse = true;
     respond(follower, isHeartbeat, request.isDeferrable());
@@ -84,10 +87,11 @@ final class FollowerLogic {
    * a formation refuses every other one for ever.
    */
   private void introduceItself(Envelope envelope, AppendRequest request, long nowNanos) {
-    if (request.term() > core.term()) {
-      core.becomeFollower(request.term(), null, nowNanos);
+    if (request.term() > state.term()) {
+      state.becomeFollower(request.term(), null, nowNanos);
     }
-    core.sendWhenDurable(envelope.from(), rejection(request, 0, 0, 1));
+    state.outbox.sendWhenDurable(
+        envelope.from(), AppendResponse.conflict(request, 0, 0, 1, wantsCommit));
   }
 
   /**
@@ -107,12 +111,12 @@ final class FollowerLogic {
     if (acknowledged == 0) {
       return;
     }
-    EntryLog log = core.log;
+    EntryLog log = state.log;
     long prev = request.prevIndex();
     boolean isOther =
         prev <= acknowledged && log.termAt(prev) >= 0 && log.termAt(prev) != request.prevTerm();
-    if (request.term() > core.term() || log.lastIndex() < acknowledged || isOther) {
-      throw new ForgottenEntriesException(acknowledged, request.term(), core);
+    if (request.term() > state.term() || log.lastIndex() < acknowledged || isOther) {
+      throw new ForgottenEntriesException(acknowledged, request.term(), state);
     }
   }
 
@@ -124,49 +128,49 @@ final class FollowerLogic {
     for (Extent entry : request.entries()) {
       Membership membership = entry.membership();
       if (membership != null) {
-        MembersDifferException.check(membership, core.config.members());
+        MembersDifferException.check(membership, state.config.members());
       }
     }
   }
 
   private Follower follow(Envelope envelope, long term, long nowNanos) {
-    core.setHardState(core.hardState().formedAs(envelope.formation()));
+    state.setHardState(state.hardState().formedAs(envelope.formation()));
     Invariants.check(
-        term > core.term() || core.role().kind() != Role.Kind.LEADER,
+        term > state.term() || state.role().kind() != Role.Kind.LEADER,
         "another leader in this leader's term",
         term);
-    if (term > core.term()
-        || !(core.role() instanceof Follower)
-        || !envelope.from().equals(core.role().leader())) {
-      core.becomeFollower(term, envelope.from(), nowNanos);
+    if (term > state.term()
+        || !(state.role() instanceof Follower)
+        || !envelope.from().equals(state.role().leader())) {
+      state.becomeFollower(term, envelope.from(), nowNanos);
     }
-    core.heardFromLeader(nowNanos);
-    return (Follower) core.role();
+    state.heardFromLeader(nowNanos);
+    return (Follower) state.role();
   }
 
   /** Appends missing entries; truncates the log only at an entry that conflicts (§5.3). */
   private void append(AppendRequest request) {
-    EntryLog log = core.log;
+    EntryLog log = state.log;
     for (Extent entry : request.entries()) {
       if (entry.index() <= log.lastIndex()) {
         long ownTerm = log.termAt(entry.index());
-        if (ownTerm == entry.term() || (ownTerm < 0 && entry.index() <= core.commitIndex())) {
+        if (ownTerm == entry.term() || (ownTerm < 0 && entry.index() <= state.commitIndex())) {
           continue;
         }
         Invariants.check(
-            entry.index() > core.commitIndex(),
+            entry.index() > state.commitIndex(),
             LOST_ELSEWHERE + "a leader would replace a committed entry",
             entry.index(),
-            core.commitIndex());
+            state.commitIndex());
         log.truncate(entry.index());
-        core.writes.truncate(entry.index());
+        state.writes.truncate(entry.index());
       }
-      log.append(entry, core.commitIndex());
+      log.append(entry, state.commitIndex());
     }
   }
 
   void onPersisted() {
-    if (core.role() instanceof Follower follower) {
+    if (state.role() instanceof Follower follower) {
       respond(follower, false, false);
     }
   }
@@ -177,10 +181,10 @@ final class FollowerLogic {
    */
   private void respond(Follower follower, boolean atOnce, boolean isDeferrable) {
     NodeId leader = follower.leader();
-    if (leader == null || !follower.owesResponse || !core.writes.isDurable(follower.termWriteId)) {
+    if (leader == null || !follower.owesResponse || !state.writes.isDurable(follower.termWriteId)) {
       return;
     }
-    long match = Math.min(follower.verifiedIndex, core.writes.durableIndex());
+    long match = Math.min(follower.verifiedIndex, state.writes.durableIndex());
     boolean complete = match == follower.verifiedIndex;
     if (complete || atOnce || match > follower.respondedIndex) {
       follower.respondedIndex = match;
@@ -198,41 +202,16 @@ final class FollowerLogic {
     boolean rises = wanted && !wantsCommit;
     wantsCommit = wanted;
     if (rises
-        && core.role() instanceof Follower follower
+        && state.role() instanceof Follower follower
         && follower.leader() != null
-        && follower.respondedIndex > core.commitIndex()) {
+        && follower.respondedIndex > state.commitIndex()) {
       sendSuccess(follower.leader(), follower, follower.respondedIndex, false);
     }
   }
 
   private void sendSuccess(NodeId leader, Follower follower, long match, boolean isDeferrable) {
-    core.sendNow(
+    state.outbox.sendNow(
         leader,
-        new AppendResponse(
-            core.term(),
-            follower.requestId,
-            true,
-            match,
-            0,
-            0,
-            0,
-            0,
-            wantsCommit,
-            isDeferrable && !wantsCommit));
-  }
-
-  private AppendResponse rejection(
-      AppendRequest request, long conflictIndex, long conflictTerm, long conflictFirst) {
-    return new AppendResponse(
-        core.term(),
-        request.requestId(),
-        false,
-        0,
-        request.prevIndex(),
-        conflictIndex,
-        conflictTerm,
-        conflictFirst,
-        wantsCommit,
-        false);
+        AppendResponse.matched(state.term(), follower.requestId, match, wantsCommit, isDeferrable));
   }
 }

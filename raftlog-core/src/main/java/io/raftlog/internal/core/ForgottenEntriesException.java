@@ -9,19 +9,19 @@ public final class ForgottenEntriesException extends IllegalStateException {
 
   private final long indexBeyondEnd;
 
-  ForgottenEntriesException(long acknowledgedIndex, long term, RaftCore core) {
+  ForgottenEntriesException(long acknowledgedIndex, long term, RaftState state) {
     super(
         "this node has acknowledged the log up to entry "
             + acknowledgedIndex
             + " in term "
             + term
             + ", but its storage is of term "
-            + core.term()
+            + state.term()
             + " and has entries up to "
-            + core.log.lastIndex()
+            + state.log.lastIndex()
             + ": it is an older copy, or what was durable was lost. Start this node with an empty"
             + " storage; the others bring it up to date");
-    this.indexBeyondEnd = Math.max(acknowledgedIndex, core.log.lastIndex() + 1);
+    this.indexBeyondEnd = Math.max(acknowledgedIndex, state.log.lastIndex() + 1);
   }
 
   /** An index after the end of the stored log, and not before the last acknowledged entry. */

@@ -29,14 +29,14 @@ final class Leader implements Role {
   /** When the current or last transfer is given up; initially the time of the election. */
   long transferDeadlineNanos;
 
-  Leader(RaftCore core, VoteTally tally, long nowNanos) {
-    this.self = core.config.self();
-    this.tracker = new ReplicationTracker(core, tally, nowNanos);
-    this.lag = new StorageLag(core, nowNanos);
-    this.leading = new LeaderLogic(core, this, tally);
+  Leader(RaftState state, VoteTally tally, long nowNanos) {
+    this.self = state.config.self();
+    this.tracker = new ReplicationTracker(state, tally, nowNanos);
+    this.lag = new StorageLag(state, nowNanos);
+    this.leading = new LeaderLogic(state, this, tally);
     this.transferDeadlineNanos = nowNanos;
     this.catchUpMeasuredNanos = nowNanos;
-    this.deafAtNanos = nowNanos + core.config.electionTimeoutNanos();
+    this.deafAtNanos = nowNanos + state.config.electionTimeoutNanos();
   }
 
   @Override

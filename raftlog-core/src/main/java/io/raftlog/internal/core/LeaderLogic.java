@@ -19,18 +19,18 @@ import org.jspecify.annotations.Nullable;
  * and steps down without a quorum (§5.3, §5.4, thesis §3.10, §6.2, §6.4). Owned by the loop thread.
  */
 final class LeaderLogic {
-  private final RaftCore core;
+  private final RaftState state;
   private final Leader leader;
 
   /** The first membership of the log, if this leader was elected to form it; else null. */
   private final @Nullable Membership formation;
 
-  LeaderLogic(RaftCore core, Leader leader, VoteTally tally) {
-    this.core = core;
+  LeaderLogic(RaftState state, Leader leader, VoteTally tally) {
+    this.state = state;
     this.leader = leader;
     this.formation =
-        core.log.membership() == null
-            ? new Membership(tally.members(), List.of(), core.config.settings())
+        state.log.membership() == null
+            ? new Membership(tally.members(), List.of(), state.config.settings())
             : null;
   }
 
@@ -43,9 +43,9 @@ final class LeaderLogic {
     if (leader.firstIndex == 0) {
       return Optional.of(new WantedControl(formation));
     }
-    Membership membership = core.log.membership();
-    long settledIndex = Math.max(leader.firstIndex, core.log.membershipIndex());
-    if (membership == null || core.commitIndex() < settledIndex) {
+    Membership membership = state.log.membership();
+    long settledIndex = Math.max(leader.firstIndex, state.log.membershipIndex());
+    if (membership == null || state.commitIndex() < settledIndex) {
       return Optional.empty();
     }
     if (membership.isJoint()) {
@@ -61,10 +61,10 @@ final class LeaderLogic {
   }
 
   boolean hasCapacity(long bytesForOthers) {
-    long room = core.config.maxUncommittedBytes() - bytesForOthers;
+    long room = state.config.maxUncommittedBytes() - bytesForOthers;
     return leader.firstIndex > 0
         && leader.transferTarget == null
-        && core.log.sizes().bytesAfter(core.commitIndex()) < room
+        && state.log.sizes().bytesAfter(state.commitIndex()) < room
         && !leader.lag.isFull();
   }
 
@@ -75,7 +75,7 @@ final class LeaderLogic {
     }
     boolean newRound = leader.reads.wantsRound() && ownTermCommitted();
     if (newRound) {
-      leader.reads.startRound(leader.lastRequestId + 1, core.commitIndex());
+      leader.reads.startRound(leader.lastRequestId + 1, state.commitIndex());
     }
     for (FollowerProgress p : leader.tracker.followers()) {
       boolean sent = sendEntries(p, nowNanos);
@@ -85,21 +85,21 @@ final class LeaderLogic {
       }
       boolean heartbeatDue = isBeatDue(p.lastSentNanos, nowNanos);
       boolean commitOwed =
-          p.wantsCommit && p.sentCommitIndex < Math.min(core.commitIndex(), p.matchIndex());
+          p.wantsCommit && p.sentCommitIndex < Math.min(state.commitIndex(), p.matchIndex());
       if (!sent && ((newRound && !hasEntriesInFlight) || heartbeatDue || commitOwed)) {
         long prev = p.nextIndex() - 1;
         send(p, requestAfter(p, prev, isDeferrable(p, nowNanos)), prev, 0, nowNanos);
       }
     }
-    if (nowNanos - leader.catchUpMeasuredNanos >= core.config.heartbeatNanos()) {
+    if (nowNanos - leader.catchUpMeasuredNanos >= state.config.heartbeatNanos()) {
       leader.catchUpMeasuredNanos = nowNanos;
-      leader.tracker.followers().forEach(p -> p.measureCatchUp(core.commitIndex()));
+      leader.tracker.followers().forEach(p -> p.measureCatchUp(state.commitIndex()));
     }
     confirmReads();
   }
 
   private boolean isBeatDue(long lastNanos, long nowNanos) {
-    return nowNanos - core.config.nextBeatNanos(lastNanos) >= 0;
+    return nowNanos - state.config.nextBeatNanos(lastNanos) >= 0;
   }
 
   /**
@@ -108,10 +108,10 @@ final class LeaderLogic {
    * be looking for its leader, so its heartbeats are not deferrable.
    */
   private boolean isDeferrable(FollowerProgress p, long nowNanos) {
-    return p.matchIndex() == core.log.lastIndex()
-        && p.sentCommitIndex == core.log.lastIndex()
+    return p.matchIndex() == state.log.lastIndex()
+        && p.sentCommitIndex == state.log.lastIndex()
         && leader.reads.isEmpty()
-        && nowNanos - p.lastContactNanos <= 2 * core.config.heartbeatNanos();
+        && nowNanos - p.lastContactNanos <= 2 * state.config.heartbeatNanos();
   }
 
   /**
@@ -121,11 +121,11 @@ final class LeaderLogic {
    * refuse every other one for ever.
    */
   private boolean isForming() {
-    return formation != null && core.writes.durableIndex() < Math.max(1, leader.firstIndex);
+    return formation != null && state.writes.durableIndex() < Math.max(1, leader.firstIndex);
   }
 
   private boolean sendEntries(FollowerProgress p, long nowNanos) {
-    TailSizes sizes = core.log.sizes();
+    TailSizes sizes = state.log.sizes();
     if (p.mode() == Mode.REPLICATE && p.nextIndex() < sizes.fromIndex()) {
       p.probeFrom(p.nextIndex());
     }
@@ -133,9 +133,9 @@ final class LeaderLogic {
       return probe(p, nowNanos);
     }
     boolean sent = false;
-    while (p.nextIndex() <= core.log.lastIndex() && p.hasWindow(core.config)) {
+    while (p.nextIndex() <= state.log.lastIndex() && p.hasWindow(state.config)) {
       long from = p.nextIndex();
-      long to = lastFitting(from, core.config.maxAppendBytes());
+      long to = lastFitting(from, state.config.maxAppendBytes());
       p.sent(to, sizes.between(from, to), nowNanos);
       send(p, requestAfter(p, from - 1, false), to, 0, nowNanos);
       sent = true;
@@ -144,27 +144,27 @@ final class LeaderLogic {
   }
 
   private boolean probe(FollowerProgress p, long nowNanos) {
-    long patience = core.config.electionTimeoutNanos();
+    long patience = state.config.electionTimeoutNanos();
     long from = p.nextIndex();
-    if (from > core.log.lastIndex() || p.awaitsProbe(nowNanos, patience)) {
+    if (from > state.log.lastIndex() || p.awaitsProbe(nowNanos, patience)) {
       return false;
     }
-    int maxBytes = p.beginProbe(core.config.maxAppendBytes(), leader.lastRequestId + 1, nowNanos);
-    if (from >= core.log.sizes().fromIndex()) {
+    int maxBytes = p.beginProbe(state.config.maxAppendBytes(), leader.lastRequestId + 1, nowNanos);
+    if (from >= state.log.sizes().fromIndex()) {
       long to = lastFitting(from, maxBytes);
-      p.probeCarries(to, core.log.sizes().between(from, to));
+      p.probeCarries(to, state.log.sizes().between(from, to));
       send(p, requestAfter(p, from - 1, false), to, 0, nowNanos);
     } else {
-      send(p, requestAfter(p, from - 1, false), core.log.lastIndex(), maxBytes, nowNanos);
+      send(p, requestAfter(p, from - 1, false), state.log.lastIndex(), maxBytes, nowNanos);
     }
     return true;
   }
 
   /** The last entry that fits into a request that begins with entry {@code from}. */
   private long lastFitting(long from, int maxBytes) {
-    TailSizes sizes = core.log.sizes();
+    TailSizes sizes = state.log.sizes();
     long to = from;
-    while (to < core.log.lastIndex() && sizes.between(from, to + 1) <= maxBytes) {
+    while (to < state.log.lastIndex() && sizes.between(from, to + 1) <= maxBytes) {
       to++;
     }
     return to;
@@ -173,9 +173,9 @@ final class LeaderLogic {
   private void send(
       FollowerProgress p, AppendRequest request, long toIndex, int maxBytes, long nowNanos) {
     p.lastSentNanos = nowNanos;
-    p.sentCommitIndex = core.commitIndex();
+    p.sentCommitIndex = state.commitIndex();
     Send.Entries entries = new Send.Entries(request.prevIndex() + 1, toIndex, maxBytes);
-    core.sendAppend(p.member(), request, entries, p.hasEntriesInFlight());
+    state.outbox.sendAppend(p.member(), request, entries, p.hasEntriesInFlight());
   }
 
   /**
@@ -186,18 +186,18 @@ final class LeaderLogic {
   private void sendAhead(FollowerProgress p, long nowNanos) {
     p.lastUnqueuedNanos = nowNanos;
     long prev = p.matchIndex();
-    core.sendAppend(
+    state.outbox.sendAppend(
         p.member(), requestAfter(p, prev, false), new Send.Entries(prev + 1, prev, 0), false);
   }
 
   private AppendRequest requestAfter(FollowerProgress p, long prev, boolean isDeferrable) {
     leader.lastRequestId++;
     return new AppendRequest(
-        core.term(),
+        state.term(),
         leader.lastRequestId,
         prev,
-        core.log.termAt(prev),
-        core.commitIndex(),
+        state.log.termAt(prev),
+        state.commitIndex(),
         isDeferrable,
         p.matchIndex(),
         List.of());
@@ -213,11 +213,11 @@ final class LeaderLogic {
     p.wantsCommit = response.wantsCommit();
     if (response.success()) {
       Invariants.check(
-          response.matchIndex() <= core.log.lastIndex(),
+          response.matchIndex() <= state.log.lastIndex(),
           "a follower acknowledged more than there is",
           response.matchIndex(),
-          core.log.lastIndex());
-      p.matched(response.matchIndex(), response.requestId(), core.log.sizes().fromIndex());
+          state.log.lastIndex());
+      p.matched(response.matchIndex(), response.requestId(), state.log.sizes().fromIndex());
       advanceCommit();
       continueTransfer();
     } else {
@@ -236,14 +236,14 @@ final class LeaderLogic {
     if (p.member().incarnation().equals(incarnation)) {
       return true;
     }
-    Membership membership = core.log.membership();
+    Membership membership = state.log.membership();
     boolean voterIsAlive =
         membership != null
             && membership.contains(p.member())
             && p.ackedRequestId > 0
-            && nowNanos - p.lastContactNanos < core.config.electionTimeoutNanos();
+            && nowNanos - p.lastContactNanos < state.config.electionTimeoutNanos();
     if (!voterIsAlive) {
-      p.becomeIncarnation(incarnation, core.log.lastIndex());
+      p.becomeIncarnation(incarnation, state.log.lastIndex());
     }
     return !voterIsAlive;
   }
@@ -267,9 +267,9 @@ final class LeaderLogic {
     if (stale) {
       return;
     }
-    long sameTermEnd = core.log.lastIndexUpToTerm(response.conflictTerm());
+    long sameTermEnd = state.log.lastIndexUpToTerm(response.conflictTerm());
     boolean hasTerm =
-        response.conflictTerm() > 0 && core.log.termAt(sameTermEnd) == response.conflictTerm();
+        response.conflictTerm() > 0 && state.log.termAt(sameTermEnd) == response.conflictTerm();
     long next =
         hasTerm
             ? Math.min(sameTermEnd, response.conflictIndex()) + 1
@@ -284,50 +284,50 @@ final class LeaderLogic {
    */
   void advanceCommit() {
     long index = leader.tracker.quorumMatchIndex();
-    if (index > core.commitIndex() && core.log.termAt(index) == core.term()) {
-      core.advanceCommitTo(index);
+    if (index > state.commitIndex() && state.log.termAt(index) == state.term()) {
+      state.advanceCommitTo(index);
     }
   }
 
   private boolean ownTermCommitted() {
-    return leader.firstIndex > 0 && core.commitIndex() >= leader.firstIndex;
+    return leader.firstIndex > 0 && state.commitIndex() >= leader.firstIndex;
   }
 
   private void confirmReads() {
-    leader.reads.confirmed(leader.tracker.quorumRequestId(), core.readGrants());
+    leader.reads.confirmed(leader.tracker.quorumRequestId(), state.outbox.readGrants());
   }
 
   void tick(long nowNanos) {
     long silence = leader.tracker.silenceNanos(nowNanos);
-    boolean isDeaf = silence >= core.config.electionTimeoutNanos();
+    boolean isDeaf = silence >= state.config.electionTimeoutNanos();
     if (isDeaf || isLeftOut()) {
-      core.becomeFollower(core.term(), null, nowNanos);
+      state.becomeFollower(state.term(), null, nowNanos);
       return;
     }
-    leader.deafAtNanos = nowNanos - silence + core.config.electionTimeoutNanos();
+    leader.deafAtNanos = nowNanos - silence + state.config.electionTimeoutNanos();
     if (leader.transferTarget != null && nowNanos - leader.transferDeadlineNanos >= 0) {
       leader.transferTarget = null;
     }
     // Wait for an election timeout after the last transfer or the election: the last target may
     // still be a candidate, and a second one would split the vote.
     if (leader.lag.measure(nowNanos)
-        && nowNanos - leader.transferDeadlineNanos >= core.config.electionTimeoutNanos()) {
+        && nowNanos - leader.transferDeadlineNanos >= state.config.electionTimeoutNanos()) {
       startTransfer(nowNanos);
     }
   }
 
   /** §6: a leader that is not among the new voters leads until the new membership is committed. */
   private boolean isLeftOut() {
-    return core.log.membership() != null
-        && core.standing() == Standing.AWAITING_READMISSION
-        && core.commitIndex() >= core.log.membershipIndex();
+    return state.log.membership() != null
+        && state.cluster.standing() == Standing.AWAITING_READMISSION
+        && state.commitIndex() >= state.log.membershipIndex();
   }
 
   void startTransfer(long nowNanos) {
     if (leader.transferTarget != null) {
       return;
     }
-    Membership membership = core.log.membership();
+    Membership membership = state.log.membership();
     FollowerProgress best = null;
     for (FollowerProgress p : leader.tracker.followers()) {
       boolean mayLead =
@@ -338,7 +338,7 @@ final class LeaderLogic {
     }
     if (best != null) {
       leader.transferTarget = best.node();
-      leader.transferDeadlineNanos = nowNanos + core.config.electionTimeoutNanos();
+      leader.transferDeadlineNanos = nowNanos + state.config.electionTimeoutNanos();
       continueTransfer();
     }
   }
@@ -353,8 +353,8 @@ final class LeaderLogic {
   private void continueTransfer() {
     if (leader.transferTarget != null) {
       FollowerProgress p = leader.tracker.of(leader.transferTarget);
-      if (p != null && p.matchIndex() == core.log.lastIndex()) {
-        core.sendNow(p.node(), new TimeoutNow(core.term()));
+      if (p != null && p.matchIndex() == state.log.lastIndex()) {
+        state.outbox.sendNow(p.node(), new TimeoutNow(state.term()));
       }
     }
   }
@@ -364,8 +364,8 @@ final class LeaderLogic {
     for (FollowerProgress p : leader.tracker.followers()) {
       long due =
           isForming()
-              ? p.lastContactNanos + core.config.electionTimeoutNanos()
-              : core.config.nextBeatNanos(p.lastSentNanos);
+              ? p.lastContactNanos + state.config.electionTimeoutNanos()
+              : state.config.nextBeatNanos(p.lastSentNanos);
       next = earlier(next, due);
     }
     return leader.transferTarget == null ? next : earlier(next, leader.transferDeadlineNanos);

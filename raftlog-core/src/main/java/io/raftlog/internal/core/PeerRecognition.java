@@ -23,14 +23,14 @@ final class PeerRecognition {
    */
   private static final long MAX_TERM_STEP = 1L << 32;
 
-  private final RaftCore core;
+  private final RaftState state;
   private final Member self;
   private @Nullable Membership peersOf;
   private Set<NodeId> peers;
 
-  PeerRecognition(RaftCore core) {
-    this.core = core;
-    this.self = new Member(core.config.self(), core.config.incarnation());
+  PeerRecognition(RaftState state) {
+    this.state = state;
+    this.self = new Member(state.config.self(), state.config.incarnation());
     this.peers = peersIn(null);
   }
 
@@ -39,18 +39,18 @@ final class PeerRecognition {
   }
 
   Standing standing() {
-    Membership membership = core.log.membership();
+    Membership membership = state.log.membership();
     if (membership != null) {
       return membership.contains(self) ? Standing.VOTER : Standing.AWAITING_READMISSION;
     }
-    return core.hardState().isFormed() ? Standing.AWAITING_READMISSION : Standing.UNFORMED;
+    return state.hardState().isFormed() ? Standing.AWAITING_READMISSION : Standing.UNFORMED;
   }
 
   /** Whether the sender belongs to another formation of the log. */
   boolean isForeign(Envelope envelope) {
     return isFormed(envelope)
-        && core.hardState().isFormed()
-        && !envelope.formation().equals(core.hardState().formation());
+        && state.hardState().isFormed()
+        && !envelope.formation().equals(state.hardState().formation());
   }
 
   /**
@@ -61,7 +61,7 @@ final class PeerRecognition {
    * be elected by the other's votes.
    */
   boolean admits(Envelope envelope) {
-    boolean believable = envelope.message().term() - core.term() <= MAX_TERM_STEP;
+    boolean believable = envelope.message().term() - state.term() <= MAX_TERM_STEP;
     if (!believable || !peers().contains(envelope.from())) {
       return false;
     }
@@ -82,7 +82,7 @@ final class PeerRecognition {
    * that both are unformed.
    */
   boolean isVoter(Envelope envelope) {
-    Membership membership = core.log.membership();
+    Membership membership = state.log.membership();
     return membership == null
         || membership.contains(new Member(envelope.from(), envelope.fromIncarnation()));
   }
@@ -98,7 +98,7 @@ final class PeerRecognition {
    */
   boolean recognisesOrNotices(Envelope envelope) {
     if (!recognises(envelope) && standing() != Standing.VOTER) {
-      core.notice(Notice.Kind.AWAITING_READMISSION, envelope.from());
+      state.outbox.notice(Notice.Kind.AWAITING_READMISSION, envelope.from());
     }
     return recognises(envelope);
   }
@@ -108,13 +108,13 @@ final class PeerRecognition {
    * may have sent.
    */
   void noticeUnlessVoter(NodeId peer) {
-    if (core.log.membership() != null && standing() != Standing.VOTER) {
-      core.notice(Notice.Kind.AWAITING_READMISSION, peer);
+    if (state.log.membership() != null && standing() != Standing.VOTER) {
+      state.outbox.notice(Notice.Kind.AWAITING_READMISSION, peer);
     }
   }
 
   Envelope envelope(NodeId to, RaftMessage message) {
-    Membership membership = core.log.membership();
+    Membership membership = state.log.membership();
     UUID toIncarnation =
         membership == null
             ? Envelope.NO_INCARNATION
@@ -129,7 +129,7 @@ final class PeerRecognition {
 
   Envelope envelope(NodeId to, UUID toIncarnation, RaftMessage message) {
     return new Envelope(
-        self.node(), to, core.hardState().formation(), self.incarnation(), toIncarnation, message);
+        self.node(), to, state.hardState().formation(), self.incarnation(), toIncarnation, message);
   }
 
   /**
@@ -137,7 +137,7 @@ final class PeerRecognition {
    */
   @SuppressWarnings("ReferenceEquality") // only tells whether to compute the peers again
   Set<NodeId> peers() {
-    Membership membership = core.log.membership();
+    Membership membership = state.log.membership();
     if (membership != peersOf) {
       peersOf = membership;
       peers = peersIn(membership);
@@ -157,7 +157,7 @@ final class PeerRecognition {
   private Set<NodeId> peersIn(@Nullable Membership membership) {
     Set<NodeId> nodes = new TreeSet<>();
     if (membership == null) {
-      nodes.addAll(core.config.members());
+      nodes.addAll(state.config.members());
     } else {
       membership.voters().forEach(m -> nodes.add(m.node()));
       membership.outgoing().forEach(m -> nodes.add(m.node()));

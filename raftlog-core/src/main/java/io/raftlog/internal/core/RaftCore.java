@@ -3,15 +3,12 @@ package io.raftlog.internal.core;
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.Effects.Notice;
 import io.raftlog.internal.core.Effects.ReadGrant;
-import io.raftlog.internal.core.Effects.RoleChange;
 import io.raftlog.internal.core.state.CoreConfig;
-import io.raftlog.internal.core.state.EntryLog;
 import io.raftlog.internal.core.state.HardState;
 import io.raftlog.internal.core.state.Invariants;
 import io.raftlog.internal.core.state.Recovered;
 import io.raftlog.internal.core.state.WantedControl;
 import io.raftlog.internal.entry.Extent;
-import io.raftlog.internal.entry.Member;
 import io.raftlog.internal.entry.Membership;
 import io.raftlog.internal.message.AppendRequest;
 import io.raftlog.internal.message.AppendResponse;
@@ -21,12 +18,7 @@ import io.raftlog.internal.message.PreVoteResponse;
 import io.raftlog.internal.message.RaftMessage;
 import io.raftlog.internal.message.VoteRequest;
 import io.raftlog.internal.message.VoteResponse;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.UUID;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Feed it with {@link #receive}, {@link #tick}, {@link #propose}, {@link #persisted} and {@link
  * #requestRead}. After one or several of these calls, propose {@link #wantedControl} and then carry
  * out {@link #takeEffects}. The roles' logic is in {@link Elections}, {@link FollowerLogic} and
- * {@link LeaderLogic}; this class has what they share.
+ * {@link LeaderLogic}; they share a {@link RaftState} and its {@link Outbox}.
  */
 public final class RaftCore {
   /** Answer of {@link #propose}: only the leader can append. */
@@ -46,29 +38,9 @@ public final class RaftCore {
   /** Answer of {@link #propose}: too much is uncommitted, or leadership is being transferred. */
   public static final long NO_CAPACITY = -2;
 
-  final CoreConfig config;
-  final EntryLog log;
-  final PendingWrites writes;
-  final PeerRecognition cluster;
-  final RandomGenerator random;
+  private final RaftState state;
   private final Elections elections;
   private final FollowerLogic following;
-
-  private HardState hardState;
-  private boolean hardStateChanged;
-
-  /** The write that makes the hard state durable. */
-  private long hardStateWriteId;
-
-  private Role role = new Follower(null, 0);
-  private long commitIndex;
-  private long electionDeadlineNanos;
-
-  private List<Send> sends = new ArrayList<>();
-  private List<ReadGrant> reads = new ArrayList<>();
-  private List<Notice> notices = new ArrayList<>();
-  private final Set<Notice> noticed = new HashSet<>();
-  private boolean roleChanged;
 
   /**
    * Creates the core of a replica that starts.
@@ -78,32 +50,17 @@ public final class RaftCore {
    * @param random for election timeouts and the formation id
    */
   public RaftCore(CoreConfig config, Recovered recovered, RandomGenerator random, long nowNanos) {
-    this.config = config;
-    this.random = random;
-    this.hardState = recovered.hardState();
-    this.log = new EntryLog(recovered);
-    this.writes = new PendingWrites(recovered.lastIndex());
-    this.commitIndex = recovered.commitIndex();
-    Invariants.check(
-        commitIndex <= log.lastIndex(),
-        "the log ends before what was committed",
-        log.lastIndex(),
-        commitIndex);
-    Invariants.check(
-        hardState.term() >= log.lastTerm(),
-        "the stored term is older than the log",
-        hardState.term(),
-        log.lastTerm());
-    this.cluster = new PeerRecognition(this);
-    this.elections = new Elections(this, nowNanos);
-    this.following = new FollowerLogic(this);
-    boolean alone = cluster.peers().isEmpty();
-    boolean eager = alone || !hardState.isFormed();
-    electionDeadlineNanos =
-        nowNanos + (alone ? 0 : eager ? randomUpTo(config.heartbeatNanos()) : randomTimeout());
+    this.state = new RaftState(config, recovered, random);
+    this.elections = new Elections(state);
+    this.following = new FollowerLogic(state);
+    if (state.cluster.peers().isEmpty()) {
+      state.electionDeadlineNanos = nowNanos;
+    } else if (recovered.hardState().isFormed()) {
+      state.resetElectionDeadline(nowNanos);
+    } else {
+      state.electionDeadlineNanos = nowNanos + random.nextLong(state.config.heartbeatNanos());
+    }
   }
-
-  // ---- called from outside the core
 
   /**
    * Appends an entry if this replica leads.
@@ -112,7 +69,7 @@ public final class RaftCore {
    * @return its index, {@link #NOT_LEADER} or {@link #NO_CAPACITY}
    */
   public long propose(Extent extent) {
-    if (!(role instanceof Leader leader)) {
+    if (!(role() instanceof Leader leader)) {
       return NOT_LEADER;
     }
     boolean isFirst = leader.firstIndex == 0;
@@ -121,7 +78,7 @@ public final class RaftCore {
     }
     Invariants.check(
         extent.term() == term(), "an entry of another term was proposed", extent.term(), term());
-    log.append(extent, commitIndex);
+    state.log.append(extent, commitIndex());
     if (isFirst) {
       leader.firstIndex = extent.index();
     }
@@ -130,7 +87,7 @@ public final class RaftCore {
 
   /** Whether {@link #propose} would accept records now, with {@code bytesForOthers} kept free. */
   public boolean hasCapacity(long bytesForOthers) {
-    return role instanceof Leader leader && leader.leading.hasCapacity(bytesForOthers);
+    return role() instanceof Leader leader && leader.leading.hasCapacity(bytesForOthers);
   }
 
   /**
@@ -139,11 +96,11 @@ public final class RaftCore {
    * @param envelope the message; an append request has its entries
    */
   public void receive(Envelope envelope, long nowNanos) {
-    if (cluster.isForeign(envelope)) {
-      notice(Notice.Kind.FOREIGN_FORMATION, envelope.from());
+    if (state.cluster.isForeign(envelope)) {
+      state.outbox.notice(Notice.Kind.FOREIGN_FORMATION, envelope.from());
       return;
     }
-    if (!cluster.admits(envelope)) {
+    if (!state.cluster.admits(envelope)) {
       return;
     }
     RaftMessage message = envelope.message();
@@ -162,11 +119,21 @@ public final class RaftCore {
     }
   }
 
+  private void onAppendResponse(Envelope envelope, AppendResponse response, long nowNanos) {
+    if (response.term() > term()) {
+      // Also for a learner or a node without a formation: it accepts entries only in a term that is
+      // not behind its own, and takes over its term only from messages of others.
+      state.becomeFollower(response.term(), null, nowNanos);
+    } else if (response.term() == term() && role() instanceof Leader leader) {
+      leader.leading.onAppendResponse(envelope, response, nowNanos);
+    }
+  }
+
   /** Handles the timeouts that have expired. */
   public void tick(long nowNanos) {
-    if (role instanceof Leader leader) {
+    if (role() instanceof Leader leader) {
       leader.leading.tick(nowNanos);
-    } else if (nowNanos - electionDeadlineNanos >= 0) {
+    } else if (nowNanos - state.electionDeadlineNanos >= 0) {
       elections.onElectionTimeout(nowNanos);
     }
   }
@@ -177,14 +144,10 @@ public final class RaftCore {
    * @param writeId the last durable write
    */
   public void persisted(long writeId, long nowNanos) {
-    for (Send send : writes.persisted(writeId)) {
-      if (send.envelope().message().term() == term()) {
-        sends.add(send);
-      }
-    }
+    state.outbox.release(state.writes.persisted(writeId));
     elections.onPersisted(nowNanos);
     following.onPersisted();
-    if (role instanceof Leader leader) {
+    if (role() instanceof Leader leader) {
       leader.leading.advanceCommit();
     }
   }
@@ -195,10 +158,10 @@ public final class RaftCore {
    * @param readId the caller's id for the read
    */
   public void requestRead(long readId) {
-    if (role instanceof Leader leader) {
+    if (role() instanceof Leader leader) {
       leader.reads.add(readId);
     } else {
-      reads.add(new ReadGrant(readId, -1));
+      state.outbox.readGrants().add(new ReadGrant(readId, -1));
     }
   }
 
@@ -207,7 +170,7 @@ public final class RaftCore {
    * meanwhile, for at most an election timeout. Does nothing if this replica does not lead.
    */
   public void transferLeadership(long nowNanos) {
-    if (role instanceof Leader leader) {
+    if (role() instanceof Leader leader) {
       leader.leading.startTransfer(nowNanos);
     }
   }
@@ -220,12 +183,15 @@ public final class RaftCore {
    * @param peer the peer
    */
   public void disconnected(NodeId peer, long nowNanos) {
-    if (role.kind() == Role.Kind.FOLLOWER && peer.equals(role.leader())) {
-      elections.forgetLeaderContact();
-      long turn = 1 + cluster.peersBeforeSelf(peer);
+    if (role().kind() == Role.Kind.FOLLOWER && peer.equals(role().leader())) {
+      state.forgetLeaderContact();
+      long turn = 1 + state.cluster.peersBeforeSelf(peer);
       long soon =
-          nowNanos + turn * config.heartbeatNanos() + randomUpTo(config.heartbeatNanos() / 2);
-      electionDeadlineNanos = soon - electionDeadlineNanos < 0 ? soon : electionDeadlineNanos;
+          nowNanos
+              + turn * state.config.heartbeatNanos()
+              + state.random.nextLong(state.config.heartbeatNanos() / 2);
+      state.electionDeadlineNanos =
+          soon - state.electionDeadlineNanos < 0 ? soon : state.electionDeadlineNanos;
     }
   }
 
@@ -235,7 +201,7 @@ public final class RaftCore {
    * @param index the first entry that is in memory
    */
   public void tailStartsAt(long index) {
-    log.sizes().forgetBefore(index);
+    state.log.sizes().forgetBefore(index);
   }
 
   /**
@@ -250,7 +216,7 @@ public final class RaftCore {
 
   /** A control entry that the leader has to propose next: its no-op, or a membership. */
   public Optional<WantedControl> wantedControl() {
-    return role instanceof Leader leader ? leader.leading.wantedControl() : Optional.empty();
+    return role() instanceof Leader leader ? leader.leading.wantedControl() : Optional.empty();
   }
 
   /**
@@ -259,29 +225,10 @@ public final class RaftCore {
    * @return the effects since the last call
    */
   public Effects takeEffects(long nowNanos) {
-    if (role instanceof Leader leader) {
+    if (role() instanceof Leader leader) {
       leader.leading.flush(nowNanos);
     }
-    Effects.@Nullable Write write = null;
-    if (hardStateChanged || log.hasChanges()) {
-      EntryLog.LogChange change = log.takeChange();
-      write =
-          new Effects.Write(
-              writes.add(log.lastIndex()),
-              hardState,
-              change.truncateFrom(),
-              change.fromIndex(),
-              change.toIndex());
-      hardStateChanged = false;
-    }
-    RoleChange change =
-        roleChanged ? new RoleChange(role.kind(), hardState.term(), role.leader()) : null;
-    Effects effects = new Effects(sends, write, commitIndex, reads, change, notices);
-    sends = new ArrayList<>();
-    reads = new ArrayList<>();
-    notices = new ArrayList<>();
-    roleChanged = false;
-    return effects;
+    return state.outbox.take();
   }
 
   /**
@@ -290,54 +237,54 @@ public final class RaftCore {
    * @return steady clock, in nanoseconds
    */
   public long nextDeadlineNanos() {
-    return role instanceof Leader leader
+    return role() instanceof Leader leader
         ? leader.leading.nextDeadlineNanos()
-        : electionDeadlineNanos;
+        : state.electionDeadlineNanos;
   }
 
   /** The index that the next entry will get. */
   public long nextIndex() {
-    return log.lastIndex() + 1;
+    return state.log.lastIndex() + 1;
   }
 
   /** The current term. */
   public long term() {
-    return hardState.term();
+    return state.term();
   }
 
   /** The last index that is known to be committed. */
   public long commitIndex() {
-    return commitIndex;
+    return state.commitIndex();
   }
 
   /** The settings. */
   public CoreConfig config() {
-    return config;
+    return state.config;
   }
 
   /** The current role. */
   public Role role() {
-    return role;
+    return state.role();
   }
 
   /** Term, vote and formation, durable or about to be. */
   public HardState hardState() {
-    return hardState;
+    return state.hardState();
   }
 
   /** The membership in force. */
   public @Nullable Membership membership() {
-    return log.membership();
+    return state.log.membership();
   }
 
   /** Whether this replica has a vote. */
   public Standing standing() {
-    return cluster.standing();
+    return state.cluster.standing();
   }
 
   /** The last index up to which the log is durable on this node. */
   public long durableIndex() {
-    return writes.durableIndex();
+    return state.writes.durableIndex();
   }
 
   /**
@@ -347,7 +294,7 @@ public final class RaftCore {
    * @return its term, 0 for index 0, -1 for an entry that is not there
    */
   public long termAt(long index) {
-    return log.termAt(index);
+    return state.log.termAt(index);
   }
 
   /**
@@ -358,12 +305,12 @@ public final class RaftCore {
    * @return whether it may be processed
    */
   public boolean accepts(Envelope envelope) {
-    return !cluster.isForeign(envelope) && cluster.admits(envelope);
+    return !state.cluster.isForeign(envelope) && state.cluster.admits(envelope);
   }
 
   /** Whether leadership is being transferred. */
   public boolean isTransferring() {
-    return role instanceof Leader leader && leader.transferTarget != null;
+    return role() instanceof Leader leader && leader.transferTarget != null;
   }
 
   /**
@@ -374,125 +321,6 @@ public final class RaftCore {
    * @return the envelope
    */
   public Envelope envelope(NodeId to, RaftMessage message) {
-    return cluster.envelope(to, message);
-  }
-
-  // ---- shared by the roles
-
-  private void onAppendResponse(Envelope envelope, AppendResponse response, long nowNanos) {
-    if (response.term() > term()) {
-      // Also for a learner or a node without a formation: it accepts entries only in a term that is
-      // not behind its own, and takes over its term only from messages of others.
-      becomeFollower(response.term(), null, nowNanos);
-    } else if (response.term() == term() && role instanceof Leader leader) {
-      leader.leading.onAppendResponse(envelope, response, nowNanos);
-    }
-  }
-
-  void becomeFollower(long newTerm, @Nullable NodeId leader, long nowNanos) {
-    if (newTerm > term()) {
-      setHardState(hardState.inTerm(newTerm));
-    }
-    if (role instanceof Leader leading) {
-      leading.reads.fail(reads);
-    }
-    setRole(new Follower(leader, hardStateWriteId));
-    resetElectionDeadline(nowNanos);
-  }
-
-  void becomeLeader(VoteTally tally, long nowNanos) {
-    if (log.membership() == null) {
-      setHardState(hardState.formedAs(new UUID(random.nextLong(), random.nextLong())));
-    }
-    setRole(new Leader(this, tally, nowNanos));
-  }
-
-  void heardFromLeader(long nowNanos) {
-    elections.heardFromLeader(nowNanos);
-  }
-
-  void setRole(Role newRole) {
-    role = newRole;
-    roleChanged = true;
-  }
-
-  void setHardState(HardState newState) {
-    if (!newState.equals(hardState)) {
-      hardState = newState;
-      hardStateChanged = true;
-      hardStateWriteId = writes.nextWriteId();
-    }
-  }
-
-  void advanceCommitTo(long index) {
-    Invariants.check(
-        index <= log.lastIndex(), "commit beyond the end of the log", index, log.lastIndex());
-    commitIndex = Math.max(commitIndex, index);
-  }
-
-  /** The write that stores all changes made so far. */
-  long changesWriteId() {
-    return hardStateChanged || log.hasChanges() ? writes.nextWriteId() : writes.lastWriteId();
-  }
-
-  /** Whether the current term, vote and formation are durable. */
-  boolean isHardStateDurable() {
-    return writes.isDurable(hardStateWriteId);
-  }
-
-  /** Sends a message as soon as all changes made so far are durable. */
-  void sendWhenDurable(NodeId to, RaftMessage message) {
-    sendWhenDurable(cluster.envelope(to, message));
-  }
-
-  private void sendWhenDurable(Envelope envelope) {
-    Send send = Send.of(envelope);
-    if (writes.isDurable(changesWriteId())) {
-      sends.add(send);
-    } else {
-      writes.hold(changesWriteId(), send);
-    }
-  }
-
-  /** Sends a response as soon as all changes made so far are durable. */
-  void replyWhenDurable(Envelope request, RaftMessage message) {
-    sendWhenDurable(cluster.reply(request, message));
-  }
-
-  void sendNow(NodeId to, RaftMessage message) {
-    sends.add(Send.of(cluster.envelope(to, message)));
-  }
-
-  void replyNow(Envelope request, RaftMessage message) {
-    sends.add(Send.of(cluster.reply(request, message)));
-  }
-
-  void sendAppend(Member to, AppendRequest message, Send.Entries entries, boolean behindEntries) {
-    sends.add(
-        new Send(cluster.envelope(to.node(), to.incarnation(), message), entries, behindEntries));
-  }
-
-  /** Gives the operator a notice: once per peer, or only once if it is about this node itself. */
-  void notice(Notice.Kind kind, NodeId peer) {
-    boolean aboutSelf = kind == Notice.Kind.AWAITING_READMISSION;
-    if (noticed.add(new Notice(kind, aboutSelf ? config.self() : peer))) {
-      notices.add(new Notice(kind, peer));
-    }
-  }
-
-  List<ReadGrant> readGrants() {
-    return reads;
-  }
-
-  void resetElectionDeadline(long nowNanos) {
-    electionDeadlineNanos = nowNanos + randomTimeout();
-  }
-
-  private long randomTimeout() {
-    return config.electionTimeoutNanos() + randomUpTo(config.electionTimeoutNanos());
-  }
-
-  private long randomUpTo(long bound) {
-    return random.nextLong(bound);
+    return state.cluster.envelope(to, message);
   }
 }

@@ -17,17 +17,17 @@ final class ReplicationTracker {
   /** Less than any number that a voter can have; its negation does not overflow. */
   private static final long NOTHING = -Long.MAX_VALUE;
 
-  private final RaftCore core;
+  private final RaftState state;
   private final TreeMap<NodeId, FollowerProgress> followers = new TreeMap<>();
 
-  ReplicationTracker(RaftCore core, VoteTally tally, long nowNanos) {
-    this.core = core;
-    long next = core.log.lastIndex() + 1;
-    long never = nowNanos - core.config.heartbeatNanos();
-    Membership membership = core.log.membership();
+  ReplicationTracker(RaftState state, VoteTally tally, long nowNanos) {
+    this.state = state;
+    long next = state.log.lastIndex() + 1;
+    long never = nowNanos - state.config.heartbeatNanos();
+    Membership membership = state.log.membership();
     List<Member> members = membership == null ? tally.members() : membership.voters();
     for (Member member : members) {
-      if (!member.node().equals(core.config.self())) {
+      if (!member.node().equals(state.config.self())) {
         followers.put(member.node(), new FollowerProgress(member, next, nowNanos, never));
       }
     }
@@ -45,7 +45,7 @@ final class ReplicationTracker {
    * The highest index that is durable on a quorum; this replica's own disk counts like any other.
    */
   long quorumMatchIndex() {
-    return quorum(core.writes.durableIndex(), FollowerProgress::matchIndex);
+    return quorum(state.writes.durableIndex(), FollowerProgress::matchIndex);
   }
 
   /** The highest request id that a quorum has answered. */
@@ -63,13 +63,13 @@ final class ReplicationTracker {
    * and one of the new voters must have reached it (§6).
    */
   private long quorum(long own, ToLongFunction<FollowerProgress> ofFollower) {
-    Membership membership = core.log.membership();
+    Membership membership = state.log.membership();
     if (membership == null) {
       return 0;
     }
     return membership.quorumMatch(
         member -> {
-          if (member.equals(core.cluster.self())) {
+          if (member.equals(state.cluster.self())) {
             return own;
           }
           FollowerProgress progress = followers.get(member.node());

@@ -18,32 +18,32 @@ final class StorageLag {
   /** The most election timeouts that a committed entry may take to become durable here. */
   private static final int MAX_ELECTION_TIMEOUTS = 4;
 
-  private final RaftCore core;
+  private final RaftState state;
 
   /** The commitIndex at {@link #sinceNanos}, which has to become durable here. */
   private long index;
 
   private long sinceNanos;
 
-  StorageLag(RaftCore core, long nowNanos) {
-    this.core = core;
+  StorageLag(RaftState state, long nowNanos) {
+    this.state = state;
     this.sinceNanos = nowNanos;
   }
 
   /** Whether the lag has reached its limit in bytes; the leader then accepts no more entries. */
   boolean isFull() {
-    long kept = Math.min(core.commitIndex(), core.writes.durableIndex());
-    return core.log.sizes().bytesAfter(kept)
-        >= MAX_BYTES_FACTOR * core.config.maxUncommittedBytes();
+    long kept = Math.min(state.commitIndex(), state.writes.durableIndex());
+    return state.log.sizes().bytesAfter(kept)
+        >= MAX_BYTES_FACTOR * state.config.maxUncommittedBytes();
   }
 
   /** Measures the lag, once per tick. Returns whether another node should lead. */
   boolean measure(long nowNanos) {
-    if (core.writes.durableIndex() >= index) {
-      index = core.commitIndex();
+    if (state.writes.durableIndex() >= index) {
+      index = state.commitIndex();
       sinceNanos = nowNanos;
     }
-    long patience = MAX_ELECTION_TIMEOUTS * core.config.electionTimeoutNanos();
+    long patience = MAX_ELECTION_TIMEOUTS * state.config.electionTimeoutNanos();
     return isFull() || nowNanos - sinceNanos >= patience;
   }
 }

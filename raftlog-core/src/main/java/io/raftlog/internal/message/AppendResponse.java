@@ -28,6 +28,35 @@ public record AppendResponse(
     boolean wantsCommit,
     boolean isDeferrable)
     implements RaftMessage {
+
+  /** The sender has the leader's log up to an index, durably. */
+  public static AppendResponse matched(
+      long term, long requestId, long index, boolean wantsCommit, boolean isIdle) {
+    return new AppendResponse(
+        term, requestId, true, index, 0, 0, 0, 0, wantsCommit, isIdle && !wantsCommit);
+  }
+
+  /** The sender lacks the entry before those of a request of its own term. */
+  public static AppendResponse conflict(
+      AppendRequest to, long index, long term, long first, boolean wantsCommit) {
+    return new AppendResponse(
+        to.term(),
+        to.requestId(),
+        false,
+        0,
+        to.prevIndex(),
+        index,
+        term,
+        first,
+        wantsCommit,
+        false);
+  }
+
+  /** The sender is in a later term than the request. */
+  public static AppendResponse newerTerm(long term, boolean wantsCommit) {
+    return new AppendResponse(term, 0, false, 0, 0, 0, 0, 0, wantsCommit, false);
+  }
+
   @Override
   public Kind kind() {
     return Kind.APPEND_RESPONSE;

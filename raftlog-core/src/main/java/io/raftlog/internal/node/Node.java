@@ -7,11 +7,11 @@ import io.raftlog.NodeId;
 import io.raftlog.RaftLog;
 import io.raftlog.internal.core.state.CoreConfig;
 import io.raftlog.internal.entry.LogSettings;
+import io.raftlog.internal.log.Journal;
 import io.raftlog.internal.port.Callbacks;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.port.ReplicaPorts;
 import io.raftlog.internal.replica.Replica;
-import io.raftlog.internal.replica.Replica.ReplicaJournal;
 import io.raftlog.internal.subscription.Subscriptions;
 import io.raftlog.internal.wire.WireCodec;
 import io.raftlog.spi.LogStorage;
@@ -160,8 +160,8 @@ public final class Node {
   }
 
   private void openLog(String logId, LogOptions options, UUID incarnation, long session) {
-    ReplicaJournal journal = new ReplicaJournal(loop::wakeUp);
-    LogStorage storage = config.storage().openLog(logId, journal.listener());
+    Journal journal = new Journal(loop::wakeUp);
+    LogStorage storage = config.storage().openLog(logId, journal);
     ReplicaPorts ports =
         new ReplicaPorts(
             config.transport()::send,

@@ -14,6 +14,7 @@ import io.raftlog.internal.log.CommittedRange;
 import io.raftlog.internal.log.LogApplier;
 import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.log.TailCache;
+import io.raftlog.internal.port.LoopTasks;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.port.ReplicaPorts;
 import io.raftlog.spi.StorageException;
@@ -45,7 +46,7 @@ final class CommittedRecords {
   private final TailCache cache;
   private final LogApplier applier;
   private final ReplicaPorts ports;
-  private final ReadQueue queue;
+  private final LoopTasks loop;
   private final StoredEntryCache cold;
 
   /**
@@ -66,12 +67,12 @@ final class CommittedRecords {
       TailCache cache,
       LogApplier applier,
       ReplicaPorts ports,
-      ReadQueue queue) {
+      LoopTasks loop) {
     this.config = config;
     this.cache = cache;
     this.applier = applier;
     this.ports = ports;
-    this.queue = queue;
+    this.loop = loop;
     this.cold = new StoredEntryCache(ports.memory().cold());
   }
 
@@ -261,7 +262,7 @@ final class CommittedRecords {
         storageReads.remove(waiting); // first, so that the caller gets this failure
       } finally {
         if (known == null) {
-          queue.failed(e);
+          loop.fail(e);
         }
       }
     }

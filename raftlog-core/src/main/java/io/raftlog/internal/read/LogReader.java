@@ -27,12 +27,12 @@ public final class LogReader {
   private final ReplicaConfig config;
   private final CommittedRecords records;
   private final ReadRounds rounds;
-  private final ReadQueue queue;
+  private final WaitingReads queue;
 
   /** Number of reads that wait, or are on their way to the loop. */
   private final AtomicInteger waiting = new AtomicInteger();
 
-  LogReader(ReplicaConfig config, CommittedRecords records, ReadRounds rounds, ReadQueue queue) {
+  LogReader(ReplicaConfig config, CommittedRecords records, ReadRounds rounds, WaitingReads queue) {
     this.config = config;
     this.records = records;
     this.rounds = rounds;

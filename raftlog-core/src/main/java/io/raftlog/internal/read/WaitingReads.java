@@ -6,6 +6,7 @@ import io.raftlog.internal.log.CommittedRange;
 import io.raftlog.internal.log.LogApplier;
 import io.raftlog.internal.log.TailCache;
 import io.raftlog.internal.port.Completions;
+import io.raftlog.internal.port.LoopTasks;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.port.ReplicaPorts;
 import java.util.Map;
@@ -27,6 +28,7 @@ public final class WaitingReads {
   private final CommittedRecords records;
   private final LogReader reader;
   private final Runnable wakeUp;
+  private final LoopTasks loop;
   private final TreeMap<Long, ReadGroup> byAwaitedEnd = new TreeMap<>();
   private final ReadDeadlines due = new ReadDeadlines();
 
@@ -35,7 +37,7 @@ public final class WaitingReads {
       ReplicaPorts ports,
       LogApplier applier,
       TailCache cache,
-      ReadQueue queue,
+      LoopTasks loop,
       ReadRounds rounds,
       Completions completions,
       AppendFailures failures) {
@@ -43,9 +45,10 @@ public final class WaitingReads {
     this.applier = applier;
     this.rounds = rounds;
     this.completions = completions;
+    this.loop = loop;
     this.wakeUp = ports.wakeUp();
-    this.records = new CommittedRecords(config, cache, applier, ports, queue);
-    this.reader = new LogReader(config, records, rounds, queue);
+    this.records = new CommittedRecords(config, cache, applier, ports, loop);
+    this.reader = new LogReader(config, records, rounds, this);
   }
 
   /** Accepts the callers' reads; any thread. */
@@ -53,7 +56,17 @@ public final class WaitingReads {
     return reader;
   }
 
-  public void add(WaitingRead read) {
+  /** Lets a read wait; any thread. */
+  void add(WaitingRead read) {
+    loop.always().execute(() -> enter(read));
+  }
+
+  private void enter(WaitingRead read) {
+    RaftLogException cause = records.closed();
+    if (cause != null) {
+      completions.fail(read.future, cause);
+      return;
+    }
     CommittedRange view = applier.view();
     if (read.needsConfirmation()) {
       rounds.add(read);
@@ -66,12 +79,15 @@ public final class WaitingReads {
     due.add(read);
   }
 
-  /** Removes a read whose caller has completed its future. */
-  public void abandon(WaitingRead read) {
-    if (!read.isOver()) {
-      leave(read);
-      due.ended(1);
-    }
+  /** Removes a read whose caller has completed its future; any thread. */
+  void abandon(WaitingRead read) {
+    loop.execute(
+        () -> {
+          if (!read.isOver()) {
+            leave(read);
+            due.ended(1);
+          }
+        });
   }
 
   private void leave(WaitingRead read) {
@@ -146,13 +162,5 @@ public final class WaitingReads {
       due.remove(left);
     }
     records.close(cause);
-  }
-
-  /** Refuses a read that came after {@link #close}. */
-  public void refuse(WaitingRead read) {
-    RaftLogException cause = records.closed();
-    if (cause != null) {
-      completions.fail(read.future, cause);
-    }
   }
 }

@@ -43,7 +43,7 @@ final class MessageIntake {
     this.reads = reads;
   }
 
-  void receive(Inbox.Received received, long nowNanos) {
+  void receive(Received received, long nowNanos) {
     Envelope envelope = received.envelope();
     switch (envelope.message().kind()) {
       case APPEND_REQUEST -> {
@@ -67,7 +67,7 @@ final class MessageIntake {
   }
 
   /** Handles a message that is not for the core. */
-  private void receiveOwn(Inbox.Received received, long nowNanos) {
+  private void receiveOwn(Received received, long nowNanos) {
     Envelope envelope = received.envelope();
     if (envelope.message() instanceof ForwardRequest request) {
       forwarded.onRequest(

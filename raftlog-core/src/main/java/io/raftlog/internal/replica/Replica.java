@@ -22,7 +22,7 @@ import io.raftlog.internal.log.ReplicaLogger;
 import io.raftlog.internal.log.TailCache;
 import io.raftlog.internal.message.Envelope;
 import io.raftlog.internal.port.Completions;
-import io.raftlog.internal.port.MessageSender;
+import io.raftlog.internal.port.LoopTasks;
 import io.raftlog.internal.port.ReadIds;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.port.ReplicaPorts;
@@ -31,7 +31,6 @@ import io.raftlog.internal.read.LogReader;
 import io.raftlog.internal.read.ReadRounds;
 import io.raftlog.internal.read.WaitingReads;
 import io.raftlog.internal.wire.WireCodec;
-import io.raftlog.spi.StorageListener;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +52,7 @@ public final class Replica {
   private final MessageIntake messages;
   private final RaftCore core;
   private final Inbox inbox;
+  private final LoopTasks loop;
   private final Journal journal;
   private final EntryTail tail;
   private final LogApplier applier;
@@ -75,8 +75,8 @@ public final class Replica {
 
   private boolean isFailureTold;
 
-  /** The event that is being handled. */
-  private Inbox.@Nullable Event inHand;
+  /** The time of the present round. */
+  private long roundNanos;
 
   private final StatusBoard status;
 
@@ -98,14 +98,10 @@ public final class Replica {
    * @throws io.raftlog.NodeStartException when the stored state cannot be read or trusted
    */
   public Replica(
-      ReplicaConfig config,
-      WireCodec codec,
-      ReplicaPorts ports,
-      ReplicaJournal journal,
-      long nowNanos) {
+      ReplicaConfig config, WireCodec codec, ReplicaPorts ports, Journal journal, long nowNanos) {
     this.config = config;
     this.ports = ports;
-    this.journal = journal.journal;
+    this.journal = journal;
     this.log = new ReplicaLogger(config, nowNanos);
     Recovery recovery = Recovery.from(config, ports.storage());
     Checkpoint checkpoint = recovery.checkpoint();
@@ -113,6 +109,7 @@ public final class Replica {
         new TailCache(config.cacheBytes(), ports.memory().newest(), checkpoint.appliedIndex() + 1);
     this.tail = new EntryTail(config, cache, ports.wallMillis(), log, checkpoint);
     this.inbox = new Inbox(ports.wakeUp());
+    this.loop = new LoopTasks(inbox, () -> failure == null && state != State.CLOSED, this::fail);
     this.completions = new Completions(ports.callbacks());
     this.accumulator = new AppendAccumulator(config, ports.memory(), ports.wakeUp());
     this.failures = new AppendFailures(config.logId(), config.core().members());
@@ -120,38 +117,23 @@ public final class Replica {
     this.applier = new LogApplier(tail, checkpoint, recovery.timeSteps());
     this.core = recovery.resume(config, tail, applier, pending, ports.random(), nowNanos);
     FollowerLags lags = new FollowerLags(core, tail, applier);
-    this.replicator = new Replicator(config, codec, ports, inbox, lags);
-    MessageSender outbound = (to, message, body) -> replicator.post(core, to, message, body);
+    this.replicator = new Replicator(config, codec, ports, loop, core, lags);
+
     this.dispatcher =
-        new AppendDispatcher(config, core, accumulator, pending, outbound, ports.wakeUp());
-    this.forwarded = new ForwardedAppends(outbound);
+        new AppendDispatcher(config, core, accumulator, pending, replicator, ports.wakeUp());
+    this.forwarded = new ForwardedAppends(replicator);
     ReadIds readIds = new ReadIds();
     this.leadership = new Leadership(core, tail, applier, readIds, config.maxInFlightBytes());
-    this.readRounds = new ReadRounds(config, core, readIds, completions, outbound);
+    this.readRounds = new ReadRounds(config, core, readIds, completions, replicator);
     this.reading =
-        new WaitingReads(config, ports, applier, cache, inbox, readRounds, completions, failures);
+        new WaitingReads(config, ports, applier, cache, loop, readRounds, completions, failures);
     this.messages =
         new MessageIntake(core, tail, pending, leadership, forwarded, dispatcher, readRounds);
     this.handover = new Handover(core, pending, accumulator);
-    this.checkpoints = new Checkpoints(config, ports.storage(), this.journal, applier, core);
-    this.status = new StatusBoard(core, applier, this.journal, lags, ports, nowNanos);
+    this.checkpoints = new Checkpoints(config, ports.storage(), journal, applier, core);
+    this.status = new StatusBoard(core, applier, journal, lags, ports, nowNanos);
     makeRoom(); // before the next log is recovered: replayed entries would add up
     log.recovered(recovery, applier.view().endOffset());
-  }
-
-  /** Listens to the storage. Made before the replica, since the storage is opened with it. */
-  public static final class ReplicaJournal {
-    private final Journal journal;
-
-    /** Makes a listener; {@code wakeUp} makes the loop run a round soon. */
-    public ReplicaJournal(Runnable wakeUp) {
-      journal = new Journal(wakeUp);
-    }
-
-    /** The listener to open the storage with. */
-    public StorageListener listener() {
-      return journal;
-    }
   }
 
   // ---- what any thread may call
@@ -182,17 +164,18 @@ public final class Replica {
    * @throws io.raftlog.internal.entry.MalformedEntryException when the body is malformed
    */
   public void receive(Envelope envelope, List<ByteBuffer> body) {
-    inbox.receive(envelope, body);
+    inbox.receive(
+        envelope, body, message -> loop.runIfRunning(() -> messages.receive(message, roundNanos)));
   }
 
   /** Queues the loss of a peer's connection for the loop; any thread. */
   public void disconnected(NodeId peer) {
-    inbox.disconnected(peer);
+    inbox.disconnected(peer, () -> loop.runIfRunning(() -> core.disconnected(peer, roundNanos)));
   }
 
   /** Begins to close; leadership is handed over first. Any thread; see {@link #isClosed}. */
   public void beginClose() {
-    inbox.add(new Inbox.CloseAsked());
+    loop.execute(() -> beginClose(roundNanos));
   }
 
   /** Whether the replica is closed, or has failed and all waiting calls with it. Loop thread. */
@@ -210,7 +193,6 @@ public final class Replica {
   public void doWork(long nowNanos) {
     try {
       if (isClosed()) {
-        refuseInbox();
         makeRoom();
       } else if (failure != null) {
         fail(failure);
@@ -223,6 +205,9 @@ public final class Replica {
       }
       fail(e);
       journal.stopped(ports.storage(), core.hardState(), e);
+    }
+    if (isClosed()) {
+      inbox.drain();
     }
     completions.flush();
   }
@@ -239,12 +224,10 @@ public final class Replica {
     if (durable > 0) {
       core.persisted(durable, nowNanos);
     }
-    inbox.beginRound();
-    for (inHand = inbox.pollInRound(); inHand != null; inHand = inbox.pollInRound()) {
-      handle(inHand, nowNanos);
-      if (failure != null) {
-        return;
-      }
+    roundNanos = nowNanos;
+    inbox.runRound();
+    if (failure != null) {
+      return;
     }
     core.tick(nowNanos);
     applier.applyTo(core.commitIndex(), pending);
@@ -270,18 +253,6 @@ public final class Replica {
     } else {
       tail.cache().evict(Math.min(applier.appliedIndex(), core.durableIndex()));
       core.tailStartsAt(tail.cache().fromIndex());
-    }
-  }
-
-  private void handle(Inbox.Event event, long nowNanos) {
-    switch (event.kind()) {
-      case RECEIVED -> messages.receive((Inbox.Received) event, nowNanos);
-      case CATCH_UP_READ -> replicator.sendCatchUp(((Inbox.CatchUpRead) event).catchUp(), core);
-      case READ_ASKED -> reading.add(((Inbox.ReadAsked) event).read());
-      case READ_ABANDONED -> reading.abandon(((Inbox.ReadAbandoned) event).read());
-      case DISCONNECTED -> core.disconnected(((Inbox.Disconnected) event).peer(), nowNanos);
-      case FAILED -> fail(((Inbox.Failed) event).cause());
-      case CLOSE_ASKED -> beginClose(nowNanos);
     }
   }
 
@@ -337,7 +308,7 @@ public final class Replica {
     RaftLogException closed = failures.closed();
     refuse(LogStatus.Role.CLOSED, closed, Optional.empty());
     pending.failClosed(closed);
-    refuseInbox();
+    completions.flush();
     state = State.CLOSED; // if memory runs out before this, the replica fails instead
     log.closed();
   }
@@ -350,7 +321,7 @@ public final class Replica {
     pending.failAll(
         append ->
             append.attempts == 0 ? refusal : failures.failed(RaftLogException.Fate.UNKNOWN, cause));
-    refuseInbox();
+    completions.flush();
     isFailureTold = true;
     log.failed(cause);
   }
@@ -360,18 +331,6 @@ public final class Replica {
     accumulator.close(refusal);
     reading.close(refusal);
     status.stopped(role, why);
-  }
-
-  /** Empties the inbox, and refuses the reads in it, which would otherwise never complete. */
-  private void refuseInbox() {
-    inHand = inHand == null ? inbox.poll() : inHand;
-    while (inHand != null) {
-      if (inHand instanceof Inbox.ReadAsked asked) {
-        reading.refuse(asked.read());
-      }
-      inHand = inbox.poll();
-    }
-    completions.flush();
   }
 
   /**

@@ -7,6 +7,8 @@ import io.raftlog.internal.log.EntryTail;
 import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.message.Envelope;
 import io.raftlog.internal.message.RaftMessage;
+import io.raftlog.internal.port.LoopTasks;
+import io.raftlog.internal.port.MessageSender;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.port.ReplicaPorts;
 import io.raftlog.internal.wire.WireCodec;
@@ -22,21 +24,28 @@ import org.jspecify.annotations.Nullable;
  * Sends the core's messages as frames, with their entries. Entries that are no longer in memory are
  * read from the storage, off the loop. Owned by the loop thread.
  */
-final class Replicator {
+final class Replicator implements MessageSender {
   private final String logId;
   private final WireCodec codec;
+  private final RaftCore core;
   private final ReplicaPorts ports;
-  private final Inbox inbox;
+  private final LoopTasks loop;
   private final int maxReadBytes;
   private final FollowerLags lags;
 
   Replicator(
-      ReplicaConfig config, WireCodec codec, ReplicaPorts ports, Inbox inbox, FollowerLags lags) {
+      ReplicaConfig config,
+      WireCodec codec,
+      ReplicaPorts ports,
+      LoopTasks loop,
+      RaftCore core,
+      FollowerLags lags) {
     this.logId = config.logId();
     this.maxReadBytes = config.core().maxAppendBytes();
     this.codec = codec;
     this.ports = ports;
-    this.inbox = inbox;
+    this.loop = loop;
+    this.core = core;
     this.lags = lags;
   }
 
@@ -95,9 +104,9 @@ final class Replicator {
       if (entries.isEmpty()) {
         throw StorageException.corrupted("the storage does not hold entry " + expected, null);
       }
-      inbox.readForFollower(new CatchUp(send, entries));
+      loop.execute(() -> sendCatchUp(new CatchUp(send, entries)));
     } catch (Throwable e) {
-      inbox.failed(e);
+      loop.fail(e);
     }
   }
 
@@ -114,7 +123,7 @@ final class Replicator {
    * term. A pending write may be about to replace entries in the storage, so only those that are in
    * the log now are sent.
    */
-  void sendCatchUp(CatchUp catchUp, RaftCore core) {
+  private void sendCatchUp(CatchUp catchUp) {
     lags.add(catchUp);
     Envelope envelope = catchUp.send().envelope();
     boolean stillLeads =
@@ -142,7 +151,8 @@ final class Replicator {
   }
 
   /** Sends a message of the replica, rather than of its core. */
-  void post(RaftCore core, NodeId to, RaftMessage message, List<ByteBuffer> body) {
+  @Override
+  public void send(NodeId to, RaftMessage message, List<ByteBuffer> body) {
     Frame.Priority priority = body.isEmpty() ? Frame.Priority.CONTROL : Frame.Priority.BULK;
     post(core.envelope(to, message), priority, body);
   }

@@ -14,6 +14,7 @@ import io.raftlog.internal.message.ForwardRequest;
 import io.raftlog.internal.message.RaftMessage;
 import io.raftlog.internal.message.TimeoutNow;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -25,6 +26,7 @@ class InboxTest {
 
   private final AtomicInteger wakeUps = new AtomicInteger();
   private final Inbox inbox = new Inbox(wakeUps::incrementAndGet);
+  private final ArrayDeque<Received> handled = new ArrayDeque<>();
 
   @Test
   void shouldDropMessagesBeyondItsBytesAndTakeThemAgainWhenThereIsRoom() {
@@ -32,15 +34,19 @@ class InboxTest {
     ByteBuffer large = draft(new byte[1 << 20]);
     long fitting = Inbox.MAX_BYTES / (large.remaining() + 256);
     for (int i = 0; i < fitting + 50; i++) {
-      inbox.receive(envelope(new ForwardRequest(1, 1, i + 1, 0)), List.of(large.duplicate()));
+      receive(envelope(new ForwardRequest(1, 1, i + 1, 0)), List.of(large.duplicate()));
     }
     // when
-    inbox.poll();
-    inbox.receive(envelope(new ForwardRequest(1, 1, 1000, 0)), List.of(large.duplicate()));
-    inbox.receive(envelope(new ForwardRequest(1, 1, 1001, 0)), List.of(large.duplicate()));
+    inbox.runRound();
+    int freed = handled.size();
+    handled.clear();
+    for (int i = 0; i <= freed; i++) {
+      receive(envelope(new ForwardRequest(1, 1, 1000 + i, 0)), List.of(large.duplicate()));
+    }
+
     // then
     int count = 0;
-    while (inbox.poll() != null) {
+    while (poll() != null) {
       count++;
     }
     assertThat(count).isEqualTo((int) fitting);
@@ -50,10 +56,10 @@ class InboxTest {
   void shouldDropMessagesWithoutABodyToo() {
     int sent = (int) (Inbox.MAX_BYTES / 256) + 1000;
     for (int i = 0; i < sent; i++) {
-      inbox.receive(envelope(new TimeoutNow(1)), List.of());
+      receive(envelope(new TimeoutNow(1)), List.of());
     }
     int count = 0;
-    while (inbox.poll() != null) {
+    while (poll() != null) {
       count++;
     }
     assertThat(count).isEqualTo(sent - 1000);
@@ -65,19 +71,17 @@ class InboxTest {
     for (int i = 0; i < 1000; i++) {
       assertThatThrownBy(
               () ->
-                  inbox.receive(
+                  receive(
                       envelope(new AppendRequest(1, 1, 0, 0, 0, false, List.of())),
                       List.of(garbage.duplicate())))
           .isInstanceOf(MalformedEntryException.class);
       assertThatThrownBy(
-              () ->
-                  inbox.receive(
-                      envelope(new ForwardRequest(1, 1, 1, 0)), List.of(garbage.duplicate())))
+              () -> receive(envelope(new ForwardRequest(1, 1, 1, 0)), List.of(garbage.duplicate())))
           .isInstanceOf(MalformedEntryException.class);
     }
-    inbox.receive(envelope(new TimeoutNow(1)), List.of());
-    assertThat(inbox.poll()).isInstanceOf(Inbox.Received.class);
-    assertThat(inbox.poll()).isNull();
+    receive(envelope(new TimeoutNow(1)), List.of());
+    assertThat(poll()).isInstanceOf(Received.class);
+    assertThat(poll()).isNull();
   }
 
   @Test
@@ -88,13 +92,12 @@ class InboxTest {
         continue; // an entry's header and nothing in it
       }
       ByteBuffer cut = whole.duplicate().limit(length).slice();
-      assertThatThrownBy(
-              () -> inbox.receive(envelope(new ForwardRequest(1, 1, 1, 0)), List.of(cut)))
+      assertThatThrownBy(() -> receive(envelope(new ForwardRequest(1, 1, 1, 0)), List.of(cut)))
           .as("%s of %s bytes", length, whole.remaining())
           .isInstanceOf(MalformedEntryException.class);
     }
-    inbox.receive(envelope(new ForwardRequest(1, 1, 1, 0)), List.of(whole));
-    assertThat(inbox.poll()).isNotNull();
+    receive(envelope(new ForwardRequest(1, 1, 1, 0)), List.of(whole));
+    assertThat(poll()).isNotNull();
   }
 
   @Test
@@ -104,11 +107,10 @@ class InboxTest {
       ByteBuffer damaged = ByteBuffer.allocate(whole.remaining()).put(whole.duplicate()).flip();
       int at = damaged.limit() - 1 - bit / 8;
       damaged.put(at, (byte) (damaged.get(at) ^ (1 << (bit % 8))));
-      assertThatThrownBy(
-              () -> inbox.receive(envelope(new ForwardRequest(1, 1, 1, 0)), List.of(damaged)))
+      assertThatThrownBy(() -> receive(envelope(new ForwardRequest(1, 1, 1, 0)), List.of(damaged)))
           .isInstanceOf(MalformedEntryException.class);
     }
-    assertThat(inbox.poll()).isNull();
+    assertThat(poll()).isNull();
   }
 
   @Test
@@ -118,8 +120,8 @@ class InboxTest {
     for (int at = 0; at <= whole.remaining(); at++) {
       ByteBuffer one = direct.slice(0, at);
       ByteBuffer other = direct.slice(at, whole.remaining() - at);
-      inbox.receive(envelope(new ForwardRequest(1, 1, 1, 0)), List.of(one, other));
-      Inbox.Received received = (Inbox.Received) inbox.poll();
+      receive(envelope(new ForwardRequest(1, 1, 1, 0)), List.of(one, other));
+      Received received = poll();
       assertThat(received.body()).isEqualTo(whole);
       assertThat(one.position()).isZero();
     }
@@ -129,46 +131,40 @@ class InboxTest {
   void shouldNotShareTheSendersBytesOfAForwardedBody() {
     ByteBuffer whole = draft(new byte[] {1, 2, 3, 4, 5});
     byte last = whole.get(whole.limit() - 1);
-    inbox.receive(envelope(new ForwardRequest(1, 1, 1, 0)), List.of(whole));
+    receive(envelope(new ForwardRequest(1, 1, 1, 0)), List.of(whole));
     whole.put(whole.limit() - 1, (byte) 77);
-    Inbox.Received received = (Inbox.Received) inbox.poll();
+    Received received = poll();
     assertThat(received.body().get(received.body().limit() - 1)).isEqualTo(last);
   }
 
   @Test
   void shouldEndARoundAlthoughMoreIsThereAndAskForAnother() {
     // given
-    int count = Inbox.MAX_EVENTS_OF_A_ROUND + 10;
+    AtomicInteger taken = new AtomicInteger();
+    int count = Inbox.MAX_TASKS_OF_A_ROUND + 10;
     for (int i = 0; i < count; i++) {
-      inbox.add(new Inbox.CloseAsked());
+      inbox.execute(taken::incrementAndGet);
     }
     int before = wakeUps.get();
     // when
-    inbox.beginRound();
-    int taken = 0;
-    while (inbox.pollInRound() != null) {
-      taken++;
-    }
+    inbox.runRound();
     // then
-    assertThat(taken).isEqualTo(Inbox.MAX_EVENTS_OF_A_ROUND);
+    assertThat(taken).hasValue(Inbox.MAX_TASKS_OF_A_ROUND);
     assertThat(wakeUps.get()).isEqualTo(before + 1);
-    inbox.beginRound();
-    while (inbox.pollInRound() != null) {
-      taken++;
-    }
-    assertThat(taken).isEqualTo(count);
+    inbox.runRound();
+    assertThat(taken).hasValue(count);
     assertThat(wakeUps.get()).isEqualTo(before + 1);
   }
 
   @Test
   void shouldNotWakeTheLoopForWhatCanBeDeferred() {
-    inbox.receive(envelope(new AppendRequest(1, 1, 5, 1, 5, true, List.of())), List.of());
+    receive(envelope(new AppendRequest(1, 1, 5, 1, 5, true, List.of())), List.of());
     assertThat(wakeUps).hasValue(0);
 
-    inbox.receive(envelope(new AppendRequest(1, 2, 5, 1, 5, false, List.of())), List.of());
+    receive(envelope(new AppendRequest(1, 2, 5, 1, 5, false, List.of())), List.of());
     assertThat(wakeUps).hasValue(1);
-    assertThat(inbox.poll()).isInstanceOf(Inbox.Received.class);
-    assertThat(inbox.poll()).isInstanceOf(Inbox.Received.class);
+    assertThat(poll()).isInstanceOf(Received.class);
+    assertThat(poll()).isInstanceOf(Received.class);
   }
 
   /**
@@ -179,46 +175,50 @@ class InboxTest {
     // given
     ByteBuffer large = draft(new byte[1 << 20]);
     for (int i = 0; i < 20; i++) {
-      inbox.receive(envelope(new ForwardRequest(1, 1, i + 1, 0)), List.of(large.duplicate()));
+      receive(envelope(new ForwardRequest(1, 1, i + 1, 0)), List.of(large.duplicate()));
     }
-    inbox.disconnected(new NodeId("n2"));
-    inbox.receive(envelope(new TimeoutNow(1)), List.of());
+    AtomicInteger beforeDisconnect = new AtomicInteger();
+    inbox.disconnected(new NodeId("n2"), () -> beforeDisconnect.set(handled.size()));
+    receive(envelope(new TimeoutNow(1)), List.of());
     // when
-    List<Inbox.Event.Kind> kinds = new ArrayList<>();
     List<Integer> rounds = new ArrayList<>();
-    while (kinds.size() < 22) {
-      inbox.beginRound();
-      int before = kinds.size();
-      for (Inbox.Event e = inbox.pollInRound(); e != null; e = inbox.pollInRound()) {
-        boolean isFirst = e instanceof Inbox.Received r && r.body().remaining() == 0;
-        assertThat(isFirst).isEqualTo(kinds.isEmpty());
-        kinds.add(e.kind());
-      }
-      rounds.add(kinds.size() - before);
+    while (beforeDisconnect.get() == 0) {
+      int before = handled.size();
+      inbox.runRound();
+      rounds.add(handled.size() - before);
     }
     // then: a few megabytes a round, and the end of a connection after what had come over it
-    assertThat(rounds).containsExactly(5, 4, 4, 4, 4, 1);
-    assertThat(kinds).last().isEqualTo(Inbox.Event.Kind.DISCONNECTED);
+    assertThat(rounds).containsExactly(5, 4, 4, 4, 4, 0);
+    assertThat(handled.element().envelope().message()).isInstanceOf(TimeoutNow.class);
+    assertThat(beforeDisconnect).hasValue(21);
   }
 
   @Test
   void shouldKeepTheOrderOfWhatLeadersSay() {
     // given
-    inbox.receive(envelope(new ForwardRequest(1, 1, 1, 0)), List.of(draft(new byte[1])));
-    inbox.receive(envelope(new AppendRequest(1, 1, 5, 1, 0, false, List.of())), List.of());
-    inbox.receive(envelope(new TimeoutNow(1)), List.of());
+    receive(envelope(new ForwardRequest(1, 1, 1, 0)), List.of(draft(new byte[1])));
+    receive(envelope(new AppendRequest(1, 1, 5, 1, 0, false, List.of())), List.of());
+    receive(envelope(new TimeoutNow(1)), List.of());
     // when
-    List<RaftMessage.Kind> kinds = new ArrayList<>();
-    inbox.beginRound();
-    for (Inbox.Event e = inbox.pollInRound(); e != null; e = inbox.pollInRound()) {
-      kinds.add(((Inbox.Received) e).envelope().message().kind());
-    }
+    inbox.runRound();
     // then
-    assertThat(kinds)
+    assertThat(handled)
+        .extracting(received -> received.envelope().message().kind())
         .containsExactly(
             RaftMessage.Kind.TIMEOUT_NOW,
             RaftMessage.Kind.FORWARD_REQUEST,
             RaftMessage.Kind.APPEND_REQUEST);
+  }
+
+  private void receive(Envelope envelope, List<ByteBuffer> body) {
+    inbox.receive(envelope, body, handled::add);
+  }
+
+  private Received poll() {
+    if (handled.isEmpty()) {
+      inbox.runRound();
+    }
+    return handled.poll();
   }
 
   private static ByteBuffer draft(byte[] payload) {

@@ -1,9 +1,9 @@
 package io.raftlog.internal.replica;
 
+import io.raftlog.internal.log.Journal;
 import io.raftlog.internal.port.Callbacks;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.port.ReplicaPorts;
-import io.raftlog.internal.replica.Replica.ReplicaJournal;
 import io.raftlog.internal.wire.WireCodec;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.LogStorage;
@@ -47,8 +47,8 @@ final class Replicas {
       Function<StorageListener, LogStorage> openedStorage,
       Callbacks callbacks,
       LongSupplier wallMillis) {
-    ReplicaJournal journal = new ReplicaJournal(() -> {});
-    LogStorage log = openedStorage.apply(journal.listener());
+    Journal journal = new Journal(() -> {});
+    LogStorage log = openedStorage.apply(journal);
     ReplicaPorts ports =
         new ReplicaPorts(
             (to, frame) -> {},

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.state.CoreConfig;
+import io.raftlog.internal.log.Journal;
 import io.raftlog.internal.port.Callbacks;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.port.ReplicaPorts;
-import io.raftlog.internal.replica.Replica.ReplicaJournal;
 import io.raftlog.internal.wire.WireCodec;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.Frame;
@@ -37,10 +37,10 @@ final class VirtualNodes {
     int rounds;
 
     private Loop(ReplicaConfig config) {
-      ReplicaJournal journal = new ReplicaJournal(this::wakeUp);
+      Journal journal = new Journal(this::wakeUp);
       MemoryStorage storage = new MemoryStorage();
       storage.open("cluster", config.core().self());
-      LogStorage log = storage.openLog(config.logId(), journal.listener());
+      LogStorage log = storage.openLog(config.logId(), journal);
       ReplicaPorts ports =
           new ReplicaPorts(
               (to, frame) -> send(to, frame),

@@ -5,13 +5,13 @@ import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.state.CoreConfig;
+import io.raftlog.internal.log.Journal;
 import io.raftlog.internal.message.Envelope;
 import io.raftlog.internal.port.Callbacks;
 import io.raftlog.internal.port.MemoryBudget;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.port.ReplicaPorts;
 import io.raftlog.internal.replica.Replica;
-import io.raftlog.internal.replica.Replica.ReplicaJournal;
 import io.raftlog.internal.subscription.Subscriptions;
 import io.raftlog.internal.wire.Addressed;
 import io.raftlog.internal.wire.WireCodec;
@@ -108,12 +108,12 @@ final class Life {
   }
 
   private void openLog(String logId) {
-    ReplicaJournal journal = new ReplicaJournal(this::wakeUp);
+    Journal journal = new Journal(this::wakeUp);
     Invariants rules = rules(logId);
     OpenLog storage =
         disk.open(
             logId,
-            journal.listener(),
+            journal,
             (log, write) -> {
               ObservedReplica replica = observed.get(logId);
               if (replica != null) {

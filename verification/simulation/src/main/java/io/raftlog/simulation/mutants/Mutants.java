@@ -12,14 +12,14 @@ public final class Mutants {
               "a vote is granted before it is durable",
               "persisting the vote failed, yet it was granted",
               "core/Elections.java",
-              "core.replyWhenDurable(envelope, new VoteResponse(core.term(), granted));",
-              "core.replyNow(envelope, new VoteResponse(core.term(), granted));"),
+              "state.outbox.replyWhenDurable(envelope, new VoteResponse(state.term(), granted));",
+              "state.outbox.replyNow(envelope, new VoteResponse(state.term(), granted));"),
           Mutant.of(
               "a candidate requests votes before its own vote is durable",
               "RequestVote sent before the own vote was durable",
               "core/Elections.java",
-              "core.sendWhenDurable(peer, request);",
-              "core.sendNow(peer, request);"),
+              "state.outbox.sendWhenDurable(peer, request);",
+              "state.outbox.sendNow(peer, request);"),
           Mutant.of(
                   "a restart loses the vote",
                   "metadata short or zeroed: the vote is gone after a restart",
@@ -37,15 +37,15 @@ public final class Mutants {
                   "a candidate with a shorter log gets votes",
                   "an isolated node with a higher term and a shorter log",
                   "core/Elections.java",
-                  "lastIndex >= core.log.lastIndex()",
+                  "lastIndex >= state.log.lastIndex()",
                   "lastIndex >= 0")
               .andIsSlow(),
           Mutant.of(
                   "two candidates get a vote in one term",
                   "two candidates in lock-step, both with a majority",
                   "core/Elections.java",
-                  "(votedFor == null ? core.role().leader() == null : votedForThis(envelope, votedFor))",
-                  "(core.role().leader() == null)")
+                  "(votedFor == null ? state.role().leader() == null : votedForThis(envelope, votedFor))",
+                  "(state.role().leader() == null)")
               .and(
                   "core/state/HardState.java",
                   "votedFor == null || votedFor.equals(candidate)",
@@ -70,7 +70,7 @@ public final class Mutants {
                   "a formation is sent before it is durable",
                   "messages before the log was open",
                   "core/LeaderLogic.java",
-                  "return formation != null && core.writes.durableIndex() < Math.max(1, leader.firstIndex);",
+                  "return formation != null && state.writes.durableIndex() < Math.max(1, leader.firstIndex);",
                   "return false;")
               .andIsSlow(),
           Mutant.of(
@@ -84,7 +84,7 @@ public final class Mutants {
               "entries are acknowledged before they are durable",
               "acknowledged before durable",
               "core/FollowerLogic.java",
-              "Math.min(follower.verifiedIndex, core.writes.durableIndex())",
+              "Math.min(follower.verifiedIndex, state.writes.durableIndex())",
               "follower.verifiedIndex"),
           Mutant.of(
                   "a heartbeat acknowledges more than it verified",
@@ -97,33 +97,33 @@ public final class Mutants {
                   "a follower commits beyond what was verified",
                   "a follower committed to the leader's commit, not to the verified index",
                   "core/FollowerLogic.java",
-                  "core.advanceCommitTo(Math.min(request.commitIndex(), verified));",
-                  "core.advanceCommitTo(Math.min(request.commitIndex(), log.lastIndex()));")
+                  "state.advanceCommitTo(Math.min(request.commitIndex(), verified));",
+                  "state.advanceCommitTo(Math.min(request.commitIndex(), log.lastIndex()));")
               .andIsSlow(),
           Mutant.of(
               "entries of old terms are committed by counting",
               "old terms were committed by counting (figure 8)",
               "core/LeaderLogic.java",
-              "index > core.commitIndex() && core.log.termAt(index) == core.term()",
-              "index > core.commitIndex()"),
+              "index > state.commitIndex() && state.log.termAt(index) == state.term()",
+              "index > state.commitIndex()"),
           Mutant.of(
               "a leader commits what only its own disk has",
               "committed without a majority",
               "core/ReplicationTracker.java",
-              "return quorum(core.writes.durableIndex(), FollowerProgress::matchIndex);",
-              "return core.writes.durableIndex();"),
+              "return quorum(state.writes.durableIndex(), FollowerProgress::matchIndex);",
+              "return state.writes.durableIndex();"),
           Mutant.of(
               "the leader counts its own write before it is durable",
               "the leader counted itself before its own fsync",
               "core/ReplicationTracker.java",
-              "quorum(core.writes.durableIndex(), FollowerProgress::matchIndex)",
-              "quorum(core.log.lastIndex(), FollowerProgress::matchIndex)"),
+              "quorum(state.writes.durableIndex(), FollowerProgress::matchIndex)",
+              "quorum(state.log.lastIndex(), FollowerProgress::matchIndex)"),
           Mutant.of(
                   "a follower truncates its log without a conflict",
                   "truncation below commit: delete after prev without a conflict",
                   "core/FollowerLogic.java",
-                  "if (ownTerm == entry.term() || (ownTerm < 0 && entry.index() <= core.commitIndex())) {",
-                  "if (entry.index() <= core.commitIndex()) {")
+                  "if (ownTerm == entry.term() || (ownTerm < 0 && entry.index() <= state.commitIndex())) {",
+                  "if (entry.index() <= state.commitIndex()) {")
               .andIsSlow(),
           Mutant.of(
                   "conflicting entries are not removed",
@@ -143,23 +143,23 @@ public final class Mutants {
                   "answers to an earlier term's requests are accepted",
                   "a stale reply was accepted",
                   "core/RaftCore.java",
-                  "} else if (response.term() == term() && role instanceof Leader leader) {",
-                  "} else if (role instanceof Leader leader) {")
+                  "} else if (response.term() == term() && role() instanceof Leader leader) {",
+                  "} else if (role() instanceof Leader leader) {")
               .and(
                   "core/FollowerLogic.java",
-                  "new AppendResponse(core.term(), 0, false,",
-                  "new AppendResponse(core.term(), request.requestId(), false,")
+                  "AppendResponse.newerTerm(state.term(), wantsCommit)",
+                  "new AppendResponse(state.term(), request.requestId(), false, 0, 0, 0, 0, 0, wantsCommit, false)")
               .andIsSlow(),
           Mutant.of(
                   "an old leader's entries are accepted after a term change",
                   "an old leader's delayed append was accepted after a term change",
                   "core/FollowerLogic.java",
-                  "if (request.term() < core.term()) {",
-                  "if (request.term() < core.term() - 1) {")
+                  "if (request.term() < state.term()) {",
+                  "if (request.term() < state.term() - 1) {")
               .and(
                   "core/FollowerLogic.java",
-                  "term > core.term() || core.role().kind() != Role.Kind.LEADER,",
-                  "core.role().kind() != Role.Kind.LEADER,")
+                  "term > state.term() || state.role().kind() != Role.Kind.LEADER,",
+                  "state.role().kind() != Role.Kind.LEADER,")
               .andIsSlow(),
           Mutant.of(
                   "a lost probe is never sent again",
@@ -185,8 +185,8 @@ public final class Mutants {
                   "a membership is changed before an entry of the term is committed",
                   "a membership change before the term's first commit",
                   "core/LeaderLogic.java",
-                  "Math.max(leader.firstIndex, core.log.membershipIndex())",
-                  "core.log.membershipIndex()")
+                  "Math.max(leader.firstIndex, state.log.membershipIndex())",
+                  "state.log.membershipIndex()")
               .andIsSlow(),
           // Reads
           Mutant.of(

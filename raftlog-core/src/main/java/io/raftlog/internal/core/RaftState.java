@@ -1,0 +1,162 @@
+package io.raftlog.internal.core;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.core.state.CoreConfig;
+import io.raftlog.internal.core.state.EntryLog;
+import io.raftlog.internal.core.state.HardState;
+import io.raftlog.internal.core.state.Invariants;
+import io.raftlog.internal.core.state.Recovered;
+import java.util.UUID;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** The state that all roles share (figure 2), and the changes of role. Owned by the loop thread. */
+final class RaftState {
+  final CoreConfig config;
+  final EntryLog log;
+  final PendingWrites writes;
+  final PeerRecognition cluster;
+  final RandomGenerator random;
+  final Outbox outbox = new Outbox(this);
+  long electionDeadlineNanos;
+
+  private HardState hardState;
+  private boolean hardStateChanged;
+
+  /** The write that makes the hard state durable. */
+  private long hardStateWriteId;
+
+  private Role role = new Follower(null, 0);
+  private long commitIndex;
+
+  /** When this term's leader last sent a message; valid if {@link #leaderContactKnown}. */
+  private long leaderContactNanos;
+
+  private boolean leaderContactKnown;
+
+  RaftState(CoreConfig config, Recovered recovered, RandomGenerator random) {
+    this.config = config;
+    this.random = random;
+    this.hardState = recovered.hardState();
+    this.log = new EntryLog(recovered);
+    this.writes = new PendingWrites(recovered.lastIndex());
+    this.commitIndex = recovered.commitIndex();
+    Invariants.check(
+        commitIndex <= log.lastIndex(),
+        "the log ends before what was committed",
+        log.lastIndex(),
+        commitIndex);
+    Invariants.check(
+        hardState.term() >= log.lastTerm(),
+        "the stored term is older than the log",
+        hardState.term(),
+        log.lastTerm());
+    this.cluster = new PeerRecognition(this);
+  }
+
+  long term() {
+    return hardState.term();
+  }
+
+  HardState hardState() {
+    return hardState;
+  }
+
+  Role role() {
+    return role;
+  }
+
+  long commitIndex() {
+    return commitIndex;
+  }
+
+  void becomeFollower(long newTerm, @Nullable NodeId leader, long nowNanos) {
+    if (newTerm > term()) {
+      setHardState(hardState.inTerm(newTerm));
+    }
+    if (role instanceof Leader leading) {
+      leading.reads.fail(outbox.readGrants());
+    }
+    setRole(new Follower(leader, hardStateWriteId));
+    resetElectionDeadline(nowNanos);
+  }
+
+  void becomeLeader(VoteTally tally, long nowNanos) {
+    if (log.membership() == null) {
+      setHardState(hardState.formedAs(new UUID(random.nextLong(), random.nextLong())));
+    }
+    setRole(new Leader(this, tally, nowNanos));
+  }
+
+  void setRole(Role newRole) {
+    role = newRole;
+    outbox.roleChanged();
+  }
+
+  void setHardState(HardState newState) {
+    if (!newState.equals(hardState)) {
+      hardState = newState;
+      hardStateChanged = true;
+      hardStateWriteId = writes.nextWriteId();
+    }
+  }
+
+  void advanceCommitTo(long index) {
+    Invariants.check(
+        index <= log.lastIndex(), "commit beyond the end of the log", index, log.lastIndex());
+    commitIndex = Math.max(commitIndex, index);
+  }
+
+  /** The write that stores all changes made so far. */
+  long changesWriteId() {
+    return hardStateChanged || log.hasChanges() ? writes.nextWriteId() : writes.lastWriteId();
+  }
+
+  /** Whether the current term, vote and formation are durable. */
+  boolean isHardStateDurable() {
+    return writes.isDurable(hardStateWriteId);
+  }
+
+  void resetElectionDeadline(long nowNanos) {
+    long timeout = config.electionTimeoutNanos();
+    electionDeadlineNanos = nowNanos + timeout + random.nextLong(timeout);
+  }
+
+  void heardFromLeader(long nowNanos) {
+    leaderContactNanos = nowNanos;
+    leaderContactKnown = true;
+    resetElectionDeadline(nowNanos);
+  }
+
+  void forgetLeaderContact() {
+    leaderContactKnown = false;
+  }
+
+  /**
+   * Whether this replica leads, or has recently heard from its leader. Then it does not help to
+   * elect another one (thesis §4.2.3). Check-quorum makes this safe: a leader without a quorum
+   * steps down.
+   */
+  boolean leaderIsAlive(long nowNanos) {
+    return switch (role.kind()) {
+      case LEADER -> true;
+      case FOLLOWER ->
+          role.leader() != null
+              && leaderContactKnown
+              && nowNanos - leaderContactNanos < config.electionTimeoutNanos();
+      case PRE_CANDIDATE, CANDIDATE -> false;
+    };
+  }
+
+  /** The write that stores the changes since the last call; null if there are none. */
+  Effects.@Nullable Write takeWrite() {
+    if (!hardStateChanged && !log.hasChanges()) {
+      return null;
+    }
+    hardStateChanged = false;
+    EntryLog.LogChange change = log.takeChange();
+    long writeId = writes.add(log.lastIndex());
+    return new Effects.Write(
+        writeId, hardState, change.truncateFrom(), change.fromIndex(), change.toIndex());
+  }
+}
