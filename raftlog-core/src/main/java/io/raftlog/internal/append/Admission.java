@@ -48,14 +48,6 @@ public final class Admission {
    */
   public record Answer(boolean accepted, boolean complete, List<Verdict> verdicts) {
     static final Answer SEND_AGAIN = new Answer(false, true, List.of());
-
-    static Answer whole(List<Verdict> verdicts) {
-      return new Answer(true, true, verdicts);
-    }
-
-    static Answer withMoreToCome(List<Verdict> verdicts) {
-      return new Answer(true, false, verdicts);
-    }
   }
 
   private record Parked(Origin origin, ByteBuffer draft, List<Verdict> verdicts, long afterIndex) {}
@@ -120,7 +112,6 @@ public final class Admission {
    *
    * @param draft an entry whose header is empty. If all of it is next, the draft itself becomes the
    *     entry, so its records must not change any more
-   * @param origin the sender of the batch
    */
   Answer admit(ByteBuffer draft, Origin origin) {
     return decide(draft, origin, new ArrayList<>(), false);
@@ -138,24 +129,14 @@ public final class Admission {
       return null;
     }
     parkedBytes -= waiting.draft().remaining();
-    int told = waiting.verdicts().size();
+
     List<Verdict> verdicts = new ArrayList<>(waiting.verdicts());
     Answer answer = decide(waiting.draft(), waiting.origin(), verdicts, true);
-    return new Confirmed(waiting.origin(), answer, told);
+    return new Confirmed(waiting.origin(), answer);
   }
 
-  /**
-   * The answer to appends that were parked.
-   *
-   * @param origin the sender of the appends
-   * @param answer the answer, which repeats the verdicts of the one before
-   * @param told how many of its verdicts were in the one before
-   */
-  public record Confirmed(Origin origin, Answer answer, int told) {
-    List<Verdict> newVerdicts() {
-      return answer.verdicts().subList(told, answer.verdicts().size());
-    }
-  }
+  /** The answer to appends that were parked, and their sender. */
+  public record Confirmed(Origin origin, Answer answer) {}
 
   /**
    * Whether appends of a node would be accepted now. Half of the bytes that may be uncommitted is
@@ -209,11 +190,11 @@ public final class Admission {
     }
     EntryDraft toPark = batch.toPark();
     if (toPark == null) {
-      return Answer.whole(verdicts);
+      return new Answer(true, true, verdicts);
     }
     // If there is no room to park them, the origin sends all again, and finds what was appended.
     return park(toPark, origin, verdicts, batch.isTooEarly())
-        ? Answer.withMoreToCome(verdicts)
+        ? new Answer(true, false, verdicts)
         : Answer.SEND_AGAIN;
   }
 
@@ -224,7 +205,9 @@ public final class Admission {
       return false;
     }
     parkedBytes += refused.length();
-    Parked waiting = new Parked(origin, refused.finish(), verdicts, core.nextIndex() - 1);
+    // This node gets its verdicts at once. Another node gets one answer, when that is complete.
+    List<Verdict> unsent = origin.node().equals(core.config().self()) ? List.of() : verdicts;
+    Parked waiting = new Parked(origin, refused.finish(), unsent, core.nextIndex() - 1);
     // In the order of arrival: the decision on one batch may make another one next.
     if (untilCommitted || !awaitingCommit.isEmpty()) {
       awaitingCommit.add(waiting);

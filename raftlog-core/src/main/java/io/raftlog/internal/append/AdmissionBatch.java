@@ -54,9 +54,7 @@ final class AdmissionBatch {
    *
    * @param tables the committed tables with all of this leader's entries; accepted appends are
    *     added
-   * @param committed the committed tables
    * @param draft an entry whose header is empty
-   * @param origin the sender of the draft
    * @param verdicts gets the verdicts on appends that are not simply accepted
    * @param mayRefuse whether a quorum has confirmed this leader since the draft was first checked;
    *     if not, appends that must be refused are to be parked

@@ -41,8 +41,8 @@ public final class AppendAccumulator {
   /** Guarded by the lock; the last one is open. */
   private final ArrayDeque<AppendBatch> batches = new ArrayDeque<>();
 
-  /** Guarded by the lock; why no appends are accepted any more. */
-  private @Nullable RaftLogException closed;
+  /** Changed under the lock; why no appends are accepted any more. */
+  private volatile @Nullable RaftLogException closed;
 
   /**
    * Buffer of the previous batch, reused by the next: one array is filled while the other one is
@@ -86,7 +86,7 @@ public final class AppendAccumulator {
       long bytes, Function<AppendBatch, CompletableFuture<T>> append) {
     BackpressureException refused = reserve(bytes);
     if (refused != null) {
-      RaftLogException over = closed();
+      RaftLogException over = closed;
       return CompletableFuture.failedFuture(over == null ? refused : over);
     }
     @Nullable CompletableFuture<T> future = null;
@@ -122,15 +122,6 @@ public final class AppendAccumulator {
       batches.add(open);
     }
     return open;
-  }
-
-  private @Nullable RaftLogException closed() {
-    lock.lock();
-    try {
-      return closed;
-    } finally {
-      lock.unlock();
-    }
   }
 
   private @Nullable BackpressureException reserve(long bytes) {

@@ -15,19 +15,29 @@ import org.jspecify.annotations.Nullable;
 /**
  * An append, or a control run, that was called on this node and has no outcome yet. Made by the
  * caller's thread, from then on owned by the loop thread.
- *
- * <p>Two sources say what happens to it, in either order and each several times: the present leader
- * answers the request that it was sent with ({@link #answered} or {@link #refusal}, reset when it
- * must be sent again), and the committed tables have its result ({@link #found}, for good). It
- * ends, and is {@link #removed},
- *
- * <ul>
- *   <li>with the result from the tables: when it is found and answered, or found by the time it
- *       would fail;
- *   <li>with a failure: when it is refused, its deadline passes, or the replica stops.
- * </ul>
  */
 public abstract sealed class PendingAppend {
+  /**
+   * An append waits for two events, which come in either order: the leader answers its request, and
+   * the committed tables get its result. Sending it again takes the answer back.
+   *
+   * <pre>
+   * OPEN  -- answer --> ANSWERED
+   *   | result            | result
+   * FOUND -- answer --> READY -- earlier calls of its subject have ended --> ENDED
+   * </pre>
+   *
+   * A refusal, the deadline or the replica's stop ends it in any state: with its result if it has
+   * one, otherwise with a failure.
+   */
+  enum State {
+    OPEN,
+    ANSWERED,
+    FOUND,
+    READY,
+    ENDED
+  }
+
   /** The sequences of some consecutive records of a producer. */
   record Span(long firstSequence, int count) {
     static Span of(Verdict verdict) {
@@ -52,20 +62,13 @@ public abstract sealed class PendingAppend {
   /** The request with which it was last handed on. */
   long requestId;
 
-  /** Whether the leader has answered that request. */
-  boolean answered;
+  private State state = State.OPEN;
 
   /** Why the leader refuses it, from its verdict on that request; null if it does not. */
   @Nullable Verdict refusal;
 
   /** Whether it was in the log before it was first sent. */
   boolean duplicate;
-
-  /** Whether the committed tables have its result. */
-  boolean found;
-
-  /** Whether it has its outcome. */
-  boolean removed;
 
   /** The next and previous one in the order of the calls. */
   @Nullable PendingAppend next;
@@ -77,11 +80,36 @@ public abstract sealed class PendingAppend {
     this.reservedBytes = reservedBytes;
   }
 
+  State state() {
+    return state;
+  }
+
+  /** Whether it still waits for its result in the committed tables. */
+  boolean isMissing() {
+    return state == State.OPEN || state == State.ANSWERED;
+  }
+
   /** Notes that it is handed to a leader, whose answer is to come. */
   void handedOn(long withRequest) {
     attempts++;
     requestId = withRequest;
-    answered = false;
+    state = isMissing() ? State.OPEN : State.FOUND;
+  }
+
+  /** Notes that the leader has answered, or that no answer is needed. It must not have ended. */
+  void answered() {
+    state = isMissing() ? State.ANSWERED : State.READY;
+  }
+
+  /** Looks for its result in the committed tables, if that is missing. */
+  void lookUp(ReplicatedTables committed) {
+    if (isMissing() && takeResult(committed)) {
+      state = state == State.ANSWERED ? State.READY : State.FOUND;
+    }
+  }
+
+  void end() {
+    state = State.ENDED;
   }
 
   /** The caller's future. */
@@ -92,11 +120,8 @@ public abstract sealed class PendingAppend {
 
   abstract void encodeInto(EntryDraft draft);
 
-  /**
-   * Looks for its result in the committed tables, and keeps it. To be called until it is {@link
-   * #found}.
-   */
-  abstract void lookUp(ReplicatedTables committed);
+  /** Keeps its result from the committed tables; returns false if they have none. */
+  abstract boolean takeResult(ReplicatedTables committed);
 
   /** An append of records. */
   static final class Records extends PendingAppend {
@@ -168,15 +193,13 @@ public abstract sealed class PendingAppend {
     }
 
     @Override
-    void lookUp(ReplicatedTables committed) {
+    boolean takeResult(ReplicatedTables committed) {
       Check said = committed.producers().check(producer, registration, firstSequence, payloadCrcs);
       switch (said.kind()) {
-        case DUPLICATE, REUSED, FENCED -> {
-          check = said;
-          found = true;
-        }
+        case DUPLICATE, REUSED, FENCED -> check = said;
         case NEXT, GAP, UNKNOWN_PRODUCER -> {}
       }
+      return check != null;
     }
 
     @Override
@@ -214,9 +237,9 @@ public abstract sealed class PendingAppend {
     }
 
     @Override
-    void lookUp(ReplicatedTables committed) {
+    boolean takeResult(ReplicatedTables committed) {
       outcome = committed.outcome(run);
-      found = outcome != null;
+      return outcome != null;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.raftlog.internal.append;
 
 import io.raftlog.AppendResult;
 import io.raftlog.RaftLogException;
+import io.raftlog.internal.append.PendingAppend.State;
 import io.raftlog.internal.entry.EntryLayout;
 import io.raftlog.internal.entry.ProducerId;
 import io.raftlog.internal.entry.Subject;
@@ -74,9 +75,9 @@ public final class PendingAppends implements CommitListener {
     if (first) {
       calls.find();
     }
-    if (append.found) {
+    if (!append.isMissing()) {
       append.duplicate = true;
-      append.answered = true;
+      append.answered();
       settle(append.subject);
     }
   }
@@ -86,7 +87,6 @@ public final class PendingAppends implements CommitListener {
    *
    * @param enoughBytes no more is taken once the batches have this many bytes
    * @param deadlineNanos when the appends fail if they have no outcome by then
-   * @return the batches taken
    */
   List<AppendBatch> takeIn(long enoughBytes, long deadlineNanos) {
     accumulator.takeInto(arriving, enoughBytes);
@@ -122,8 +122,8 @@ public final class PendingAppends implements CommitListener {
     Set<Subject> found = new LinkedHashSet<>();
     for (PendingAppend append = order.first(); append != null; append = append.next) {
       append.refusal = null;
-      if (append.found) {
-        append.answered = true;
+      if (!append.isMissing()) {
+        append.answered();
         found.add(append.subject);
       }
     }
@@ -147,8 +147,8 @@ public final class PendingAppends implements CommitListener {
     while (next != null
         && taken.size() < AppendBatch.MAX_APPENDS
         && (taken.isEmpty() || bytes + next.reservedBytes <= maxBytes)) {
-      if (next.found) {
-        next.answered = true;
+      if (!next.isMissing()) {
+        next.answered();
         found.add(next.subject);
       } else {
         bytes += next.reservedBytes;
@@ -158,7 +158,7 @@ public final class PendingAppends implements CommitListener {
       next = next.next;
     }
     found.forEach(this::settle);
-    taken.removeIf(append -> append.removed);
+    taken.removeIf(append -> append.state() == State.ENDED);
     return taken;
   }
 
@@ -170,7 +170,7 @@ public final class PendingAppends implements CommitListener {
    */
   boolean sendAsTheyAre(List<PendingAppend> batch) {
     boolean isNext = !batch.isEmpty() && order.firstUnsent() == batch.get(0);
-    if (!isNext || batch.stream().anyMatch(append -> append.found)) {
+    if (!isNext || batch.stream().anyMatch(append -> !append.isMissing())) {
       return false;
     }
     order.sentUpTo(batch.get(batch.size() - 1));
@@ -209,7 +209,7 @@ public final class PendingAppends implements CommitListener {
     }
     calls.find();
     PendingAppend head = calls.first();
-    while (head != null && head.answered && head.found) {
+    while (head != null && head.state() == State.READY) {
       complete(head);
       head = calls.first();
     }
@@ -241,7 +241,7 @@ public final class PendingAppends implements CommitListener {
   private <T> void complete(PendingAppend append, CompletableFuture<T> future, T outcome) {
     completions.add(
         () -> {
-          release(append);
+          accumulator.release(append.reservedBytes); // first: a callback may append again
           future.complete(outcome);
         });
     remove(append);
@@ -250,17 +250,10 @@ public final class PendingAppends implements CommitListener {
   private void fail(PendingAppend append, RaftLogException cause) {
     completions.add(
         () -> {
-          release(append);
+          accumulator.release(append.reservedBytes);
           append.future().completeExceptionally(cause);
         });
     remove(append);
-  }
-
-  /**
-   * Frees the append's bytes just before its future completes: the caller may then append again.
-   */
-  private void release(PendingAppend append) {
-    accumulator.release(append.reservedBytes);
   }
 
   /** Marks the appends of a request as answered, when the leader's verdicts have been applied. */
@@ -268,8 +261,8 @@ public final class PendingAppends implements CommitListener {
     Set<Subject> subjects = new LinkedHashSet<>();
     Subject last = null;
     for (PendingAppend append : appends) {
-      if (!append.removed && append.requestId == requestId) {
-        append.answered = true;
+      if (append.state() != State.ENDED && append.requestId == requestId) {
+        append.answered();
         if (!append.subject.equals(last)) {
           last = append.subject;
           subjects.add(last);
@@ -296,7 +289,7 @@ public final class PendingAppends implements CommitListener {
       if (calls != null) {
         noteDuplicates(calls, entry.getValue(), requestId);
         decided &= refuse(calls, entry.getValue(), requestId);
-        if (!tellRefused(entry.getKey())) {
+        if (!failRefused(entry.getKey())) {
           refused.add(entry.getKey());
         }
         settle(entry.getKey());
@@ -355,7 +348,7 @@ public final class PendingAppends implements CommitListener {
   }
 
   /** Fails the first calls of a subject that were refused; returns false if one must wait. */
-  private boolean tellRefused(Subject subject) {
+  private boolean failRefused(Subject subject) {
     PendingAppend head = head(subject);
     while (head != null && head.refusal != null) {
       if (isEarly(head, head.refusal)) {
@@ -390,7 +383,7 @@ public final class PendingAppends implements CommitListener {
     appliedIndex = index;
     if (more && !refused.isEmpty()) {
       for (Subject subject : List.copyOf(refused)) {
-        if (tellRefused(subject)) {
+        if (failRefused(subject)) {
           refused.remove(subject);
         }
         settle(subject);
@@ -413,10 +406,10 @@ public final class PendingAppends implements CommitListener {
    * otherwise with the failure.
    */
   private void endWithout(PendingAppend append, RaftLogException cause) {
-    if (append.found) {
-      complete(append);
-    } else {
+    if (append.isMissing()) {
       fail(append, cause);
+    } else {
+      complete(append);
     }
   }
 
@@ -431,7 +424,7 @@ public final class PendingAppends implements CommitListener {
     accumulator.takeInto(arriving, Long.MAX_VALUE);
     for (AppendBatch batch : arriving) {
       for (PendingAppend append : batch.appends()) {
-        if (!append.removed) {
+        if (append.state() != State.ENDED) {
           fail(append, cause.apply(append));
         }
       }
@@ -457,6 +450,6 @@ public final class PendingAppends implements CommitListener {
         refused.remove(append.subject);
       }
     }
-    append.removed = true;
+    append.end();
   }
 }

@@ -2,6 +2,7 @@ package io.raftlog.internal.append;
 
 import io.raftlog.internal.append.PendingAppend.Control;
 import io.raftlog.internal.append.PendingAppend.Records;
+import io.raftlog.internal.append.PendingAppend.State;
 import io.raftlog.internal.entry.ProducerId;
 import io.raftlog.internal.entry.Subject;
 import io.raftlog.internal.log.ReplicatedTables;
@@ -55,7 +56,7 @@ final class SubjectCalls implements Iterable<PendingAppend> {
     calls.add(call);
     addMissing(call);
     if (call instanceof Records records && !records.isOf(registration)) {
-      var unused = isFound(records); // it is fenced, whatever its sequence
+      records.lookUp(committed); // it is fenced, whatever its sequence
     }
   }
 
@@ -134,17 +135,14 @@ final class SubjectCalls implements Iterable<PendingAppend> {
    */
   private void findUpTo(long lastSequence, Queue<Records> records) {
     Records next = records.peek();
-    while (next != null && (next.removed || next.lastSequence() <= lastSequence)) {
-      records.remove();
-      var unused = next.removed || isFound(next);
+    while (next != null && (next.state() == State.ENDED || next.lastSequence() <= lastSequence)) {
+      records.remove().lookUp(committed);
       next = records.peek();
     }
   }
 
   private boolean isFound(PendingAppend call) {
-    if (!call.found) {
-      call.lookUp(committed);
-    }
-    return call.found;
+    call.lookUp(committed);
+    return !call.isMissing();
   }
 }

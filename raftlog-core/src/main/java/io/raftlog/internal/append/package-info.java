@@ -4,8 +4,8 @@
  * <ol>
  *   <li>{@code AppendAccumulator} takes it on the caller's thread and encodes it into an {@code
  *       AppendBatch}.
- *   <li>{@code AppendDispatcher} sends the batch to the leader, which may be this node; {@code
- *       PendingAppends} holds all appends without an outcome.
+ *   <li>{@code AppendDispatcher} sends the batch to the leader, by a {@code LocalRoute} or a {@code
+ *       RemoteRoute}; {@code PendingAppends} holds all appends without an outcome.
  *   <li>At the leader {@code Admission} checks each producer's sequences and makes the entry; what
  *       other nodes sent comes through {@code ForwardedAppends}.
  *   <li>{@code PendingAppends} finds the outcome when this node applies the entry. {@code

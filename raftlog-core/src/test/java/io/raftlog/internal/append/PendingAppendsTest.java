@@ -492,9 +492,7 @@ class PendingAppendsTest {
     }
     requestId++;
     for (PendingAppend append : sent) {
-      append.attempts++;
-      append.requestId = requestId;
-      append.answered = false;
+      append.handedOn(requestId);
     }
     return sent;
   }

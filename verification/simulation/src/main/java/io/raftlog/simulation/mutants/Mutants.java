@@ -367,8 +367,8 @@ public final class Mutants {
                   "a duplicate of an uncommitted append is acknowledged early",
                   "a duplicate was acknowledged before the original was committed",
                   "append/PendingAppend.java",
-                  "case DUPLICATE, REUSED, FENCED -> {",
-                  "case DUPLICATE, REUSED, FENCED, NEXT -> {")
+                  "case DUPLICATE, REUSED, FENCED ->",
+                  "case DUPLICATE, REUSED, FENCED, NEXT ->")
               .and(
                   "append/PendingAppend.java",
                   "case NEXT, GAP, UNKNOWN_PRODUCER -> {}",
@@ -383,7 +383,7 @@ public final class Mutants {
           Mutant.of(
                   "appends of a deposed leader wait for ever",
                   "pending futures of a deposed leader never completed",
-                  "append/AppendDispatcher.java",
+                  "append/Route.java",
                   "pending.rewind();",
                   "pending.hasUnsent();")
               .and(
