@@ -39,7 +39,7 @@ final class CallbackQueue implements Callbacks {
 
   private final NodeId node;
   private final ThreadPoolExecutor pool;
-  private final CallbackExecutor executor;
+  private final RefusedCallbacks refused = new RefusedCallbacks();
   private final Runnable turn = this::runWaiting;
   private final Deque<Batch> waiting = new ConcurrentLinkedDeque<>();
   private final LogLineLimiter warnings = new LogLineLimiter();
@@ -68,7 +68,6 @@ final class CallbackQueue implements Callbacks {
   CallbackQueue(NodeId node, Runnable onEnd) {
     this.node = node;
     this.pool = NodeThreads.callbacks(node, onEnd);
-    this.executor = new CallbackExecutor(pool, true);
   }
 
   /** Tasks that were handed over together. One thread runs them, until another one takes over. */
@@ -110,24 +109,16 @@ final class CallbackQueue implements Callbacks {
   }
 
   @Override
-  public void execute(Runnable task) {
-    try {
-      executeAll(List.of(task));
-    } catch (OutOfMemoryError e) {
-      Callbacks.run(task);
-    }
+  public void executeAll(List<Runnable> tasks) {
+    waiting.add(new Batch(tasks));
+    submitTurn();
   }
 
-  @Override
-  public void executeAll(List<Runnable> tasks) {
-    Batch batch = new Batch(tasks);
-    waiting.add(batch);
+  private void submitTurn() {
     try {
-      executor.execute(turn);
-    } catch (OutOfMemoryError e) {
-      if (waiting.remove(batch)) {
-        throw e;
-      } // else another turn has run it
+      pool.execute(turn);
+    } catch (Throwable e) {
+      refused.execute(turn, pool.isShutdown() ? null : e);
     }
   }
 
@@ -164,7 +155,7 @@ final class CallbackQueue implements Callbacks {
     if (batch == null) {
       seen = null;
       if (!waiting.isEmpty()) {
-        executor.execute(turn); // no thread could be started for it before
+        submitTurn(); // no thread could be started for it before
       }
       return;
     }
@@ -211,7 +202,7 @@ final class CallbackQueue implements Callbacks {
       blocked++;
       running = null;
       waiting.addFirst(rest);
-      executor.execute(turn);
+      submitTurn();
       allowThreads();
     }
     if (warnings.isDue()) {

@@ -49,7 +49,6 @@ final class HeapShares {
   /**
    * The shares of a node.
    *
-   * @param logs the options of its logs
    * @param heapBytes the largest heap that the JVM takes
    */
   HeapShares(Collection<LogOptions> logs, long heapBytes) {

@@ -105,7 +105,7 @@ public final class Node {
       this.ownCallbacks = queue;
       this.callbacks = queue;
     } else {
-      SharedCallbacks shared = new SharedCallbacks(new CallbackExecutor(given, false));
+      SharedCallbacks shared = new SharedCallbacks(given);
       timer.repeat(() -> shared.watch(System.nanoTime()), CallbackQueue.WATCH_NANOS);
       this.ownCallbacks = null;
       this.callbacks = shared;
@@ -119,7 +119,6 @@ public final class Node {
    * listens; does not wait for a leader.
    *
    * @param config its parts and options; transport and storage belong to the node from now on
-   * @return the running node
    * @throws io.raftlog.NodeStartException when it cannot start; everything that was opened is
    *     closed again
    */
@@ -224,30 +223,15 @@ public final class Node {
         CHECKPOINT_BYTES);
   }
 
-  /**
-   * One of the node's logs.
-   *
-   * @param logId its name
-   * @return the log, or null if no such log was configured
-   */
+  /** One of the node's logs, or null if no such log was configured. */
   public @Nullable RaftLog log(String logId) {
     return logs.get(logId);
   }
 
-  /**
-   * The status of all logs.
-   *
-   * @return the status of each log
-   */
   public Stream<LogStatus> statuses() {
     return logs.values().stream().map(NodeLog::status);
   }
 
-  /**
-   * Identifies the node.
-   *
-   * @return the node's id
-   */
   public NodeId id() {
     return config.id();
   }
@@ -282,11 +266,7 @@ public final class Node {
     LOG.info("node={} closed", config.id());
   }
 
-  /**
-   * Waits until a call of {@link #close} is complete.
-   *
-   * @throws InterruptedException when the thread is interrupted
-   */
+  /** Waits until a call of {@link #close} is complete. */
   public void awaitClosed() throws InterruptedException {
     NonBlockingThread.checkMayWait();
     ended.await();

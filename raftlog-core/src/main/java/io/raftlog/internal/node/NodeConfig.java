@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parts and options of a node, already checked.
  *
- * @param id the node
- * @param clusterId the cluster's name
  * @param members every member's address, this node's included
  * @param transport not started yet
  * @param storage not opened yet

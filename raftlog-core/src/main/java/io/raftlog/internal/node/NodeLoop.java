@@ -32,7 +32,7 @@ final class NodeLoop implements Runnable {
   /** Runs rounds on the transport's thread; null as long as there is none, and while closing. */
   private volatile @Nullable Executor lentThread;
 
-  private final Runnable lentRound = this::comeRoundOnLentThread;
+  private final Runnable lentRound = this::runRoundOnLentThread;
 
   /** Whether a round was submitted to the lent thread and has not begun. */
   private final AtomicBoolean lentThreadAsked = new AtomicBoolean();
@@ -99,7 +99,7 @@ final class NodeLoop implements Runnable {
    * Runs a round on the lent thread. If another round is under way, it does not wait for that but
    * wakes the own thread, which does the remaining work.
    */
-  private void comeRoundOnLentThread() {
+  private void runRoundOnLentThread() {
     lentThreadAsked.set(false);
     if (turn.isHeldByCurrentThread() || !turn.tryLock()) {
       wakeOwnThread();
@@ -108,7 +108,7 @@ final class NodeLoop implements Runnable {
     try {
       NonBlockingThread.lend();
       long now = System.nanoTime();
-      boolean hasThrown = comeRound(now) != null;
+      boolean hasThrown = runRound(now) != null;
       if (hasThrown || closing || nextDeadlineNanos(now) - sleepsUntilNanos < 0) {
         wakeOwnThread();
       }
@@ -125,7 +125,7 @@ final class NodeLoop implements Runnable {
     boolean ended = false;
     while (!ended) {
       try {
-        ended = comeRoundOnOwnThread();
+        ended = runRoundOnOwnThread();
       } catch (Throwable e) {
         pause(e);
       }
@@ -133,13 +133,13 @@ final class NodeLoop implements Runnable {
   }
 
   /** Runs a round on the own thread, then sleeps. Returns whether it was the last round. */
-  private boolean comeRoundOnOwnThread() {
+  private boolean runRoundOnOwnThread() {
     @Nullable Throwable thrown;
     turn.lock();
     try {
       lentThreadAsked.set(false); // a round dropped there must not block the next
       long now = System.nanoTime();
-      thrown = comeRound(now);
+      thrown = runRound(now);
       if (closing && replicas.stream().allMatch(Replica::isClosed)) {
         return true;
       }
@@ -159,7 +159,7 @@ final class NodeLoop implements Runnable {
   /**
    * Runs each replica once, also after another one has thrown. Returns what was thrown, or null.
    */
-  private @Nullable Throwable comeRound(long now) {
+  private @Nullable Throwable runRound(long now) {
     woken = false;
     @Nullable Throwable thrown = null;
     for (Replica replica : replicas) {

@@ -8,22 +8,13 @@ public final class NonBlockingThread extends Thread {
   /** Set on a thread of the transport while it runs a round of the loop. */
   private static final ThreadLocal<Boolean> LENT = new ThreadLocal<>();
 
-  /**
-   * Makes a daemon thread.
-   *
-   * @param task what it runs
-   * @param name its name, which contains the node's id
-   */
+  /** Makes a daemon thread. */
   NonBlockingThread(Runnable task, String name) {
     super(task, name);
     setDaemon(true);
   }
 
-  /**
-   * Whether the calling thread is one of these, or runs a round of the loop.
-   *
-   * @return whether it must not wait for a future
-   */
+  /** Whether the calling thread is one of these, or runs a round of the loop. */
   public static boolean isCurrent() {
     return Thread.currentThread() instanceof NonBlockingThread || LENT.get() != null;
   }

@@ -64,13 +64,9 @@ final class PooledDeliveries implements DeliveryThreads {
       Callbacks.run(task);
       return;
     }
-    try {
-      Runnable first = () -> runFrom(task);
-      if (mayRunNow(task)) {
-        start(first);
-      }
-    } catch (OutOfMemoryError e) {
-      retryLater(() -> execute(task), e);
+    Runnable first = () -> runFrom(task);
+    if (mayRunNow(task)) {
+      start(first);
     }
   }
 
@@ -98,14 +94,10 @@ final class PooledDeliveries implements DeliveryThreads {
       pool.execute(first);
       lacksThreads.set(false);
     } catch (OutOfMemoryError e) {
-      retryLater(() -> start(first), e);
-    }
-  }
-
-  private void retryLater(Runnable attempt, OutOfMemoryError cause) {
-    timer.execute(attempt, RETRY_NANOS);
-    if (!lacksThreads.getAndSet(true)) {
-      LOG.warn("no thread could be started for a subscriber, will try again", cause);
+      timer.execute(() -> start(first), RETRY_NANOS);
+      if (!lacksThreads.getAndSet(true)) {
+        LOG.warn("no thread could be started for a subscriber, will try again", e);
+      }
     }
   }
 

@@ -4,6 +4,7 @@ import io.raftlog.internal.port.Callbacks;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,8 @@ import org.slf4j.LoggerFactory;
 final class SharedCallbacks implements Callbacks {
   private static final Logger LOG = LoggerFactory.getLogger(SharedCallbacks.class);
 
-  private final CallbackExecutor executor;
+  private final Executor executor;
+  private final RefusedCallbacks refused = new RefusedCallbacks();
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
   /** Turns that were submitted to the executor and have not begun. */
@@ -34,17 +36,8 @@ final class SharedCallbacks implements Callbacks {
   private @Nullable Runnable seen;
   private long seenSinceNanos;
 
-  SharedCallbacks(CallbackExecutor executor) {
+  SharedCallbacks(Executor executor) {
     this.executor = executor;
-  }
-
-  @Override
-  public void execute(Runnable task) {
-    try {
-      executeAll(List.of(task));
-    } catch (OutOfMemoryError e) {
-      Callbacks.run(task); // it is not in the queue, so no turn would run it
-    }
   }
 
   @Override
@@ -109,10 +102,12 @@ final class SharedCallbacks implements Callbacks {
     /** Submits this turn. Returns false if the calling thread has to run the next task itself. */
     boolean handOver() {
       turns.incrementAndGet();
-      if (!executor.offer(this)) {
+      try {
+        executor.execute(this);
+      } catch (Throwable e) {
         // An executor that was shut down may have dropped its turns, which must not count any more.
         turns.set(1);
-        executor.executeElsewhere(this);
+        refused.execute(this, e);
       }
       submitted = true;
       return !ranAtOnce;

@@ -24,7 +24,6 @@ public final class MemoryBudget {
   /**
    * A node's budget.
    *
-   * @param logs number of logs that share the budget
    * @param inFlightBytes most bytes of appends called on this node and without an outcome
    * @param cacheBytes most bytes of the newest entries in memory, and as much again of older ones
    *     that were read from the storage
@@ -45,11 +44,7 @@ public final class MemoryBudget {
     return Math.min(cacheBytes, most) + Math.min(inFlightBytes, most / NODES) * NODES;
   }
 
-  /**
-   * A budget without limits: only those of each log apply.
-   *
-   * @return a budget
-   */
+  /** A budget without limits: only those of each log apply. */
   public static MemoryBudget unlimited() {
     return new MemoryBudget(1, Long.MAX_VALUE, Long.MAX_VALUE);
   }

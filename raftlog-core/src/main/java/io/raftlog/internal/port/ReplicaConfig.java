@@ -5,8 +5,6 @@ import io.raftlog.internal.core.state.CoreConfig;
 /**
  * The settings of one log's replica.
  *
- * @param logId the log's name
- * @param core the Raft core's settings
  * @param session number of this start of the node, higher than that of earlier starts and not
  *     negative; distinguishes its forward requests from theirs
  * @param appendTimeoutNanos how long an append may be without an outcome

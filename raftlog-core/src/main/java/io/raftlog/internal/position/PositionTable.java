@@ -43,51 +43,29 @@ public final class PositionTable {
     this.subscriptions = new ConcurrentHashMap<>(subscriptions);
   }
 
-  /**
-   * A copy, which later changes of this table do not affect.
-   *
-   * @return the copy
-   */
+  /** A copy, which later changes of this table do not affect. */
   public PositionTable copy() {
     return new PositionTable(subscriptions);
   }
 
-  /**
-   * The state of a subscription.
-   *
-   * @param subscription the subscription
-   * @return its state, or null when there is none
-   */
+  /** The state of a subscription, or null if there is none. */
   public @Nullable Subscribed get(SubscriptionId subscription) {
     return subscriptions.get(subscription);
   }
 
-  /**
-   * All subscriptions.
-   *
-   * @return their ids, by name
-   */
+  /** All subscriptions, sorted by name. */
   public List<SubscriptionId> ids() {
     return subscriptions.keySet().stream()
         .sorted(Comparator.comparing(SubscriptionId::toString))
         .toList();
   }
 
-  /**
-   * Whether the table has as many subscriptions as it may have.
-   *
-   * @return true if new ones are refused
-   */
+  /** Whether the table has as many subscriptions as it may have. */
   public boolean isFull() {
     return subscriptions.size() >= MAX_SUBSCRIPTIONS;
   }
 
-  /**
-   * Checks a run. Changes nothing.
-   *
-   * @param run the run
-   * @return the answer
-   */
+  /** Checks a run. Changes nothing. */
   public Answer check(ControlRun.OfSubscription run) {
     Subscribed known = subscriptions.get(run.subscription());
     if (run instanceof ControlRun.Claim claim) {
@@ -124,8 +102,6 @@ public final class PositionTable {
   /**
    * Applies a run.
    *
-   * @param run the run
-   * @param index the entry's index
    * @throws IllegalStateException when {@link #check} does not answer NEXT
    */
   public void apply(ControlRun.OfSubscription run, long index) {

@@ -15,12 +15,7 @@ import java.util.Map;
 public final class PositionTableCodec {
   private PositionTableCodec() {}
 
-  /**
-   * How long the encoded form is.
-   *
-   * @param table the table
-   * @return bytes
-   */
+  /** How long the encoded form is. */
   public static int encodedBytes(PositionTable table) {
     int bytes = Integer.BYTES;
     for (SubscriptionId id : table.ids()) {
@@ -29,12 +24,7 @@ public final class PositionTableCodec {
     return bytes;
   }
 
-  /**
-   * Writes the encoded form at the buffer's position.
-   *
-   * @param table the table
-   * @param to the buffer to write to
-   */
+  /** Writes the encoded form at the buffer's position. */
   public static void encode(PositionTable table, ByteBuffer to) {
     List<SubscriptionId> ids = table.ids();
     to.putInt(ids.size());
@@ -54,7 +44,6 @@ public final class PositionTableCodec {
    * Reads the encoded form from the buffer's position, and moves the position to its end.
    *
    * @param from the buffer to read from; the caller has checked a checksum over it
-   * @return the table
    */
   public static PositionTable decode(ByteBuffer from) {
     Map<SubscriptionId, Subscribed> subscriptions = new HashMap<>();

@@ -3,7 +3,6 @@ package io.raftlog.internal.producer;
 /**
  * The producer table's answer about an append or a registration.
  *
- * @param kind the answer
  * @param sequence for a GAP, the producer's next sequence; for a REUSED, the first sequence that
  *     has another payload; for a registration that is in the log, the producer's next sequence;
  *     else 0

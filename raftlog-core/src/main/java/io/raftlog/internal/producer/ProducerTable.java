@@ -52,11 +52,7 @@ public final class ProducerTable {
    */
   private final ArrayDeque<ProducerState> runOrder = new ArrayDeque<>();
 
-  /**
-   * An empty table.
-   *
-   * @param settings the table's limits
-   */
+  /** An empty table. */
   public ProducerTable(LogSettings settings) {
     this(settings, new ForgottenProducers(0));
   }
@@ -81,7 +77,6 @@ public final class ProducerTable {
    * new entry. Only entries move log time on, so an idle log forgets no producer.
    *
    * @param logTime the entry's log time, in nanoseconds; never decreases along the log
-   * @param index the entry's index
    */
   public void advanceTo(long logTime, long index) {
     logTimeNanos = logTime;
@@ -95,11 +90,7 @@ public final class ProducerTable {
   /**
    * Checks an append. Changes nothing.
    *
-   * @param producer the producer that appends
    * @param registration the registration under which it appends, 0 for none
-   * @param firstSequence the first record's sequence
-   * @param payloadCrcs each record's payload checksum
-   * @return the answer
    */
   public Check check(
       ProducerId producer, long registration, long firstSequence, int[] payloadCrcs) {
@@ -145,9 +136,7 @@ public final class ProducerTable {
    * Checks a registration. It may replace the one that it names. It may also come into force when
    * there is none, since the one that it names may have been forgotten. Changes nothing.
    *
-   * @param producer the producer
    * @param replaces the registration that it replaces, 0 for none
-   * @param nonce the random number that identifies it
    * @return NEXT if it may come into force; DUPLICATE if it is in force, with the last record's
    *     offset and the producer's next sequence; FENCED if another one is in force
    */
@@ -166,12 +155,7 @@ public final class ProducerTable {
     return inForce == null || inForce.registration == 0 || inForce.registration == replaces;
   }
 
-  /**
-   * The producer's registration that is in force.
-   *
-   * @param producer the producer
-   * @return the index of the entry that holds it, 0 when there is none
-   */
+  /** The index of the entry with the producer's registration in force, or 0 if there is none. */
   public long registration(ProducerId producer) {
     ProducerState state = producers.get(producer);
     return state == null ? 0 : state.registration;
@@ -180,10 +164,7 @@ public final class ProducerTable {
   /**
    * Applies a registration.
    *
-   * @param producer the producer
    * @param replaces the registration that it replaces, 0 for none
-   * @param nonce the random number that identifies it
-   * @param index the entry's index
    * @throws IllegalStateException when another registration is in force
    */
   public void register(ProducerId producer, long replaces, long nonce, long index) {
@@ -205,12 +186,7 @@ public final class ProducerTable {
     state.nonce = nonce;
   }
 
-  /**
-   * Whether a producer is known.
-   *
-   * @param producer the producer
-   * @return whether it is in the table
-   */
+  /** Whether a producer is known. */
   public boolean knows(ProducerId producer) {
     return producers.containsKey(producer);
   }
@@ -222,8 +198,6 @@ public final class ProducerTable {
    *
    * <p>For leaders only: the answer depends also on when this replica was started.
    *
-   * @param producer the producer
-   * @param index an entry's index
    * @return false if it was not; true if it was, or if too many other producers were forgotten
    *     since
    */
@@ -231,22 +205,12 @@ public final class ProducerTable {
     return forgotten.mayHaveSince(producer, index);
   }
 
-  /**
-   * Whether any producer was forgotten with entry {@code index} or a later one.
-   *
-   * @param index an entry's index
-   * @return whether there is one
-   */
+  /** Whether any producer was forgotten with entry {@code index} or a later one. */
   public boolean hasForgottenFrom(long index) {
     return forgotten.hasFrom(index);
   }
 
-  /**
-   * The last sequence of a producer.
-   *
-   * @param producer the producer
-   * @return its last sequence in the log, -1 if the producer is not known
-   */
+  /** A producer's last sequence in the log, or -1 if the producer is not known. */
   public long lastSequence(ProducerId producer) {
     ProducerState state = producers.get(producer);
     return state == null ? -1 : state.lastSequence;
@@ -255,9 +219,6 @@ public final class ProducerTable {
   /**
    * Applies a run. It must be its producer's next: the log never holds a duplicate or a gap.
    *
-   * @param run the run
-   * @param firstOffset its first record's offset
-   * @param timestamp the entry's timestamp
    * @throws IllegalStateException when the log holds a duplicate or a gap
    */
   public void apply(RunCursor run, long firstOffset, long timestamp) {
@@ -267,11 +228,7 @@ public final class ProducerTable {
   /**
    * Applies consecutive records of a producer; see {@link #apply(RunCursor, long, long)}.
    *
-   * @param producer the producer
-   * @param firstSequence the first record's sequence
    * @param payloadCrcs one checksum per record; kept
-   * @param firstOffset the first record's offset
-   * @param timestamp the entry's timestamp
    * @throws IllegalStateException when the log holds a duplicate or a gap
    */
   public void apply(
@@ -373,11 +330,7 @@ public final class ProducerTable {
     }
   }
 
-  /**
-   * A copy, which later changes of this table do not affect.
-   *
-   * @return the copy
-   */
+  /** A copy, which later changes of this table do not affect. */
   public ProducerTable copy() {
     List<ProducerState> copies = new ArrayList<>(producers.size());
     for (ProducerState state : byLastUse()) {
@@ -428,11 +381,7 @@ public final class ProducerTable {
     return logTimeNanos;
   }
 
-  /**
-   * How many producers are known.
-   *
-   * @return the count
-   */
+  /** How many producers are known. */
   public int size() {
     return producers.size();
   }

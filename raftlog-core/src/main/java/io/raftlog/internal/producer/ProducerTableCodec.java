@@ -20,12 +20,7 @@ public final class ProducerTableCodec {
 
   private ProducerTableCodec() {}
 
-  /**
-   * How long the encoded form is.
-   *
-   * @param table the table
-   * @return bytes
-   */
+  /** How long the encoded form is. */
   public static int encodedBytes(ProducerTable table) {
     long bytes = 1 + LogSettings.BYTES + 8 + 4;
     for (ProducerState state : table.byLastUse()) {
@@ -37,12 +32,7 @@ public final class ProducerTableCodec {
     return Math.toIntExact(bytes);
   }
 
-  /**
-   * Writes the encoded form at the buffer's position.
-   *
-   * @param table the table
-   * @param to the buffer to write to
-   */
+  /** Writes the encoded form at the buffer's position. */
   public static void encode(ProducerTable table, ByteBuffer to) {
     List<ProducerState> states = table.byLastUse();
     to.put(VERSION);
@@ -68,9 +58,7 @@ public final class ProducerTableCodec {
    * checksum, so an error here means a format that this version does not know. The encoded form
    * does not have the producers that the table had forgotten.
    *
-   * @param from the buffer to read from
    * @param appliedIndex the last entry that was applied to the table
-   * @return the table
    * @throws MalformedEntryException when the bytes are not a table
    */
   public static ProducerTable decode(ByteBuffer from, long appliedIndex) {

@@ -3,9 +3,6 @@ package io.raftlog.internal.producer;
 /**
  * The offsets and checksums of consecutive records of a producer.
  *
- * @param firstSequence the first record's sequence
- * @param firstOffset the first record's offset
- * @param timestamp the entry's timestamp
  * @param crcs one CRC32C per record
  */
 // Never compared; the array is shared with the table's copy and never changed.

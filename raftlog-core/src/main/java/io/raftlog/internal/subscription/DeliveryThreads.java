@@ -14,14 +14,9 @@ public interface DeliveryThreads {
    * Runs a short task after a delay.
    *
    * @param task never blocks
-   * @param delayNanos the delay
    */
   void executeLater(Runnable task, long delayNanos);
 
-  /**
-   * Whether tasks wait for a thread, so that one that has run for long should let others run.
-   *
-   * @return whether all threads are busy
-   */
+  /** Whether tasks wait for a thread, so that one that has run for long should let others run. */
   boolean areShort();
 }

@@ -11,25 +11,15 @@ public interface RecordSource {
   /**
    * Finds where a subscription begins. Called once when a subscriber subscribes, and again after a
    * temporary failure.
-   *
-   * @return the first record's offset
    */
   CompletableFuture<Long> firstOffset();
 
-  /**
-   * The end of the records that are known to be committed on this node.
-   *
-   * @return the offset, exclusive
-   */
+  /** The offset after the last record that this node knows to be committed. */
   long endOffset();
 
   /**
    * Reads; see {@link io.raftlog.RaftLog#read(long, ReadOptions)}. Cancelling the future ends the
    * wait.
-   *
-   * @param offset the first record's offset
-   * @param options how many, and how long to wait for the first
-   * @return the records
    */
   CompletableFuture<ReadResult> read(long offset, ReadOptions options);
 

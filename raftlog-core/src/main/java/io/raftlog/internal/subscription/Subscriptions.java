@@ -21,11 +21,7 @@ public final class Subscriptions {
 
   private volatile @Nullable RaftLogException closed;
 
-  /**
-   * Makes the subscriptions of a node.
-   *
-   * @param threads runs the calls of subscribers
-   */
+  /** Makes the subscriptions of a node. */
   public Subscriptions(DeliveryThreads threads) {
     this(threads, new AtomicLong(), null);
   }
@@ -36,11 +32,7 @@ public final class Subscriptions {
     this.all = all;
   }
 
-  /**
-   * Makes a group of these that can be closed without the others, and is closed with them.
-   *
-   * @return an empty group
-   */
+  /** Makes a group of these that can be closed without the others, and is closed with them. */
   public Subscriptions some() {
     return new Subscriptions(threads, numbers, this);
   }
@@ -75,19 +67,13 @@ public final class Subscriptions {
   /**
    * Ends every subscription, and every later one at once. Does not wait for subscribers: one that
    * is busy gets the failure when it returns.
-   *
-   * @param cause the failure that subscribers get
    */
   public void close(RaftLogException cause) {
     closed = cause;
     live.values().forEach(subscription -> subscription.fail(cause));
   }
 
-  /**
-   * Counts the subscriptions that have not ended.
-   *
-   * @return their number
-   */
+  /** Counts the subscriptions that have not ended. */
   public int count() {
     return live.size();
   }

@@ -25,7 +25,7 @@ class SharedCallbacksTest {
   private final List<Integer> ran = Collections.synchronizedList(new ArrayList<>());
 
   private static SharedCallbacks on(Executor executor) {
-    return new SharedCallbacks(new CallbackExecutor(executor, false));
+    return new SharedCallbacks(executor);
   }
 
   private List<Runnable> tasks(int from, int to) {

@@ -13,7 +13,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-class CallbackExecutorTest {
+class RefusedCallbacksTest {
   private final AtomicInteger ran = new AtomicInteger();
 
   /** Seen: what an executor has kept it ran later, after it had been run elsewhere. */
@@ -21,13 +21,12 @@ class CallbackExecutorTest {
   void shouldRunOnceWhatAnExecutorKeepsAndThrowsFor() {
     // given
     List<Runnable> kept = new ArrayList<>();
-    CallbackExecutor callbacks =
-        new CallbackExecutor(
+    SharedCallbacks callbacks =
+        new SharedCallbacks(
             task -> {
               kept.add(task);
               throw new OutOfMemoryError("unable to create native thread");
-            },
-            true);
+            });
     // when
     callbacks.execute(ran::incrementAndGet);
     await().atMost(Duration.ofSeconds(20)).until(() -> ran.get() == 1);
@@ -43,12 +42,11 @@ class CallbackExecutorTest {
     // given
     CountDownLatch gate = new CountDownLatch(1);
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
-    CallbackExecutor callbacks =
-        new CallbackExecutor(
+    SharedCallbacks callbacks =
+        new SharedCallbacks(
             task -> {
               throw new RejectedExecutionException();
-            },
-            false);
+            });
     // when
     for (int i = 0; i < 200; i++) {
       callbacks.execute(
