@@ -3,6 +3,7 @@ package io.raftlog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Configures the timing and limits of a log. Immutable. The defaults suit a local network and
@@ -206,6 +207,11 @@ public final class LogOptions {
     return values.cacheBytes;
   }
 
+  /** {@return what the log keeps; see {@link Builder#retention}} */
+  public Retention retention() {
+    return values.retention;
+  }
+
   /**
    * See {@link #DEFAULT_MAX_PRODUCERS}.
    *
@@ -235,6 +241,7 @@ public final class LogOptions {
     private int maxInFlightAppends = DEFAULT_MAX_IN_FLIGHT_APPENDS;
     private int maxWaitingReads = DEFAULT_MAX_WAITING_READS;
     private long cacheBytes = DEFAULT_CACHE_BYTES;
+    private Retention retention = Retention.FOREVER;
     private int maxProducers = DEFAULT_MAX_PRODUCERS;
     private Duration producerExpiry = DEFAULT_PRODUCER_EXPIRY;
 
@@ -250,6 +257,7 @@ public final class LogOptions {
       maxInFlightAppends = from.maxInFlightAppends;
       maxWaitingReads = from.maxWaitingReads;
       cacheBytes = from.cacheBytes;
+      retention = from.retention;
       maxProducers = from.maxProducers;
       producerExpiry = from.producerExpiry;
     }
@@ -352,6 +360,18 @@ public final class LogOptions {
      */
     public Builder cacheBytes(long bytes) {
       cacheBytes = bytes;
+      return this;
+    }
+
+    /**
+     * Sets what the log keeps. The leader's value counts, so set the same on every node. Once
+     * {@link RaftLog#changeRetention} has been called for the log, this option is ignored.
+     *
+     * @param kept {@link Retention#FOREVER} by default
+     * @return this builder
+     */
+    public Builder retention(Retention kept) {
+      retention = Objects.requireNonNull(kept, "retention must not be null");
       return this;
     }
 

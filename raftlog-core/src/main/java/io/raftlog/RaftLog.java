@@ -296,6 +296,47 @@ public interface RaftLog {
   List<SubscriptionStatus> subscriptions();
 
   /**
+   * Deletes all records before an offset, on every node and for good. Neither the {@link Retention}
+   * nor a durable subscription keeps them. Offsets, producers and positions stay as they are. Any
+   * thread; never blocks.
+   *
+   * <p>The future completes when the trim is committed, and applied on this node. It fails with
+   * {@link OffsetOutOfRangeException} when the offset is beyond the log's end, with {@link
+   * NoLeaderException} or {@link AppendOutcomeUnknownException} after the log's append timeout, or
+   * with {@link BackpressureException}, {@link LogFailedException} or {@link NodeClosedException}.
+   * Calling again is always safe. A log's first trim waits until every member is known to run a
+   * version that can trim.
+   *
+   * @param offset the first record that stays; at most the log's end offset
+   * @return the log's start offset: {@code offset}, or a later one if more was trimmed
+   * @throws IllegalArgumentException when the offset is negative
+   */
+  default CompletableFuture<Long> trimBefore(long offset) {
+    throw new UnsupportedOperationException(getClass().getName() + " cannot trim");
+  }
+
+  /**
+   * Sets the retention for all nodes. It is stored in the log, and from now on takes the place of
+   * {@link LogOptions#retention}. Any thread; never blocks. The future completes and fails like
+   * that of {@link #trimBefore}.
+   *
+   * @param retention what the log keeps from now on
+   * @return completes when the change is committed
+   */
+  default CompletableFuture<Void> changeRetention(Retention retention) {
+    throw new UnsupportedOperationException(getClass().getName() + " cannot trim");
+  }
+
+  /**
+   * The log's retention, as far as this node knows.
+   *
+   * @return that of the last {@link #changeRetention}; without one, that of this node's options
+   */
+  default Retention retention() {
+    return Retention.FOREVER;
+  }
+
+  /**
    * The same log with methods that block: appends, {@link #producer}, reads and {@link #offsetAt}.
    * For a durable subscription, wait for the future of {@link #subscription}. Cheap; may be called
    * any number of times.

@@ -62,6 +62,7 @@ class ArchitectureTest {
   private static final String READ = INTERNAL + "read";
   private static final String REPLICA = INTERNAL + "replica";
   private static final String SUBSCRIPTION = INTERNAL + "subscription";
+  private static final String TRIM = INTERNAL + "trim";
   private static final String WIRE = INTERNAL + "wire";
   private static final String GENERATED = WIRE + ".proto";
 
@@ -74,7 +75,7 @@ class ArchitectureTest {
           Map.entry(SPI, Set.of(API)),
           Map.entry(MEMORY, Set.of(API, SPI)),
           // What an application appends is encoded in one place.
-          Map.entry(ENTRY, Set.of(NODE_ID, API + ".Message", API + ".Header")),
+          Map.entry(ENTRY, Set.of(NODE_ID, API + ".Message", API + ".Header", API + ".Retention")),
           Map.entry(MESSAGE, Set.of(NODE_ID, ENTRY)),
           // The terms of a recovered log come from the storage as they are.
           Map.entry(CORE_STATE, Set.of(NODE_ID, ENTRY, MESSAGE, SPI + ".StoredState$TermStart")),
@@ -103,7 +104,11 @@ class ArchitectureTest {
                   PORT,
                   LOG,
                   APPEND,
-                  READ)),
+                  READ,
+                  TRIM)),
+          Map.entry(
+              TRIM,
+              Set.of(API, SPI, ENTRY, MESSAGE, POSITION, CORE_STATE, CORE, PORT, LOG, APPEND)),
           Map.entry(SUBSCRIPTION, Set.of(API)),
           Map.entry(
               NODE,
@@ -119,12 +124,13 @@ class ArchitectureTest {
                   LOG,
                   APPEND,
                   READ,
+                  TRIM,
                   REPLICA,
                   SUBSCRIPTION)));
 
   private static final String[] EXPORTED = {API, SPI, MEMORY};
   private static final String[] DETERMINISTIC = {
-    CORE, CORE_STATE, ENTRY, MESSAGE, PRODUCER, POSITION, PORT, LOG, APPEND, READ, REPLICA
+    CORE, CORE_STATE, ENTRY, MESSAGE, PRODUCER, POSITION, PORT, LOG, APPEND, READ, TRIM, REPLICA
   };
 
   private static final Set<String> NOT_DETERMINISTIC =

@@ -29,6 +29,7 @@ final class ChaosLog {
   private long lastIndex;
   private long syncs;
   private boolean hangs;
+  private boolean ignoresTrims;
   private Supplier<? extends Throwable> failure;
   private Throwable readFailure;
   private CountDownLatch readGate = new CountDownLatch(0);
@@ -90,6 +91,10 @@ final class ChaosLog {
   }
 
   /** How often this log was synced. */
+  synchronized void ignoreTrims() {
+    ignoresTrims = true;
+  }
+
   synchronized long syncs() {
     return syncs;
   }
@@ -188,6 +193,9 @@ final class ChaosLog {
     }
     hardState = write.hardState() == null ? hardState : copy(write.hardState());
     checkpoint = write.checkpoint() == null ? checkpoint : copy(write.checkpoint());
+    if (!ignoresTrims) {
+      entries.headMap(write.trimBefore()).clear();
+    }
   }
 
   private final class Opened implements LogStorage {
@@ -210,7 +218,8 @@ final class ChaosLog {
             terms.add(new TermStart(term, entry.index()));
           }
         }
-        return new StoredState(hardState, checkpoint, 1, lastIndex, terms);
+        return new StoredState(
+            hardState, checkpoint, lastIndex + 1 - entries.size(), lastIndex, terms);
       }
     }
 

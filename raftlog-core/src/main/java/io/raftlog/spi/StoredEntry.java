@@ -3,9 +3,10 @@ package io.raftlog.spi;
 import java.nio.ByteBuffer;
 
 /**
- * One entry for a {@link LogStorage}: its bytes, and the values from its header that a storage
- * needs to find it. The bytes have raftlog's own format and a checksum; a storage need not read
- * them.
+ * One entry for a {@link LogStorage}: its bytes, and the values that a storage needs to find it.
+ * The bytes have raftlog's own format and a checksum; a storage need not read them. Indexes and
+ * offsets are the storage's own, without gaps: on a node that has skipped trimmed entries they are
+ * lower than the log's.
  *
  * @param index the entry's index, from 1
  * @param term the term of the leader that created the entry; never decreases along the log

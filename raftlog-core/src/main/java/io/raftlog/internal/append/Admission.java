@@ -5,6 +5,7 @@ import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.state.WantedControl;
 import io.raftlog.internal.entry.EntryDraft;
 import io.raftlog.internal.entry.Extent;
+import io.raftlog.internal.entry.TrimState;
 import io.raftlog.internal.log.EntryTail;
 import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.log.ReplicatedTables;
@@ -92,9 +93,21 @@ public final class Admission {
     this.maxParkedBytes = maxParkedBytes;
   }
 
+  /** The tables that include this leader's uncommitted entries. */
+  public ReplicatedTables tables() {
+    return tables;
+  }
+
   /** Appends a control entry that the core wants in the log, between batches. */
   void append(WantedControl wanted) {
     LogEntry entry = tail.control(wanted, core.nextIndex(), core.term());
+    append(entry);
+    tables.control(entry);
+  }
+
+  /** Appends a trim entry, between batches. The core must have capacity. */
+  public void append(TrimState state) {
+    LogEntry entry = tail.trim(state, core.nextIndex(), core.term());
     append(entry);
     tables.control(entry);
   }

@@ -71,7 +71,7 @@ public final class AppendDispatcher {
         mayGrow(nowNanos)
             ? List.of()
             : pending.takeIn(ReplicaConfig.MAX_ROUND_BYTES, nowNanos + config.appendTimeoutNanos());
-    if (leader != null && route != null) {
+    if (route != null && core.followsEveryEntry()) {
       sendAll(route, batches, nowNanos);
     }
   }

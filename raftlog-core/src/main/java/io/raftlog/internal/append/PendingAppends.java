@@ -402,6 +402,23 @@ public final class PendingAppends implements CommitListener {
   }
 
   /**
+   * Ends the appends that were handed to a leader, because this replica skips entries for a
+   * snapshot. An append may be in those entries although the snapshot's tables do not show it: its
+   * producer may have been evicted or fenced since. It must neither be sent again nor be reported
+   * as not appended.
+   */
+  public void entriesSkipped() {
+    List<PendingAppend> handed = new ArrayList<>();
+    for (PendingAppend append = order.first(); append != null; append = append.next) {
+      if (append.attempts > 0) {
+        handed.add(append);
+      }
+    }
+    handed.forEach(append -> endWithout(append, failures.unknown(append)));
+    handed.forEach(append -> settle(append.subject));
+  }
+
+  /**
    * Ends an append without the leader's answer: with its result if it was found in the log,
    * otherwise with the failure.
    */

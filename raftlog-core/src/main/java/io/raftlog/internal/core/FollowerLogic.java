@@ -75,6 +75,8 @@ final class FollowerLogic {
     // Not min(leader's commit, last index): beyond what this message verified, the log may still
     // hold another leader's entries.
     state.advanceCommitTo(Math.min(request.commitIndex(), verified));
+    // A new leader may not know yet that the entries of a snapshot are committed.
+    state.advanceCommitTo(Math.min(state.snapshotIndex, verified));
     boolean isHeartbeat = request.entries().isEmpty();
     follower.owesResponse = true;
     respond(follower, isHeartbeat, request.isDeferrable());
@@ -167,6 +169,22 @@ final class FollowerLogic {
       }
       log.append(entry, state.commitIndex());
     }
+  }
+
+  /** See {@link RaftCore#restartAfter}. */
+  long restartAfter(
+      long baseIndex, long baseTerm, long snapshotIndex, EntryLog.MembershipAt membership) {
+    // §7: a log that has the base keeps its entries after it, which it may have acknowledged.
+    boolean hasBase = baseIndex <= state.commitIndex() || state.log.termAt(baseIndex) == baseTerm;
+    if (hasBase || !(state.role() instanceof Follower)) {
+      return 0;
+    }
+    MembersDifferException.check(membership.membership(), state.config.members());
+    state.writes.truncate(state.commitIndex() + 1);
+    state.log.restartAfter(baseIndex, baseTerm, membership);
+    state.advanceCommitTo(baseIndex);
+    state.snapshotIndex = snapshotIndex;
+    return state.writes.add(baseIndex);
   }
 
   void onPersisted() {

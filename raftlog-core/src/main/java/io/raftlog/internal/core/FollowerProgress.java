@@ -20,7 +20,9 @@ final class FollowerProgress {
      */
     PROBE,
     /** Pipelined. */
-    REPLICATE
+    REPLICATE,
+    /** Heartbeats only: the follower lacks entries that are trimmed, and gets a snapshot. */
+    SNAPSHOT
   }
 
   /** At this slowness a probe may take eight election timeouts, and carries a 64th of the bytes. */
@@ -127,6 +129,10 @@ final class FollowerProgress {
     inFlightBytes = 0;
   }
 
+  void awaitSnapshot() {
+    mode = Mode.SNAPSHOT;
+  }
+
   boolean hasWindow(CoreConfig config) {
     return inFlight.size() < config.maxInflightRequests()
         && inFlightBytes < config.maxInflightBytes();
@@ -212,6 +218,9 @@ final class FollowerProgress {
     boolean isProbeAnswered = match >= probeFirstIndex && requestId >= probeRequestId;
     boolean isPlaceFound = match >= nextIndex - 1;
     matchIndex = Math.max(matchIndex, match);
+    if (mode == Mode.SNAPSHOT && isPlaceFound) {
+      mode = Mode.PROBE;
+    }
     if (mode == Mode.PROBE
         && isPlaceFound
         && Math.max(nextIndex, matchIndex + 1) >= tailFromIndex) {

@@ -59,4 +59,16 @@ final class Leader implements Role {
     FollowerProgress progress = tracker.of(follower);
     return progress == null ? 0 : progress.matchIndex();
   }
+
+  @Override
+  public boolean needsSnapshot(NodeId follower) {
+    FollowerProgress progress = tracker.of(follower);
+    return progress != null && progress.mode() == FollowerProgress.Mode.SNAPSHOT;
+  }
+
+  @Override
+  public boolean hasHeard(NodeId follower, long sinceNanos) {
+    FollowerProgress progress = tracker.of(follower);
+    return progress != null && progress.lastContactNanos - sinceNanos >= 0;
+  }
 }

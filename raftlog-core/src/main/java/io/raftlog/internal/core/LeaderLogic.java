@@ -126,6 +126,12 @@ final class LeaderLogic {
 
   private boolean sendEntries(FollowerProgress p, long nowNanos) {
     TailSizes sizes = state.log.sizes();
+    if (p.nextIndex() <= state.log.baseIndex()) {
+      p.probeFrom(state.log.baseIndex() + 1);
+    }
+    if (p.mode() == Mode.SNAPSHOT) {
+      return false;
+    }
     if (p.mode() == Mode.REPLICATE && p.nextIndex() < sizes.fromIndex()) {
       p.probeFrom(p.nextIndex());
     }
@@ -185,7 +191,7 @@ final class LeaderLogic {
    */
   private void sendAhead(FollowerProgress p, long nowNanos) {
     p.lastUnqueuedNanos = nowNanos;
-    long prev = p.matchIndex();
+    long prev = p.matchIndex() < state.log.baseIndex() ? 0 : p.matchIndex();
     state.outbox.sendAppend(
         p.member(), requestAfter(p, prev, false), new Send.Entries(prev + 1, prev, 0), false);
   }
@@ -274,7 +280,10 @@ final class LeaderLogic {
         hasTerm
             ? Math.min(sameTermEnd, response.conflictIndex()) + 1
             : response.conflictFirstIndex();
-    p.probeFrom(Math.max(1, Math.min(next, rejected)));
+    p.probeFrom(Math.max(state.log.baseIndex() + 1, Math.min(next, rejected)));
+    if (rejected == state.log.baseIndex()) {
+      p.awaitSnapshot();
+    }
     p.staleRequestId = leader.lastRequestId;
   }
 

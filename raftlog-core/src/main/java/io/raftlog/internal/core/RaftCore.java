@@ -4,6 +4,7 @@ import io.raftlog.NodeId;
 import io.raftlog.internal.core.Effects.Notice;
 import io.raftlog.internal.core.Effects.ReadGrant;
 import io.raftlog.internal.core.state.CoreConfig;
+import io.raftlog.internal.core.state.EntryLog;
 import io.raftlog.internal.core.state.HardState;
 import io.raftlog.internal.core.state.Invariants;
 import io.raftlog.internal.core.state.Recovered;
@@ -114,8 +115,7 @@ public final class RaftCore {
       case APPEND_REQUEST -> following.onAppendRequest(envelope, (AppendRequest) message, nowNanos);
       case APPEND_RESPONSE -> onAppendResponse(envelope, (AppendResponse) message, nowNanos);
       case TIMEOUT_NOW -> elections.onTimeoutNow(envelope, message.term(), nowNanos);
-      case FORWARD_REQUEST, FORWARD_RESPONSE, READ_INDEX_REQUEST, READ_INDEX_RESPONSE ->
-          throw new IllegalArgumentException("not for the core: " + message.kind());
+      default -> throw new IllegalArgumentException("not for the core: " + message.kind());
     }
   }
 
@@ -212,6 +212,41 @@ public final class RaftCore {
    */
   public void wantCommit(boolean wanted) {
     following.wantCommit(wanted);
+  }
+
+  /** The last entry that was trimmed on this node, 0 for none. */
+  public long baseIndex() {
+    return state.log.baseIndex();
+  }
+
+  /** Notes that the entries up to an index can no longer be sent. */
+  public void trimTo(long index) {
+    Invariants.check(index <= commitIndex(), "a trim of uncommitted entries", index, commitIndex());
+    state.log.trimTo(index);
+  }
+
+  /**
+   * Replaces a follower's log by an empty one that continues after the base of a snapshot (§7). To
+   * be called right after {@link #takeEffects}.
+   *
+   * @param snapshotIndex the index of the snapshot's tables; not before the base
+   * @param membership the one in force at snapshotIndex
+   * @return the id of the write that the caller must make now; 0 if the snapshot is not needed
+   */
+  public long restartAfter(
+      long baseIndex, long baseTerm, long snapshotIndex, EntryLog.MembershipAt membership) {
+    return following.restartAfter(baseIndex, baseTerm, snapshotIndex, membership);
+  }
+
+  /**
+   * Whether this replica expects to apply every further entry to its tables, so that it finds the
+   * outcomes of its appends. A follower that needs a snapshot, or has not reached it, does not.
+   */
+  public boolean followsEveryEntry() {
+    return role() instanceof Leader
+        || (role() instanceof Follower follower
+            && follower.verifiedIndex > 0
+            && commitIndex() >= state.snapshotIndex);
   }
 
   /** A control entry that the leader has to propose next: its no-op, or a membership. */

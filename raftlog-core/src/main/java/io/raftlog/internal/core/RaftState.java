@@ -20,6 +20,9 @@ final class RaftState {
   final Outbox outbox = new Outbox(this);
   long electionDeadlineNanos;
 
+  /** The index of the last snapshot's tables. Entries up to it are committed when they arrive. */
+  long snapshotIndex;
+
   private HardState hardState;
   private boolean hardStateChanged;
 
@@ -40,6 +43,7 @@ final class RaftState {
     this.hardState = recovered.hardState();
     this.log = new EntryLog(recovered);
     this.writes = new PendingWrites(recovered.lastIndex());
+    this.snapshotIndex = recovered.snapshotIndex();
     this.commitIndex = recovered.commitIndex();
     Invariants.check(
         commitIndex <= log.lastIndex(),

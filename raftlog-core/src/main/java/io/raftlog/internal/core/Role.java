@@ -52,4 +52,14 @@ public sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
   default long matchIndex(NodeId follower) {
     return 0;
   }
+
+  /** Whether this replica leads, and a follower lacks entries that are trimmed here. */
+  default boolean needsSnapshot(NodeId follower) {
+    return false;
+  }
+
+  /** Whether this replica leads, and a follower has answered since a time of the steady clock. */
+  default boolean hasHeard(NodeId follower, long sinceNanos) {
+    return false;
+  }
 }

@@ -10,7 +10,9 @@ public enum EntryKind {
    */
   NO_OP(2),
   /** The log's voters and settings; the first such entry forms the log. */
-  MEMBERSHIP(3);
+  MEMBERSHIP(3),
+  /** Where the log begins, and its retention: a {@link TrimState}. */
+  TRIM(4);
 
   private final byte code;
 
@@ -27,6 +29,7 @@ public enum EntryKind {
       case 1 -> RECORDS;
       case 2 -> NO_OP;
       case 3 -> MEMBERSHIP;
+      case 4 -> TRIM;
       default -> throw new MalformedEntryException("unknown entry kind " + code);
     };
   }

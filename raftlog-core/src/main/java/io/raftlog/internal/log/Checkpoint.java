@@ -1,8 +1,10 @@
 package io.raftlog.internal.log;
 
+import io.raftlog.internal.core.state.EntryLog.MembershipAt;
 import io.raftlog.internal.entry.LogSettings;
 import io.raftlog.internal.entry.MalformedEntryException;
 import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.entry.TrimState;
 import io.raftlog.internal.position.PositionTable;
 import io.raftlog.internal.position.PositionTableCodec;
 import io.raftlog.internal.producer.ProducerTable;
@@ -18,21 +20,30 @@ import org.jspecify.annotations.Nullable;
  * index, u64 end offset, u64 timestamp, u64 log time, u64 membership index (0 for none) and
  * membership, the position table, and the producer table.
  *
+ * <p>Version 3 is written once the log has a trim entry; until then an older version can read the
+ * storage. It has the {@link TrimState}, the {@link Marks} and the {@link TimeSteps} before the
+ * position table. A follower that lacks trimmed entries gets such a checkpoint as its snapshot.
+ *
  * @param appliedIndex the last applied entry
  * @param endOffset the offset after its records
  * @param timestamp that of the last applied entry
  * @param logTimeNanos the highest log time so far; that of a later entry must not be lower
- * @param membership the newest applied membership
+ * @param membership the newest applied membership, null for none
  * @param tables shared with the applier, so they must be encoded before the next entry is applied
+ * @param marks shared like the tables
+ * @param timeSteps where timestamps go back
  */
 public record Checkpoint(
     long appliedIndex,
     long endOffset,
     long timestamp,
     long logTimeNanos,
-    MembershipAt membership,
-    ReplicatedTables tables) {
-  private static final byte VERSION = 2;
+    @Nullable MembershipAt membership,
+    ReplicatedTables tables,
+    Marks marks,
+    TimeSteps timeSteps) {
+  private static final byte UNTRIMMED_VERSION = 2;
+  private static final byte VERSION = 3;
   private static final int FIXED_BYTES = 4 + 1 + 8 * 5;
 
   /**
@@ -40,35 +51,31 @@ public record Checkpoint(
    */
   private static final LogSettings UNKNOWN_SETTINGS = new LogSettings(1, Long.MAX_VALUE);
 
-  /**
-   * A membership and the index of its entry.
-   *
-   * @param index the entry's index, 0 for none
-   * @param membership the membership, null for none
-   */
-  record MembershipAt(long index, @Nullable Membership membership) {
-    static final MembershipAt NONE = new MembershipAt(0, null);
-  }
-
   static Checkpoint empty() {
     ReplicatedTables tables =
         new ReplicatedTables(new ProducerTable(UNKNOWN_SETTINGS), new PositionTable());
-    return new Checkpoint(0, 0, 0, 0, MembershipAt.NONE, tables);
+    return new Checkpoint(0, 0, 0, 0, null, tables, new Marks(), TimeSteps.NONE);
   }
 
-  ByteBuffer encode() {
-    Membership said = membership.membership();
+  public ByteBuffer encode() {
+    boolean trims = tables.trim().isUsed();
     int bytes =
         FIXED_BYTES
-            + (said == null ? 0 : said.encodedBytes())
+            + (membership == null ? 0 : membership.membership().encodedBytes())
+            + (trims ? TrimState.BYTES + marks.encodedBytes() + timeSteps.encodedBytes() : 0)
             + PositionTableCodec.encodedBytes(tables.positions())
             + ProducerTableCodec.encodedBytes(tables.producers());
     ByteBuffer to = ByteBuffer.allocate(bytes);
-    to.putInt(0).put(VERSION);
+    to.putInt(0).put(trims ? VERSION : UNTRIMMED_VERSION);
     to.putLong(appliedIndex).putLong(endOffset).putLong(timestamp).putLong(logTimeNanos);
-    to.putLong(membership.index());
-    if (said != null) {
-      said.encode(to);
+    to.putLong(membership == null ? 0 : membership.index());
+    if (membership != null) {
+      membership.membership().encode(to);
+    }
+    if (trims) {
+      to.put(tables.trim().encode());
+      marks.encode(to);
+      timeSteps.encode(to);
     }
     PositionTableCodec.encode(tables.positions(), to);
     ProducerTableCodec.encode(tables.producers(), to);
@@ -76,16 +83,16 @@ public record Checkpoint(
     return to.putInt(0, crc(to));
   }
 
-  static Checkpoint decode(ByteBuffer stored) {
+  public static Checkpoint decode(ByteBuffer stored) {
     try {
       ByteBuffer from = stored.slice();
       if (from.getInt() != crc(from.duplicate().position(0))) {
         throw new MalformedEntryException("the checkpoint's checksum does not match");
       }
       byte version = from.get();
-      if (version != VERSION) {
+      if (version != VERSION && version != UNTRIMMED_VERSION) {
         throw new MalformedEntryException(
-            "checkpoint format version " + version + ", this version reads " + VERSION);
+            "checkpoint format version " + version + ", this version reads up to " + VERSION);
       }
       long appliedIndex = from.getLong();
       long endOffset = from.getLong();
@@ -93,13 +100,18 @@ public record Checkpoint(
       long logTime = from.getLong();
       long membershipIndex = from.getLong();
       MembershipAt membership =
-          membershipIndex == 0
-              ? MembershipAt.NONE
-              : new MembershipAt(membershipIndex, Membership.decode(from));
+          membershipIndex == 0 ? null : new MembershipAt(membershipIndex, Membership.decode(from));
+      boolean trims = version == VERSION;
+      TrimState trim = trims ? TrimState.decode(from) : TrimState.NONE;
+      Marks marks =
+          trims ? Marks.decode(from) : Marks.unmeasuredUpTo(appliedIndex, endOffset, logTime);
+      TimeSteps steps = trims ? TimeSteps.decode(from) : TimeSteps.NONE;
       PositionTable positions = PositionTableCodec.decode(from);
       ReplicatedTables tables =
           new ReplicatedTables(ProducerTableCodec.decode(from, appliedIndex), positions);
-      return new Checkpoint(appliedIndex, endOffset, timestamp, logTime, membership, tables);
+      tables.setTrim(trim);
+      return new Checkpoint(
+          appliedIndex, endOffset, timestamp, logTime, membership, tables, marks, steps);
     } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
       throw new MalformedEntryException("the checkpoint is cut off: " + e);
     }

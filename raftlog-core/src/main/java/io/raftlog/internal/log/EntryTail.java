@@ -6,6 +6,7 @@ import io.raftlog.internal.entry.EntryHeader;
 import io.raftlog.internal.entry.EntryKind;
 import io.raftlog.internal.entry.EntryLayout;
 import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.entry.TrimState;
 import io.raftlog.internal.port.ReplicaConfig;
 import java.nio.ByteBuffer;
 import java.util.function.LongSupplier;
@@ -84,6 +85,14 @@ public final class EntryTail {
     appliedEndOffset = entry.header().endOffset();
   }
 
+  /** Drops all entries, and continues after an entry that a snapshot covers. */
+  void restartAfter(Mark place, Checkpoint snapshot) {
+    cache.restartAt(place.index() + 1);
+    appliedEndOffset = place.endOffset();
+    timestamps.appended(snapshot.timestamp());
+    lastLogTime = Math.max(lastLogTime, snapshot.logTimeNanos());
+  }
+
   public long appliedEndOffset() {
     return appliedEndOffset;
   }
@@ -113,16 +122,20 @@ public final class EntryTail {
     if (membership != null) {
       membership.encode(entry.duplicate().position(EntryLayout.HEADER_BYTES));
     }
+    return seal(membership == null ? EntryKind.NO_OP : EntryKind.MEMBERSHIP, entry, index, term);
+  }
+
+  /** Makes a trim entry. */
+  public LogEntry trim(TrimState state, long index, long term) {
+    ByteBuffer entry = ByteBuffer.allocate(EntryLayout.HEADER_BYTES + TrimState.BYTES);
+    entry.duplicate().position(EntryLayout.HEADER_BYTES).put(state.encode());
+    return seal(EntryKind.TRIM, entry, index, term);
+  }
+
+  private LogEntry seal(EntryKind kind, ByteBuffer entry, long index, long term) {
     return LogEntry.seal(
         new EntryHeader(
-            membership == null ? EntryKind.NO_OP : EntryKind.MEMBERSHIP,
-            entry.limit(),
-            0,
-            index,
-            term,
-            endOffset(),
-            nextTimestamp(),
-            nextLogTime()),
+            kind, entry.limit(), 0, index, term, endOffset(), nextTimestamp(), nextLogTime()),
         entry);
   }
 

@@ -6,8 +6,6 @@ import io.raftlog.internal.entry.MalformedEntryException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 
@@ -36,16 +34,15 @@ final class HardStateCodec {
     NodeId votedFor = state.votedFor();
     byte[] vote =
         votedFor == null ? new byte[0] : votedFor.value().getBytes(StandardCharsets.US_ASCII);
-    List<Long> steps = stored.timeSteps().offsets();
-    int stepsBytes = steps.isEmpty() ? 0 : 1 + 8 * steps.size();
+    TimeSteps steps = stored.timeSteps();
+    int stepsBytes = steps.offsets().isEmpty() ? 0 : steps.encodedBytes();
     ByteBuffer to = ByteBuffer.allocate(4 + 1 + 8 + 8 + 16 + 1 + vote.length + stepsBytes);
     to.putInt(0).put(VERSION).putLong(state.term()).putLong(stored.commitIndex());
     to.putLong(state.formation().getMostSignificantBits());
     to.putLong(state.formation().getLeastSignificantBits());
     to.put((byte) vote.length).put(vote);
-    if (!steps.isEmpty()) {
-      to.put((byte) steps.size());
-      steps.forEach(to::putLong);
+    if (stepsBytes > 0) {
+      steps.encode(to);
     }
     to.flip();
     return to.putInt(0, crc(to));
@@ -69,18 +66,16 @@ final class HardStateCodec {
       from.get(vote);
       NodeId votedFor =
           vote.length == 0 ? null : new NodeId(new String(vote, StandardCharsets.US_ASCII));
-      List<Long> steps = new ArrayList<>();
-      for (int count = from.hasRemaining() ? from.get() : 0; count > 0; count--) {
-        steps.add(from.getLong());
-      }
+      TimeSteps steps = from.hasRemaining() ? TimeSteps.decode(from) : TimeSteps.NONE;
       HardState state = new HardState(term, votedFor, formation);
-      return new Stored(state, commitIndex, new TimeSteps(steps));
+      return new Stored(state, commitIndex, steps);
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       throw new MalformedEntryException("not a hard state: " + e);
     }
   }
 
-  private static int crc(ByteBuffer state) {
+  /** The checksum of everything after the first four bytes. */
+  static int crc(ByteBuffer state) {
     CRC32C crc = new CRC32C();
     crc.update(state.duplicate().position(4));
     return (int) crc.getValue();

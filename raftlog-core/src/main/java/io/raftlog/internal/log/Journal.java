@@ -101,8 +101,8 @@ public final class Journal implements StorageListener {
   }
 
   /**
-   * Writes a checkpoint. The hard state goes with it, so that the stored commit index is as new as
-   * the checkpoint.
+   * Writes a checkpoint, and trims the entries up to its base. The hard state goes with it, so that
+   * the stored commit index is as new as the checkpoint.
    */
   public void writeCheckpoint(
       LogStorage storage, LogApplier applier, HardState hardState, long commitIndex) {
@@ -111,10 +111,32 @@ public final class Journal implements StorageListener {
     inFlight.add(new InFlight(lastWriteId, 0, nowNanos));
     ByteBuffer tables = applier.checkpoint().encode();
     lastCheckpointBytes = tables.remaining();
+    long base = applier.marks().base().index();
     HardStateCodec.Stored state =
         new HardStateCodec.Stored(hardState, commitIndex, applier.timeSteps());
     storage.write(
-        new StorageWrite(lastWriteId, HardStateCodec.encode(state), 0, List.of(), tables, 0));
+        new StorageWrite(
+            lastWriteId,
+            HardStateCodec.encode(state),
+            0,
+            List.of(),
+            tables,
+            base == 0 ? 0 : base + 1));
+  }
+
+  /** Replaces all entries by a snapshot, in one atomic write; the log continues after its base. */
+  public void writeSnapshot(
+      LogStorage storage,
+      long coreWriteId,
+      ByteBuffer snapshot,
+      LogApplier applier,
+      HardState hardState) {
+    long base = applier.marks().base().index();
+    lastWriteId++;
+    inFlight.add(new InFlight(lastWriteId, coreWriteId, nowNanos));
+    ByteBuffer state =
+        HardStateCodec.encode(new HardStateCodec.Stored(hardState, base, applier.timeSteps()));
+    storage.write(new StorageWrite(lastWriteId, state, base + 1, List.of(), snapshot, base + 1));
   }
 
   /**

@@ -1,33 +1,43 @@
 package io.raftlog.internal.log;
 
+import io.raftlog.internal.core.state.EntryLog;
 import io.raftlog.internal.core.state.InvariantViolation;
+import io.raftlog.internal.core.state.Invariants;
 import io.raftlog.internal.entry.Membership;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Applies committed entries to the tables, each once and in order, and notifies the appends that
  * wait for them. Owned by the loop thread; readers see {@link #view}.
+ *
+ * <p>The tables of a snapshot are newer than the retained entries that follow it. Those entries
+ * only become readable as they arrive. The snapshot's tables replace the own ones when the log has
+ * reached their index.
  */
 public final class LogApplier {
   private final EntryTail tail;
   private final ReplicatedTables tables;
-  private final long startOffset;
+  private Marks marks;
+
+  /** A snapshot whose index the log has not reached yet. */
+  private @Nullable Checkpoint awaited;
+
   private long appliedIndex;
   private long appliedTimestamp;
   private TimeSteps timeSteps;
-  private Checkpoint.MembershipAt membership;
+  private EntryLog.@Nullable MembershipAt membership;
   private long appliedBytes;
   private volatile CommittedRange view;
 
   public LogApplier(EntryTail tail, Checkpoint from, TimeSteps timeSteps) {
     this.tail = tail;
     this.tables = from.tables();
-    this.startOffset = 0;
+    this.marks = from.marks();
     this.appliedIndex = from.appliedIndex();
     this.appliedTimestamp = from.timestamp();
     this.timeSteps = timeSteps;
     this.membership = from.membership();
-    this.view = new CommittedRange(startOffset, tail.appliedEndOffset(), timeSteps);
+    this.view = new CommittedRange(tables.trim().startOffset(), tail.appliedEndOffset(), timeSteps);
   }
 
   /** Applies all entries up to an index; they must be in the tail. */
@@ -41,9 +51,43 @@ public final class LogApplier {
         }
         apply(entry, listener);
       }
-      view = new CommittedRange(startOffset, tail.appliedEndOffset(), timeSteps);
+      publish();
     }
-    listener.applied(appliedIndex);
+    if (awaited == null) {
+      listener.applied(appliedIndex);
+    }
+  }
+
+  private void publish() {
+    long start = Math.max(view.startOffset(), tables.trim().startOffset());
+    view = new CommittedRange(start, Math.max(start, tail.appliedEndOffset()), timeSteps);
+  }
+
+  /** Continues from a snapshot, of whose entries the storage has those up to a place. */
+  public void restore(Checkpoint snapshot, Mark reached) {
+    awaited = snapshot;
+    marks = snapshot.marks();
+    membership = snapshot.membership();
+    timeSteps = snapshot.timeSteps();
+    appliedTimestamp = snapshot.timestamp();
+    tables.setTrim(snapshot.tables().trim());
+    publish(); // first: a reader that misses an entry must find that it is trimmed
+    appliedIndex = reached.index();
+    tail.restartAfter(reached, snapshot);
+    publish();
+    takeTablesIfReached();
+  }
+
+  private void takeTablesIfReached() {
+    if (awaited != null && appliedIndex == awaited.appliedIndex()) {
+      tables.replaceWith(awaited.tables());
+      awaited = null;
+    }
+  }
+
+  /** Whether the tables are outdated, since the log has not reached the last snapshot's index. */
+  public boolean isRestoring() {
+    return awaited != null;
   }
 
   /** Applies the next entry. */
@@ -60,18 +104,26 @@ public final class LogApplier {
               + " with end offset "
               + tail.appliedEndOffset());
     }
+    if (awaited == null) {
+      feed(entry, listener);
+    }
+    appliedIndex = entry.index();
+    tail.applied(entry);
+    takeTablesIfReached();
+  }
+
+  private void feed(LogEntry entry, CommitListener listener) {
     Membership said = entry.extent().membership();
     if (said != null) {
-      membership = new Checkpoint.MembershipAt(entry.index(), said);
+      membership = new EntryLog.MembershipAt(entry.index(), said);
     }
     if (entry.header().timestamp() < appliedTimestamp) {
       timeSteps = timeSteps.with(entry.header().firstOffset());
     }
     appliedTimestamp = entry.header().timestamp();
     tables.feed(entry, listener::settle);
-    appliedIndex = entry.index();
+    marks.add(entry.header());
     appliedBytes += entry.length();
-    tail.applied(entry);
   }
 
   /**
@@ -96,14 +148,21 @@ public final class LogApplier {
   }
 
   /** A checkpoint at the last applied entry. */
-  Checkpoint checkpoint() {
+  public Checkpoint checkpoint() {
+    Invariants.check(awaited == null, "a checkpoint of outdated tables", appliedIndex);
     return new Checkpoint(
         appliedIndex,
         tail.appliedEndOffset(),
         appliedTimestamp,
         tail.lastLogTime(),
         membership,
-        tables);
+        tables,
+        marks,
+        timeSteps);
+  }
+
+  public Marks marks() {
+    return marks;
   }
 
   /** Where timestamps go back among the applied entries. */
@@ -113,7 +172,7 @@ public final class LogApplier {
 
   /** The last committed membership, null before the first one. */
   public @Nullable Membership membership() {
-    return membership.membership();
+    return membership == null ? null : membership.membership();
   }
 
   public long appliedIndex() {

@@ -7,8 +7,12 @@ import io.raftlog.internal.entry.EntryLayout;
 import io.raftlog.internal.entry.Extent;
 import io.raftlog.internal.entry.MalformedEntryException;
 import io.raftlog.internal.entry.RunCursor;
+import io.raftlog.internal.entry.TrimState;
+import io.raftlog.spi.LogStorage;
+import io.raftlog.spi.StorageException;
 import io.raftlog.spi.StoredEntry;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +41,18 @@ public final class LogEntry {
     ByteBuffer bigEndian = buffer.slice();
     EntryHeader header = EntryLayout.header(bigEndian);
     return new LogEntry(header, bigEndian.slice(0, header.length()));
+  }
+
+  /** Reads and checks entries from an index on, which the storage must have. Blocks. */
+  public static List<LogEntry> read(LogStorage storage, long fromIndex, int maxBytes) {
+    List<LogEntry> entries = new ArrayList<>();
+    for (ByteBuffer bytes : storage.read(fromIndex, maxBytes)) {
+      entries.add(parse(bytes).mustBe(fromIndex + entries.size()));
+    }
+    if (entries.isEmpty()) {
+      throw StorageException.corrupted("the storage does not hold entry " + fromIndex, null);
+    }
+    return entries;
   }
 
   /** Completes an entry: writes the header into the space before the body. */
@@ -84,6 +100,11 @@ public final class LogEntry {
     return header.kind() == EntryKind.RECORDS;
   }
 
+  /** The body of a trim entry. */
+  TrimState trim() {
+    return TrimState.decode(bytes.duplicate().position(EntryLayout.HEADER_BYTES));
+  }
+
   RunCursor runs() {
     return new RunCursor(bytes.duplicate());
   }
@@ -128,6 +149,8 @@ public final class LogEntry {
       records = RecordIndex.of(this);
     } else if (header.kind() == EntryKind.NO_OP && header.length() != EntryLayout.HEADER_BYTES) {
       throw new MalformedEntryException("a no-op has no body");
+    } else if (header.kind() == EntryKind.TRIM && trim().startOffset() > header.firstOffset()) {
+      throw new MalformedEntryException("a trim beyond the end of the log");
     }
     return this;
   }

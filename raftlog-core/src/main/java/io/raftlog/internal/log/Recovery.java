@@ -27,14 +27,19 @@ import org.jspecify.annotations.Nullable;
  * @param committed entries after the checkpoint that are known to be committed
  * @param uncommitted the entries after those
  * @param timeSteps where timestamps go back, at least up to the checkpoint
+ * @param restoring null unless the storage has a snapshot whose index its log has not reached
  */
 public record Recovery(
     Recovered core,
     Checkpoint checkpoint,
     List<LogEntry> committed,
     List<LogEntry> uncommitted,
-    TimeSteps timeSteps) {
+    TimeSteps timeSteps,
+    @Nullable Restoring restoring) {
   private static final int READ_BYTES = 4 << 20;
+
+  /** A snapshot, and the last of its entries that has arrived. */
+  public record Restoring(Checkpoint snapshot, Mark reached) {}
 
   /**
    * Reads the stored state. Blocks.
@@ -42,10 +47,14 @@ public record Recovery(
    * @throws NodeStartException when the stored state cannot be read; when it contradicts itself, so
    *     that none of it can be trusted; or when the log was formed by other members
    */
-  public static Recovery from(ReplicaConfig config, LogStorage storage) {
+  public static Recovery from(ReplicaConfig config, LogStorage storage, ReplicaLogger log) {
     String logId = config.logId();
     try {
-      Recovery recovery = read(storage);
+      StoredState stored = storage.storedState();
+      Recovery recovery = read(stored, storage);
+      if (stored.firstIndex() < recovery.core().firstIndex()) {
+        log.warn("has a storage that ignores StorageWrite.trimBefore: trimming frees no space");
+      }
       checkMembers(config, recovery.core().memberships());
       return recovery;
     } catch (MalformedEntryException e) {
@@ -78,6 +87,9 @@ public record Recovery(
       RandomGenerator random,
       long nowNanos) {
     try {
+      if (restoring != null) {
+        applier.restore(restoring.snapshot(), restoring.reached());
+      }
       committed.forEach(tail::append);
       uncommitted.forEach(tail::append);
       applier.applyTo(core.commitIndex(), listener);
@@ -115,8 +127,7 @@ public record Recovery(
     }
   }
 
-  private static Recovery read(LogStorage storage) {
-    StoredState stored = storage.storedState();
+  private static Recovery read(StoredState stored, LogStorage storage) {
     ByteBuffer hardBytes = stored.hardState();
     HardStateCodec.Stored hard =
         hardBytes == null
@@ -126,7 +137,13 @@ public record Recovery(
     ByteBuffer checkpointBytes = stored.checkpoint();
     Checkpoint checkpoint =
         checkpointBytes == null ? Checkpoint.empty() : Checkpoint.decode(checkpointBytes);
-    long commit = Math.max(hard.commitIndex(), checkpoint.appliedIndex());
+    Mark base = checkpoint.marks().base();
+    check(
+        stored.firstIndex() <= base.index() + 1,
+        "the log begins at entry " + stored.firstIndex() + " instead of " + (base.index() + 1));
+    boolean isRestoring = base.index() > 0 && checkpoint.appliedIndex() > stored.lastIndex();
+    long commit =
+        Math.max(hard.commitIndex(), isRestoring ? stored.lastIndex() : checkpoint.appliedIndex());
     check(
         commit <= stored.lastIndex(),
         "the log ends at entry "
@@ -138,15 +155,41 @@ public record Recovery(
     List<LogEntry> uncommitted = new ArrayList<>();
     readAfter(checkpoint.appliedIndex(), commit, stored, storage, committed, uncommitted);
     List<MembershipAt> memberships = memberships(checkpoint, committed, uncommitted);
+
     Recovered core =
         new Recovered(
             hard.hardState(),
-            stored.firstIndex(),
+            base.index() + 1,
             stored.lastIndex(),
-            stored.terms(),
+            termsFromBase(checkpoint.marks(), stored),
             memberships,
-            commit);
-    return new Recovery(core, checkpoint, committed, uncommitted, hard.timeSteps());
+            commit,
+            isRestoring ? checkpoint.appliedIndex() : 0);
+    if (isRestoring) {
+      Restoring restoring = new Restoring(checkpoint, lastPlace(base, stored.lastIndex(), storage));
+      return new Recovery(
+          core, Checkpoint.empty(), List.of(), List.of(), hard.timeSteps(), restoring);
+    }
+    return new Recovery(core, checkpoint, committed, uncommitted, hard.timeSteps(), null);
+  }
+
+  /** Where terms begin, from the base on. A storage that ignores trims has entries before it. */
+  private static List<StoredState.TermStart> termsFromBase(Marks marks, StoredState stored) {
+    long base = marks.base().index();
+    if (base == 0) {
+      return stored.terms();
+    }
+    List<StoredState.TermStart> terms = new ArrayList<>();
+    terms.add(new StoredState.TermStart(marks.baseTerm(), base));
+    stored.terms().stream().filter(start -> start.index() > base).forEach(terms::add);
+    return terms;
+  }
+
+  private static Mark lastPlace(Mark base, long lastIndex, LogStorage storage) {
+    if (lastIndex == base.index()) {
+      return base;
+    }
+    return base.after(LogEntry.read(storage, lastIndex, 0).get(0).header());
   }
 
   private static void readAfter(
@@ -185,7 +228,9 @@ public record Recovery(
   private static List<MembershipAt> memberships(
       Checkpoint checkpoint, List<LogEntry> committed, List<LogEntry> uncommitted) {
     List<MembershipAt> memberships = new ArrayList<>();
-    add(memberships, checkpoint.membership().index(), checkpoint.membership().membership());
+    if (checkpoint.membership() != null) {
+      memberships.add(checkpoint.membership());
+    }
     for (LogEntry entry : committed) {
       add(memberships, entry.index(), entry.extent().membership());
     }

@@ -122,6 +122,16 @@ public final class ReplicaLogger {
         standing);
   }
 
+  /** Logs a rare event. The caller limits how often. */
+  public void info(String event) {
+    LOG.info("node={} log={} {}", node, logId, event);
+  }
+
+  /** Logs a rare problem. The caller limits how often. */
+  public void warn(String problem) {
+    LOG.warn("node={} log={} {}", node, logId, problem);
+  }
+
   public void notice(Effects.Notice notice) {
     switch (notice.kind()) {
       case AWAITING_READMISSION ->

@@ -1,9 +1,11 @@
 package io.raftlog.internal.log;
 
 import io.raftlog.internal.entry.ControlRun;
+import io.raftlog.internal.entry.EntryKind;
 import io.raftlog.internal.entry.Membership;
 import io.raftlog.internal.entry.RunCursor;
 import io.raftlog.internal.entry.Subject;
+import io.raftlog.internal.entry.TrimState;
 import io.raftlog.internal.position.PositionTable;
 import io.raftlog.internal.position.Subscribed;
 import io.raftlog.internal.producer.Check;
@@ -15,14 +17,47 @@ import org.jspecify.annotations.Nullable;
  * The tables that result from all entries up to an index. Every replica keeps those of the
  * committed entries. The leader also has a copy that includes its uncommitted entries. Owned by the
  * loop thread.
- *
- * @param producers which sequences are in the log
- * @param positions the positions of the durable subscriptions
  */
-public record ReplicatedTables(ProducerTable producers, PositionTable positions) {
+public final class ReplicatedTables {
+  private ProducerTable producers;
+  private volatile PositionTable positions;
+  private volatile TrimState trim = TrimState.NONE;
+
+  public ReplicatedTables(ProducerTable producers, PositionTable positions) {
+    this.producers = producers;
+    this.positions = positions;
+  }
+
+  /** Which sequences are in the log. */
+  public ProducerTable producers() {
+    return producers;
+  }
+
+  /** The positions of the durable subscriptions; any thread. */
+  public PositionTable positions() {
+    return positions;
+  }
+
+  /** Where the log begins, and its retention; any thread. */
+  public TrimState trim() {
+    return trim;
+  }
+
+  void setTrim(TrimState newTrim) {
+    trim = newTrim;
+  }
+
   /** An independent copy. */
   ReplicatedTables copy() {
-    return new ReplicatedTables(producers.copy(), positions.copy());
+    ReplicatedTables copy = new ReplicatedTables(producers.copy(), positions.copy());
+    copy.trim = trim;
+    return copy;
+  }
+
+  /** Takes over the producers and positions of a snapshot. */
+  void replaceWith(ReplicatedTables snapshot) {
+    producers = snapshot.producers;
+    positions = snapshot.positions;
   }
 
   /**
@@ -50,13 +85,16 @@ public record ReplicatedTables(ProducerTable producers, PositionTable positions)
   }
 
   /**
-   * Applies what does not depend on runs: the entry's log time, and the log's settings if the entry
-   * is a membership.
+   * Applies what does not depend on runs: the entry's log time, the settings of a membership entry,
+   * and the state of a trim entry.
    */
   public void control(LogEntry entry) {
     Membership said = entry.extent().membership();
     if (said != null) {
       producers.limitTo(said.settings());
+    }
+    if (entry.header().kind() == EntryKind.TRIM) {
+      trim = entry.trim();
     }
     producers.advanceTo(entry.header().logTimeNanos(), entry.index());
   }

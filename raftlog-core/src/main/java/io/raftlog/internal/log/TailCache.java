@@ -65,6 +65,12 @@ public final class TailCache {
     range = new Range(slots, now.from(), entry.index());
   }
 
+  /** Removes all entries; the next one has this index. Loop thread only. */
+  void restartAt(long nextIndex) {
+    truncate(range.from());
+    range = new Range(range.slots(), nextIndex, nextIndex - 1);
+  }
+
   private void truncate(long fromIndex) {
     Range now = range;
     for (long i = now.to(); i >= Math.max(fromIndex, now.from()); i--) {

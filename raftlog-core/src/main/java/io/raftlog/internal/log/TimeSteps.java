@@ -1,5 +1,6 @@
 package io.raftlog.internal.log;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -27,5 +28,23 @@ public record TimeSteps(List<Long> offsets) {
     List<Long> more = new ArrayList<>(offsets);
     more.add(offset);
     return new TimeSteps(more.subList(Math.max(0, more.size() - MAX_STEPS), more.size()));
+  }
+
+  int encodedBytes() {
+    return 1 + Long.BYTES * offsets.size();
+  }
+
+  /** Writes u8 number of steps, and u64 for each. */
+  void encode(ByteBuffer to) {
+    to.put((byte) offsets.size());
+    offsets.forEach(to::putLong);
+  }
+
+  static TimeSteps decode(ByteBuffer from) {
+    List<Long> steps = new ArrayList<>();
+    for (int count = from.get(); count > 0; count--) {
+      steps.add(from.getLong());
+    }
+    return new TimeSteps(steps);
   }
 }

@@ -17,6 +17,8 @@ import java.util.UUID;
  *     heard of. In other messages, it is the one in the sender's membership, {@link
  *     #NO_INCARNATION} if there is none
  * @param message the message
+ * @param featureLevel the sender's feature level; in an append request, the lowest one of all
+ *     members. 0 from versions that do not send it
  */
 public record Envelope(
     NodeId from,
@@ -24,10 +26,28 @@ public record Envelope(
     UUID formation,
     UUID fromIncarnation,
     UUID toIncarnation,
-    RaftMessage message) {
+    RaftMessage message,
+    int featureLevel) {
   /** The formation of a node whose storage is empty. */
   public static final UUID UNFORMED = new UUID(0, 0);
 
   /** Stands for an incarnation that is not known. */
   public static final UUID NO_INCARNATION = new UUID(0, 0);
+
+  /** An envelope without a feature level, which is set when the message leaves. */
+  public Envelope(
+      NodeId from,
+      NodeId to,
+      UUID formation,
+      UUID fromIncarnation,
+      UUID toIncarnation,
+      RaftMessage message) {
+    this(from, to, formation, fromIncarnation, toIncarnation, message, 0);
+  }
+
+  /** The same sender and receiver with other contents. */
+  public Envelope with(RaftMessage newMessage, int newFeatureLevel) {
+    return new Envelope(
+        from, to, formation, fromIncarnation, toIncarnation, newMessage, newFeatureLevel);
+  }
 }

@@ -12,7 +12,10 @@ public sealed interface RaftMessage
         ForwardRequest,
         ForwardResponse,
         ReadIndexRequest,
-        ReadIndexResponse {
+        ReadIndexResponse,
+        TrimRequest,
+        SnapshotRequest,
+        SnapshotResponse {
   /** One constant per kind, for exhaustive switches. */
   enum Kind {
     PRE_VOTE_REQUEST,
@@ -25,7 +28,10 @@ public sealed interface RaftMessage
     FORWARD_REQUEST,
     FORWARD_RESPONSE,
     READ_INDEX_REQUEST,
-    READ_INDEX_RESPONSE
+    READ_INDEX_RESPONSE,
+    TRIM_REQUEST,
+    SNAPSHOT_REQUEST,
+    SNAPSHOT_RESPONSE
   }
 
   /**

@@ -220,7 +220,8 @@ public final class Node {
         options.maxInFlightAppends(),
         options.maxWaitingReads(),
         options.cacheBytes(),
-        CHECKPOINT_BYTES);
+        CHECKPOINT_BYTES,
+        options.retention());
   }
 
   /** One of the node's logs, or null if no such log was configured. */

@@ -8,10 +8,12 @@ import io.raftlog.LogStatus;
 import io.raftlog.Message;
 import io.raftlog.NodeId;
 import io.raftlog.OffsetOutOfRangeException;
+import io.raftlog.OffsetTrimmedException;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
+import io.raftlog.Retention;
 import io.raftlog.StartAt;
 import io.raftlog.SubscribeOptions;
 import io.raftlog.Subscription;
@@ -278,7 +280,7 @@ final class NodeLog implements RaftLog, ProducerLog {
   CompletableFuture<?> awaitEnd(long offset) {
     return offset <= endOffset()
         ? CompletableFuture.completedFuture(offset)
-        : read(offset, LINEARIZABLE);
+        : confirm(offset, LINEARIZABLE);
   }
 
   /**
@@ -293,7 +295,17 @@ final class NodeLog implements RaftLog, ProducerLog {
    * </ol>
    */
   private CompletableFuture<?> caughtUp() {
-    return read(endOffset(), LINEARIZABLE.withTimeout(options.appendTimeout()));
+    return confirm(endOffset(), LINEARIZABLE.withTimeout(options.appendTimeout()));
+  }
+
+  /** Reads only for the leader's confirmation, so the record may have been trimmed meanwhile. */
+  private CompletableFuture<?> confirm(long offset, ReadOptions readOptions) {
+    return read(offset, readOptions)
+        .exceptionallyCompose(
+            thrown ->
+                thrown instanceof OffsetTrimmedException
+                    ? CompletableFuture.completedFuture(null)
+                    : CompletableFuture.failedFuture(thrown));
   }
 
   /** A new group of the node's subscriptions, which can be closed without the others. */
@@ -328,6 +340,11 @@ final class NodeLog implements RaftLog, ProducerLog {
     }
 
     @Override
+    public boolean beginsAtEarliest() {
+      return start.kind() == StartAt.Kind.EARLIEST;
+    }
+
+    @Override
     public long endOffset() {
       return NodeLog.this.endOffset();
     }
@@ -347,6 +364,30 @@ final class NodeLog implements RaftLog, ProducerLog {
     }
     long millis = time.toEpochMilli();
     return Instant.ofEpochMilli(millis).isBefore(time) ? millis + 1 : millis;
+  }
+
+  @Override
+  public CompletableFuture<Long> trimBefore(long offset) {
+    if (offset < 0) {
+      throw new IllegalArgumentException("offset must not be negative, is " + offset);
+    }
+    return Futures.unwrapped(
+        awaitEnd(offset)
+            .thenCompose(known -> replica.trims().trimBefore(offset, System.nanoTime())));
+  }
+
+  @Override
+  public CompletableFuture<Void> changeRetention(Retention retention) {
+    Objects.requireNonNull(retention, "retention must not be null");
+    return Futures.unwrapped(
+        caughtUp()
+            .thenCompose(end -> replica.trims().changeRetention(retention, System.nanoTime()))
+            .thenAccept(start -> {}));
+  }
+
+  @Override
+  public Retention retention() {
+    return replica.trims().retention();
   }
 
   @Override

@@ -104,14 +104,20 @@ final class SubscriptionHandle implements Subscription, RecordSource {
             outcome ->
                 switch (outcome.answer()) {
                   case DONE ->
-                      CompletableFuture.completedFuture(
-                          new SubscriptionHandle(log, id, outcome, options));
+                      new SubscriptionHandle(log, id, outcome, options).begin(replaces == 0, start);
                   case FULL ->
                       CompletableFuture.failedFuture(
                           new TooManySubscriptionsException(
                               id.toString(), PositionTable.MAX_SUBSCRIPTIONS));
                   default -> claim(log, id, nonce, outcome.inForce(), start, options);
                 });
+  }
+
+  /** Moves a new subscription to the earliest record, if a trim has overtaken its claim. */
+  private CompletableFuture<Subscription> begin(boolean isNew, RecordSource start) {
+    return isNew && start.beginsAtEarliest()
+        ? start.firstOffset().thenCompose(this::commit).thenApply(done -> this)
+        : CompletableFuture.completedFuture(this);
   }
 
   @Override

@@ -28,4 +28,17 @@ public record LoopTasks(Executor always, BooleanSupplier isRunning, Consumer<Thr
   public void fail(Throwable cause) {
     execute(() -> stop.accept(cause));
   }
+
+  /**
+   * As {@link #fail}, unless the loop finds the failure harmless, such as a read of trimmed
+   * entries.
+   */
+  public void failUnless(BooleanSupplier isHarmless, Throwable cause) {
+    execute(
+        () -> {
+          if (!isHarmless.getAsBoolean()) {
+            stop.accept(cause);
+          }
+        });
+  }
 }

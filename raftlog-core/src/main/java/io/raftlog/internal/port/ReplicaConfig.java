@@ -1,5 +1,6 @@
 package io.raftlog.internal.port;
 
+import io.raftlog.Retention;
 import io.raftlog.internal.core.state.CoreConfig;
 
 /**
@@ -15,6 +16,8 @@ import io.raftlog.internal.core.state.CoreConfig;
  * @param cacheBytes most bytes of durable entries kept in memory, newest first
  * @param checkpointBytes bytes of applied entries between two checkpoints of the tables; more when
  *     the tables are large
+ * @param retention what the log keeps while this replica leads, unless the log itself has a
+ *     retention
  */
 public record ReplicaConfig(
     String logId,
@@ -26,7 +29,8 @@ public record ReplicaConfig(
     int maxInFlightAppends,
     int maxWaitingReads,
     long cacheBytes,
-    long checkpointBytes) {
+    long checkpointBytes,
+    Retention retention) {
   /**
    * Bytes of messages, and the same again of this node's appends, that one round of the loop takes
    * before it sends heartbeats: 4 MiB. That is milliseconds of work, or tens of them on a slow

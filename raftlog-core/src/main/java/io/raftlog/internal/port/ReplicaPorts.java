@@ -64,4 +64,19 @@ public record ReplicaPorts(
         Map::of,
         MemoryBudget.unlimited());
   }
+
+  /** The same ports with another storage. */
+  public ReplicaPorts with(LogStorage other) {
+    return new ReplicaPorts(
+        send,
+        other,
+        callbacks,
+        blockingReads,
+        catchUpReads,
+        wallMillis,
+        random,
+        wakeUp,
+        connections,
+        memory);
+  }
 }

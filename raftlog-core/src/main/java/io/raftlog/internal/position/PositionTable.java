@@ -65,6 +65,14 @@ public final class PositionTable {
     return subscriptions.size() >= MAX_SUBSCRIPTIONS;
   }
 
+  /** The lowest position of all subscriptions; {@code Long.MAX_VALUE} if there is none. */
+  public long lowestPosition() {
+    return subscriptions.values().stream()
+        .mapToLong(Subscribed::position)
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
   /** Checks a run. Changes nothing. */
   public Answer check(ControlRun.OfSubscription run) {
     Subscribed known = subscriptions.get(run.subscription());

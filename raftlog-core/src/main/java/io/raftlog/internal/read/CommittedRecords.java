@@ -167,10 +167,17 @@ final class CommittedRecords {
     if (cause != null) {
       return CompletableFuture.failedFuture(cause);
     }
-    CommittedRange view = applier.view();
-    return onReadingThread(
-        "the first offset at " + epochMillis,
-        () -> firstAt(epochMillis, ports.wallMillis().getAsLong(), view));
+    return onReadingThread("the first offset at " + epochMillis, () -> firstAt(epochMillis));
+  }
+
+  private long firstAt(long epochMillis) {
+    while (true) {
+      try {
+        return firstAt(epochMillis, ports.wallMillis().getAsLong(), applier.view());
+      } catch (OffsetTrimmedException e) {
+        // The log was trimmed during the search, which begins again.
+      }
+    }
   }
 
   /**
@@ -180,6 +187,7 @@ final class CommittedRecords {
    */
   private long firstAt(long epochMillis, long nowMillis, CommittedRange view) {
     List<Long> ends = new ArrayList<>(view.timeSteps().offsets());
+    ends.removeIf(step -> step < view.startOffset() || step > view.endOffset());
     ends.add(view.endOffset());
     long from = view.startOffset();
     long first = -1;
@@ -254,6 +262,9 @@ final class CommittedRecords {
       T found = read.get();
       outcome = () -> future.complete(found);
       storageReads.remove(waiting);
+    } catch (OffsetTrimmedException e) {
+      outcome = () -> future.completeExceptionally(e);
+      storageReads.remove(waiting);
     } catch (Throwable e) {
       RaftLogException known = closed;
       try {
@@ -276,6 +287,15 @@ final class CommittedRecords {
    * replace later ones.
    */
   private List<LogEntry> stored(long offset, int maxBytes) {
+    try {
+      return load(offset, maxBytes);
+    } catch (StorageException | MalformedEntryException e) {
+      long start = applier.view().startOffset();
+      throw offset < start ? new OffsetTrimmedException(offset, start) : e;
+    }
+  }
+
+  private List<LogEntry> load(long offset, int maxBytes) {
     long cachedFrom = cache.fromIndex();
     long index = ports.storage().indexOf(offset);
     List<LogEntry> entries = new ArrayList<>();

@@ -113,8 +113,11 @@ final class Inbox implements Executor {
       bytes.addAndGet(-cost);
       throw e;
     }
+    RaftMessage.Kind kind = envelope.message().kind();
     boolean mayOvertake =
-        body.isEmpty() && envelope.message().kind() != RaftMessage.Kind.APPEND_REQUEST;
+        body.isEmpty()
+            && kind != RaftMessage.Kind.APPEND_REQUEST
+            && kind != RaftMessage.Kind.SNAPSHOT_REQUEST;
     (mayOvertake ? urgent : bulk).add(new Queued(() -> handler.accept(received), cost));
     if (!envelope.message().isDeferrable()) {
       wakeUp.run();

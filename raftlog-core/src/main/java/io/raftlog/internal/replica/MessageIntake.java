@@ -7,13 +7,16 @@ import io.raftlog.internal.append.PendingAppends;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.log.EntryTail;
 import io.raftlog.internal.log.LogEntry;
+import io.raftlog.internal.log.ReplicaParts;
 import io.raftlog.internal.message.AppendRequest;
 import io.raftlog.internal.message.Envelope;
 import io.raftlog.internal.message.ForwardRequest;
 import io.raftlog.internal.message.ForwardResponse;
 import io.raftlog.internal.message.ReadIndexRequest;
 import io.raftlog.internal.message.ReadIndexResponse;
+import io.raftlog.internal.port.FeatureLevels;
 import io.raftlog.internal.read.ReadRounds;
+import io.raftlog.internal.trim.Trimming;
 import java.util.List;
 
 /** Passes each received message to the class that handles it. Owned by the loop thread. */
@@ -25,17 +28,21 @@ final class MessageIntake {
   private final ForwardedAppends forwarded;
   private final AppendDispatcher dispatcher;
   private final ReadRounds reads;
+  private final Trimming trimming;
+  private final FeatureLevels levels;
 
   MessageIntake(
-      RaftCore core,
-      EntryTail tail,
+      ReplicaParts parts,
       PendingAppends pending,
       Leadership leadership,
       ForwardedAppends forwarded,
       AppendDispatcher dispatcher,
-      ReadRounds reads) {
-    this.core = core;
-    this.tail = tail;
+      ReadRounds reads,
+      Trimming trimming) {
+    this.core = parts.core();
+    this.tail = parts.tail();
+    this.levels = parts.levels();
+    this.trimming = trimming;
     this.pending = pending;
     this.leadership = leadership;
     this.forwarded = forwarded;
@@ -45,6 +52,9 @@ final class MessageIntake {
 
   void receive(Received received, long nowNanos) {
     Envelope envelope = received.envelope();
+    if (envelope.message().term() >= core.term()) {
+      levels.received(envelope);
+    }
     switch (envelope.message().kind()) {
       case APPEND_REQUEST -> {
         core.receive(envelope, nowNanos);
@@ -58,6 +68,11 @@ final class MessageIntake {
           APPEND_RESPONSE,
           TIMEOUT_NOW ->
           core.receive(envelope, nowNanos);
+      case TRIM_REQUEST, SNAPSHOT_REQUEST, SNAPSHOT_RESPONSE -> {
+        if (core.accepts(envelope) && envelope.message().term() == core.term()) {
+          trimming.receive(envelope, received.body(), leadership.refresh(pending), nowNanos);
+        }
+      }
       case FORWARD_REQUEST, FORWARD_RESPONSE, READ_INDEX_REQUEST, READ_INDEX_RESPONSE -> {
         if (core.accepts(envelope)) {
           receiveOwn(received, nowNanos);

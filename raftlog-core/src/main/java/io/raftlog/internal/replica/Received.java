@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A checked message, with an append request's entries, or a forward request's appends. */
+/** A checked message, with an append request's entries, or the body of another request. */
 record Received(Envelope envelope, List<LogEntry> entries, ByteBuffer body) {
   private static final ByteBuffer NO_BODY = ByteBuffer.allocate(0);
 
@@ -33,6 +33,7 @@ record Received(Envelope envelope, List<LogEntry> entries, ByteBuffer body) {
         }
         yield new Received(envelope, List.of(), draft);
       }
+      case SNAPSHOT_REQUEST -> new Received(envelope, List.of(), joined(body));
       default -> new Received(envelope, List.of(), NO_BODY);
     };
   }
@@ -74,12 +75,6 @@ record Received(Envelope envelope, List<LogEntry> entries, ByteBuffer body) {
     for (LogEntry entry : entries) {
       extents.add(entry.extent());
     }
-    return new Envelope(
-        envelope.from(),
-        envelope.to(),
-        envelope.formation(),
-        envelope.fromIncarnation(),
-        envelope.toIncarnation(),
-        request.with(extents));
+    return envelope.with(request.with(extents), envelope.featureLevel());
   }
 }

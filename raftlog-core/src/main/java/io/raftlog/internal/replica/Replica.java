@@ -19,9 +19,12 @@ import io.raftlog.internal.log.Journal;
 import io.raftlog.internal.log.LogApplier;
 import io.raftlog.internal.log.Recovery;
 import io.raftlog.internal.log.ReplicaLogger;
+import io.raftlog.internal.log.ReplicaParts;
+import io.raftlog.internal.log.ShiftedStorage;
 import io.raftlog.internal.log.TailCache;
 import io.raftlog.internal.message.Envelope;
 import io.raftlog.internal.port.Completions;
+import io.raftlog.internal.port.FeatureLevels;
 import io.raftlog.internal.port.LoopTasks;
 import io.raftlog.internal.port.ReadIds;
 import io.raftlog.internal.port.ReplicaConfig;
@@ -30,6 +33,8 @@ import io.raftlog.internal.position.PositionTable;
 import io.raftlog.internal.read.LogReader;
 import io.raftlog.internal.read.ReadRounds;
 import io.raftlog.internal.read.WaitingReads;
+import io.raftlog.internal.trim.TrimCalls;
+import io.raftlog.internal.trim.Trimming;
 import io.raftlog.internal.wire.WireCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -66,7 +71,7 @@ public final class Replica {
   private final Replicator replicator;
   private final Completions completions;
   private final Handover handover;
-  private final Checkpoints checkpoints;
+  private final Trimming trimming;
 
   private State state = State.RUNNING;
 
@@ -93,17 +98,18 @@ public final class Replica {
    *
    * @param config its settings
    * @param codec encodes its messages
-   * @param ports its access to the storage, the network, the clock and the callers
+   * @param given its access to the storage, the network, the clock and the callers
    * @param journal the listener that the storage was opened with
    * @throws io.raftlog.NodeStartException when the stored state cannot be read or trusted
    */
   public Replica(
-      ReplicaConfig config, WireCodec codec, ReplicaPorts ports, Journal journal, long nowNanos) {
+      ReplicaConfig config, WireCodec codec, ReplicaPorts given, Journal journal, long nowNanos) {
     this.config = config;
-    this.ports = ports;
+    ShiftedStorage storage = new ShiftedStorage(given.storage());
+    this.ports = given.with(storage);
     this.journal = journal;
     this.log = new ReplicaLogger(config, nowNanos);
-    Recovery recovery = Recovery.from(config, ports.storage());
+    Recovery recovery = Recovery.from(config, storage, log);
     Checkpoint checkpoint = recovery.checkpoint();
     TailCache cache =
         new TailCache(config.cacheBytes(), ports.memory().newest(), checkpoint.appliedIndex() + 1);
@@ -117,7 +123,8 @@ public final class Replica {
     this.applier = new LogApplier(tail, checkpoint, recovery.timeSteps());
     this.core = recovery.resume(config, tail, applier, pending, ports.random(), nowNanos);
     FollowerLags lags = new FollowerLags(core, tail, applier);
-    this.replicator = new Replicator(config, codec, ports, loop, core, lags);
+    FeatureLevels levels = new FeatureLevels(config.core());
+    this.replicator = new Replicator(config, codec, ports, loop, core, lags, levels);
 
     this.dispatcher =
         new AppendDispatcher(config, core, accumulator, pending, replicator, ports.wakeUp());
@@ -127,10 +134,14 @@ public final class Replica {
     this.readRounds = new ReadRounds(config, core, readIds, completions, replicator);
     this.reading =
         new WaitingReads(config, ports, applier, cache, loop, readRounds, completions, failures);
+    ReplicaParts parts =
+        new ReplicaParts(
+            config, core, tail, applier, journal, storage, levels, replicator, loop, log);
+    this.trimming = new Trimming(parts, pending, completions, ports.catchUpReads(), nowNanos);
     this.messages =
-        new MessageIntake(core, tail, pending, leadership, forwarded, dispatcher, readRounds);
+        new MessageIntake(parts, pending, leadership, forwarded, dispatcher, readRounds, trimming);
     this.handover = new Handover(core, pending, accumulator);
-    this.checkpoints = new Checkpoints(config, ports.storage(), journal, applier, core);
+
     this.status = new StatusBoard(core, applier, journal, lags, ports, nowNanos);
     makeRoom(); // before the next log is recovered: replayed entries would add up
     log.recovered(recovery, applier.view().endOffset());
@@ -146,6 +157,11 @@ public final class Replica {
   /** Accepts reads; any thread. See {@link io.raftlog.RaftLog#read}. */
   public LogReader reader() {
     return reading.reader();
+  }
+
+  /** Accepts trims; any thread. */
+  public TrimCalls trims() {
+    return trimming.calls();
   }
 
   /** The positions of the durable subscriptions, as far as this replica knows; any thread. */
@@ -233,13 +249,14 @@ public final class Replica {
     applier.applyTo(core.commitIndex(), pending);
     Admission admission = leadership.refresh(pending);
     pending.expire(nowNanos);
+    trimming.propose(admission, nowNanos);
     dispatcher.dispatch(admission, nowNanos);
     reading.ask(nowNanos);
-    core.wantCommit(!pending.isEmpty() || !reading.isEmpty());
+    core.wantCommit(!pending.isEmpty() || !reading.isEmpty() || trimming.hasCalls());
     perform(core.takeEffects(nowNanos), nowNanos);
     reading.settle();
     makeRoom();
-    checkpoints.writeIfDue();
+    trimming.work(nowNanos);
     if (state == State.CLOSING && handover.isOver(nowNanos)) {
       close();
     }
@@ -304,7 +321,7 @@ public final class Replica {
   }
 
   private void close() {
-    checkpoints.writeLast();
+    trimming.writeLastCheckpoint(roundNanos);
     RaftLogException closed = failures.closed();
     refuse(LogStatus.Role.CLOSED, closed, Optional.empty());
     pending.failClosed(closed);
@@ -330,6 +347,7 @@ public final class Replica {
   private void refuse(LogStatus.Role role, RaftLogException refusal, Optional<String> why) {
     accumulator.close(refusal);
     reading.close(refusal);
+    trimming.close(refusal);
     status.stopped(role, why);
   }
 

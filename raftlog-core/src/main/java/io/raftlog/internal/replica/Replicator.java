@@ -7,13 +7,13 @@ import io.raftlog.internal.log.EntryTail;
 import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.message.Envelope;
 import io.raftlog.internal.message.RaftMessage;
+import io.raftlog.internal.port.FeatureLevels;
 import io.raftlog.internal.port.LoopTasks;
 import io.raftlog.internal.port.MessageSender;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.port.ReplicaPorts;
 import io.raftlog.internal.wire.WireCodec;
 import io.raftlog.spi.Frame;
-import io.raftlog.spi.StorageException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +32,7 @@ final class Replicator implements MessageSender {
   private final LoopTasks loop;
   private final int maxReadBytes;
   private final FollowerLags lags;
+  private final FeatureLevels levels;
 
   Replicator(
       ReplicaConfig config,
@@ -39,7 +40,8 @@ final class Replicator implements MessageSender {
       ReplicaPorts ports,
       LoopTasks loop,
       RaftCore core,
-      FollowerLags lags) {
+      FollowerLags lags,
+      FeatureLevels levels) {
     this.logId = config.logId();
     this.maxReadBytes = config.core().maxAppendBytes();
     this.codec = codec;
@@ -47,6 +49,7 @@ final class Replicator implements MessageSender {
     this.loop = loop;
     this.core = core;
     this.lags = lags;
+    this.levels = levels;
   }
 
   void perform(List<Send> sends, EntryTail tail) {
@@ -94,19 +97,13 @@ final class Replicator implements MessageSender {
   }
 
   private void read(Send send) {
+    long fromIndex = send.entries().fromIndex();
     try {
-      List<LogEntry> entries = new ArrayList<>();
-      long expected = send.entries().fromIndex();
       int maxBytes = send.entries().maxBytes() > 0 ? send.entries().maxBytes() : maxReadBytes;
-      for (ByteBuffer bytes : ports.storage().read(expected, maxBytes)) {
-        entries.add(LogEntry.parse(bytes).mustBe(expected++));
-      }
-      if (entries.isEmpty()) {
-        throw StorageException.corrupted("the storage does not hold entry " + expected, null);
-      }
+      List<LogEntry> entries = LogEntry.read(ports.storage(), fromIndex, maxBytes);
       loop.execute(() -> sendCatchUp(new CatchUp(send, entries)));
     } catch (Throwable e) {
-      loop.fail(e);
+      loop.failUnless(() -> core.baseIndex() >= fromIndex, e);
     }
   }
 
@@ -147,7 +144,10 @@ final class Replicator implements MessageSender {
   }
 
   private void post(Envelope envelope, Frame.Priority priority, List<ByteBuffer> body) {
-    ports.send().accept(envelope.to(), new Frame(priority, codec.encode(logId, envelope), body));
+    ports
+        .send()
+        .accept(
+            envelope.to(), new Frame(priority, codec.encode(logId, levels.stamp(envelope)), body));
   }
 
   /** Sends a message of the replica, rather than of its core. */

@@ -88,6 +88,7 @@ final class LogSubscription implements Flow.Subscription {
 
   private int delivered;
   private long nextOffset = UNKNOWN;
+  private boolean hasRead;
   private @Nullable Awaited<?> awaited;
 
   /**
@@ -263,6 +264,7 @@ final class LogSubscription implements Flow.Subscription {
   private void arrived(ReadResult result) {
     buffer = result.records();
     nextOffset = result.nextOffset();
+    hasRead |= !buffer.isEmpty();
     linearizable = false;
     failures = 0;
   }
@@ -285,6 +287,10 @@ final class LogSubscription implements Flow.Subscription {
   }
 
   private void skip(OffsetTrimmedException trimmed) {
+    if (!hasRead && source.beginsAtEarliest()) {
+      nextOffset = trimmed.startOffset();
+      return;
+    }
     long from = trimmed.requestedOffset();
     long to =
         switch (options.onTrimmed()) {

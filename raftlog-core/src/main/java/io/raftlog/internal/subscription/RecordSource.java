@@ -32,4 +32,9 @@ public interface RecordSource {
   default @Nullable RaftLogException over() {
     return null;
   }
+
+  /** Whether the first record is the first retained one, even if the log is trimmed meanwhile. */
+  default boolean beginsAtEarliest() {
+    return false;
+  }
 }

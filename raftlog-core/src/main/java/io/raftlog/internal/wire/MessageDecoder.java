@@ -3,8 +3,10 @@ package io.raftlog.internal.wire;
 import com.google.protobuf.ByteString;
 import io.raftlog.NodeId;
 import io.raftlog.internal.entry.EntryLayout;
+import io.raftlog.internal.entry.MalformedEntryException;
 import io.raftlog.internal.entry.Membership;
 import io.raftlog.internal.entry.ProducerId;
+import io.raftlog.internal.entry.TrimState;
 import io.raftlog.internal.message.AppendRequest;
 import io.raftlog.internal.message.AppendResponse;
 import io.raftlog.internal.message.ForwardRequest;
@@ -14,7 +16,10 @@ import io.raftlog.internal.message.PreVoteResponse;
 import io.raftlog.internal.message.RaftMessage;
 import io.raftlog.internal.message.ReadIndexRequest;
 import io.raftlog.internal.message.ReadIndexResponse;
+import io.raftlog.internal.message.SnapshotRequest;
+import io.raftlog.internal.message.SnapshotResponse;
 import io.raftlog.internal.message.TimeoutNow;
+import io.raftlog.internal.message.TrimRequest;
 import io.raftlog.internal.message.Verdict;
 import io.raftlog.internal.message.VoteRequest;
 import io.raftlog.internal.message.VoteResponse;
@@ -47,6 +52,9 @@ final class MessageDecoder {
       case FORWARD_RESPONSE -> forwardResponse(header.getForwardResponse());
       case READ_INDEX_REQUEST -> readIndexRequest(header.getReadIndexRequest());
       case READ_INDEX_RESPONSE -> readIndexResponse(header.getReadIndexResponse());
+      case TRIM_REQUEST -> trimRequest(header.getTrimRequest());
+      case SNAPSHOT_REQUEST -> snapshotRequest(header.getSnapshotRequest());
+      case SNAPSHOT_RESPONSE -> snapshotResponse(header.getSnapshotResponse());
       case MESSAGE_NOT_SET ->
           throw new MalformedFrameException("no message, or one of a kind unknown here");
     };
@@ -195,6 +203,32 @@ final class MessageDecoder {
         natural("session", wire.getSession()),
         natural("read_id", wire.getReadId()),
         natural("read_index", wire.getReadIndex()));
+  }
+
+  private static TrimRequest trimRequest(Header.TrimRequest wire) {
+    try {
+      return new TrimRequest(
+          natural("term", wire.getTerm()),
+          TrimState.decode(wire.getWanted().asReadOnlyByteBuffer()));
+    } catch (MalformedEntryException e) {
+      throw new MalformedFrameException("wanted is " + e.getMessage(), e);
+    }
+  }
+
+  private static SnapshotRequest snapshotRequest(Header.SnapshotRequest wire) {
+    return new SnapshotRequest(
+        natural("term", wire.getTerm()),
+        natural("request_id", wire.getRequestId()),
+        natural("snapshot_id", wire.getSnapshotId()),
+        (int) natural("total_bytes", wire.getTotalBytes()),
+        (int) natural("position", wire.getPosition()));
+  }
+
+  private static SnapshotResponse snapshotResponse(Header.SnapshotResponse wire) {
+    return new SnapshotResponse(
+        natural("term", wire.getTerm()),
+        natural("request_id", wire.getRequestId()),
+        (int) natural("received_bytes", wire.getReceivedBytes()));
   }
 
   /** Checks a term, index or id: the wire's unsigned 64 bits can hold more than a long. */

@@ -13,7 +13,10 @@ import io.raftlog.internal.message.PreVoteResponse;
 import io.raftlog.internal.message.RaftMessage;
 import io.raftlog.internal.message.ReadIndexRequest;
 import io.raftlog.internal.message.ReadIndexResponse;
+import io.raftlog.internal.message.SnapshotRequest;
+import io.raftlog.internal.message.SnapshotResponse;
 import io.raftlog.internal.message.TimeoutNow;
+import io.raftlog.internal.message.TrimRequest;
 import io.raftlog.internal.message.Verdict;
 import io.raftlog.internal.message.VoteRequest;
 import io.raftlog.internal.message.VoteResponse;
@@ -41,6 +44,11 @@ final class MessageEncoder {
           header.setReadIndexRequest(readIndexRequest((ReadIndexRequest) message));
       case READ_INDEX_RESPONSE ->
           header.setReadIndexResponse(readIndexResponse((ReadIndexResponse) message));
+      case TRIM_REQUEST -> header.setTrimRequest(trimRequest((TrimRequest) message));
+      case SNAPSHOT_REQUEST ->
+          header.setSnapshotRequest(snapshotRequest((SnapshotRequest) message));
+      case SNAPSHOT_RESPONSE ->
+          header.setSnapshotResponse(snapshotResponse((SnapshotResponse) message));
     };
   }
 
@@ -181,6 +189,31 @@ final class MessageEncoder {
         .setSession(message.session())
         .setReadId(message.readId())
         .setReadIndex(message.readIndex())
+        .build();
+  }
+
+  private static Header.TrimRequest trimRequest(TrimRequest message) {
+    return Header.TrimRequest.newBuilder()
+        .setTerm(message.term())
+        .setWanted(ByteString.copyFrom(message.wanted().encode()))
+        .build();
+  }
+
+  private static Header.SnapshotRequest snapshotRequest(SnapshotRequest message) {
+    return Header.SnapshotRequest.newBuilder()
+        .setTerm(message.term())
+        .setRequestId(message.requestId())
+        .setSnapshotId(message.snapshotId())
+        .setTotalBytes(message.totalBytes())
+        .setPosition(message.position())
+        .build();
+  }
+
+  private static Header.SnapshotResponse snapshotResponse(SnapshotResponse message) {
+    return Header.SnapshotResponse.newBuilder()
+        .setTerm(message.term())
+        .setRequestId(message.requestId())
+        .setReceivedBytes(message.receivedBytes())
         .build();
   }
 }

@@ -58,6 +58,7 @@ public final class WireCodec {
         Header.newBuilder()
             .setProtocolVersion(PROTOCOL_VERSION)
             .setLogId(logId)
+            .setFeatureLevel(envelope.featureLevel())
             .setFrom(envelope.from().value())
             .setTo(envelope.to().value())
             .setFormationHigh(formation.getMostSignificantBits())
@@ -113,7 +114,8 @@ public final class WireCodec {
             new UUID(wire.getFormationHigh(), wire.getFormationLow()),
             fromIncarnation,
             new UUID(wire.getToIncarnationHigh(), wire.getToIncarnationLow()),
-            message));
+            message,
+            wire.getFeatureLevel()));
   }
 
   private static void checkVersion(int version) {

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.Message;
 import io.raftlog.NodeId;
+import io.raftlog.Retention;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.UUID;
@@ -33,6 +35,7 @@ final class SampleEntries {
       case RECORDS -> records();
       case NO_OP -> control(EntryKind.NO_OP, ByteBuffer.allocate(EntryLayout.HEADER_BYTES));
       case MEMBERSHIP -> membershipEntry(membership());
+      case TRIM -> trim();
     };
   }
 
@@ -105,6 +108,13 @@ final class SampleEntries {
             .position(EntryLayout.HEADER_BYTES);
     membership.encode(entry);
     return control(EntryKind.MEMBERSHIP, entry.rewind());
+  }
+
+  private static ByteBuffer trim() {
+    TrimState state = new TrimState(500, 3, new Retention(Duration.ofNanos(4), 5, 6));
+    ByteBuffer entry = ByteBuffer.allocate(EntryLayout.HEADER_BYTES + TrimState.BYTES);
+    return control(
+        EntryKind.TRIM, entry.position(EntryLayout.HEADER_BYTES).put(state.encode()).rewind());
   }
 
   private static ByteBuffer control(EntryKind kind, ByteBuffer entry) {

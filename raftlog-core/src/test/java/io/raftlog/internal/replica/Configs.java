@@ -1,6 +1,7 @@
 package io.raftlog.internal.replica;
 
 import io.raftlog.NodeId;
+import io.raftlog.Retention;
 import io.raftlog.internal.core.state.CoreConfig;
 import io.raftlog.internal.entry.LogSettings;
 import io.raftlog.internal.port.ReplicaConfig;
@@ -60,6 +61,7 @@ public final class Configs {
         MAX_IN_FLIGHT_APPENDS,
         MAX_WAITING_READS,
         cacheBytes,
-        1 << 20);
+        1 << 20,
+        Retention.FOREVER);
   }
 }

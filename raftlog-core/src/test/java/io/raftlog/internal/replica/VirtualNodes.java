@@ -125,7 +125,8 @@ final class VirtualNodes {
             before.maxInFlightAppends(),
             before.maxWaitingReads(),
             before.cacheBytes(),
-            before.checkpointBytes());
+            before.checkpointBytes(),
+            before.retention());
     Loop loop = new Loop(config);
     loops.set(number - 1, loop);
     return loop;

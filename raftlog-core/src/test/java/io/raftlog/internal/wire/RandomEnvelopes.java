@@ -1,9 +1,11 @@
 package io.raftlog.internal.wire;
 
 import io.raftlog.NodeId;
+import io.raftlog.Retention;
 import io.raftlog.internal.entry.EntryLayout;
 import io.raftlog.internal.entry.Membership;
 import io.raftlog.internal.entry.ProducerId;
+import io.raftlog.internal.entry.TrimState;
 import io.raftlog.internal.message.AppendRequest;
 import io.raftlog.internal.message.AppendResponse;
 import io.raftlog.internal.message.Envelope;
@@ -14,7 +16,10 @@ import io.raftlog.internal.message.PreVoteResponse;
 import io.raftlog.internal.message.RaftMessage;
 import io.raftlog.internal.message.ReadIndexRequest;
 import io.raftlog.internal.message.ReadIndexResponse;
+import io.raftlog.internal.message.SnapshotRequest;
+import io.raftlog.internal.message.SnapshotResponse;
 import io.raftlog.internal.message.TimeoutNow;
+import io.raftlog.internal.message.TrimRequest;
 import io.raftlog.internal.message.Verdict;
 import io.raftlog.internal.message.VoteRequest;
 import io.raftlog.internal.message.VoteResponse;
@@ -45,7 +50,8 @@ final class RandomEnvelopes {
         random.nextInt(4) == 0 ? Envelope.UNFORMED : uuid(),
         uuid(),
         random.nextInt(4) == 0 ? Envelope.NO_INCARNATION : uuid(),
-        message(kind));
+        message(kind),
+        random.nextInt(4));
   }
 
   String logId() {
@@ -72,6 +78,17 @@ final class RandomEnvelopes {
               natural(),
               random.nextBoolean(),
               random.nextBoolean());
+      case TRIM_REQUEST ->
+          new TrimRequest(
+              natural(),
+              new TrimState(
+                  natural(),
+                  natural(),
+                  random.nextBoolean() ? null : Retention.ofBytes(natural())));
+      case SNAPSHOT_REQUEST ->
+          new SnapshotRequest(
+              natural(), natural(), natural(), random.nextInt(1 << 30), random.nextInt(1 << 30));
+      case SNAPSHOT_RESPONSE -> new SnapshotResponse(natural(), natural(), random.nextInt(1 << 30));
       case TIMEOUT_NOW -> new TimeoutNow(natural());
       case FORWARD_REQUEST -> new ForwardRequest(natural(), natural(), natural(), natural());
       case FORWARD_RESPONSE ->

@@ -3,8 +3,10 @@ package io.raftlog.internal.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.NodeId;
+import io.raftlog.Retention;
 import io.raftlog.internal.entry.GoldenBytes;
 import io.raftlog.internal.entry.ProducerId;
+import io.raftlog.internal.entry.TrimState;
 import io.raftlog.internal.message.AppendRequest;
 import io.raftlog.internal.message.AppendResponse;
 import io.raftlog.internal.message.Envelope;
@@ -15,11 +17,15 @@ import io.raftlog.internal.message.PreVoteResponse;
 import io.raftlog.internal.message.RaftMessage;
 import io.raftlog.internal.message.ReadIndexRequest;
 import io.raftlog.internal.message.ReadIndexResponse;
+import io.raftlog.internal.message.SnapshotRequest;
+import io.raftlog.internal.message.SnapshotResponse;
 import io.raftlog.internal.message.TimeoutNow;
+import io.raftlog.internal.message.TrimRequest;
 import io.raftlog.internal.message.Verdict;
 import io.raftlog.internal.message.VoteRequest;
 import io.raftlog.internal.message.VoteResponse;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
@@ -85,6 +91,11 @@ class WireGoldenTest {
       case APPEND_REQUEST -> formed(new AppendRequest(7, 300, 1000, 6, 999, false, List.of()));
       case APPEND_RESPONSE ->
           formed(new AppendResponse(7, 300, true, 1010, 1005, 1004, 5, 990, true, false));
+      case TRIM_REQUEST ->
+          ofLevelTwo(
+              new TrimRequest(7, new TrimState(500, 3, new Retention(Duration.ofNanos(4), 5, 6))));
+      case SNAPSHOT_REQUEST -> ofLevelTwo(new SnapshotRequest(7, 12, 9, 100, 64));
+      case SNAPSHOT_RESPONSE -> ofLevelTwo(new SnapshotResponse(7, 12, 100));
       case TIMEOUT_NOW -> formed(new TimeoutNow(7));
       case FORWARD_REQUEST -> formed(new ForwardRequest(7, 1_700_000_000_000L, 12, 34));
       case FORWARD_RESPONSE ->
@@ -104,6 +115,10 @@ class WireGoldenTest {
       case READ_INDEX_RESPONSE ->
           formed(new ReadIndexResponse(7, 1_700_000_000_000L, 13, Long.MAX_VALUE));
     };
+  }
+
+  private static Envelope ofLevelTwo(RaftMessage message) {
+    return formed(message).with(message, 2);
   }
 
   private static Envelope formed(RaftMessage message) {

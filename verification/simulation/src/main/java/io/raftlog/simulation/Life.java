@@ -3,6 +3,7 @@ package io.raftlog.simulation;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
+import io.raftlog.Retention;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.state.CoreConfig;
 import io.raftlog.internal.log.Journal;
@@ -176,7 +177,8 @@ final class Life {
         s.maxInFlightAppends(),
         MAX_WAITING_READS,
         s.cacheBytes(),
-        s.checkpointBytes());
+        s.checkpointBytes(),
+        Retention.FOREVER);
   }
 
   private void sendFrame(NodeId to, Frame frame) {

@@ -15,12 +15,15 @@ public final class EntryLog {
   /** A membership and the index of its entry. */
   public record MembershipAt(long index, Membership membership) {}
 
-  private final TermHistory terms;
+  private TermHistory terms;
 
   /** Newest first. The older ones are needed if the newest is truncated. */
   private final ArrayDeque<MembershipAt> memberships = new ArrayDeque<>();
 
-  private final TailSizes sizes;
+  private TailSizes sizes;
+
+  /** The last entry that was trimmed, 0 for none. It is committed, and only its term is known. */
+  private long baseIndex;
 
   /** The last index that writes have been asked to store. */
   private long writtenIndex;
@@ -30,7 +33,8 @@ public final class EntryLog {
 
   public EntryLog(Recovered recovered) {
     long last = recovered.lastIndex();
-    terms = new TermHistory(recovered.firstIndex() - 1);
+    baseIndex = recovered.firstIndex() - 1;
+    terms = new TermHistory(baseIndex);
     List<io.raftlog.spi.StoredState.TermStart> starts = recovered.terms();
     for (int i = 0; i < starts.size(); i++) {
       long to = i + 1 < starts.size() ? starts.get(i + 1).index() - 1 : last;
@@ -55,7 +59,8 @@ public final class EntryLog {
     terms.append(extent.term(), extent.index(), extent.index());
     sizes.add(extent.bytes());
     Membership membership = extent.membership();
-    if (membership != null) {
+    // The membership of a snapshot may be newer than the entries that follow the snapshot.
+    if (membership != null && extent.index() > membershipIndex()) {
       forgetMembershipsBefore(commitIndex);
       memberships.push(new MembershipAt(extent.index(), membership));
     }
@@ -80,6 +85,27 @@ public final class EntryLog {
       memberships.pop();
     }
     changedFrom = Math.min(changedFrom, fromIndex);
+  }
+
+  public long baseIndex() {
+    return baseIndex;
+  }
+
+  public void trimTo(long index) {
+    baseIndex = index;
+  }
+
+  /** Drops all entries, and continues after another base. The caller stores this change. */
+  public void restartAfter(long index, long term, MembershipAt membership) {
+    Invariants.check(!hasChanges(), "a snapshot overtook a write", index);
+    baseIndex = index;
+    terms = new TermHistory(index);
+    terms.append(term, index, index);
+    memberships.clear();
+    memberships.push(membership);
+    sizes = new TailSizes(index + 1);
+    writtenIndex = index;
+    changedFrom = index + 1;
   }
 
   /** Whether there are changes that no write has been asked to store. */

@@ -1,0 +1,20 @@
+package io.raftlog.internal.log;
+
+import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.port.FeatureLevels;
+import io.raftlog.internal.port.LoopTasks;
+import io.raftlog.internal.port.MessageSender;
+import io.raftlog.internal.port.ReplicaConfig;
+
+/** The parts of a replica that its background jobs work with. Owned by the loop thread. */
+public record ReplicaParts(
+    ReplicaConfig config,
+    RaftCore core,
+    EntryTail tail,
+    LogApplier applier,
+    Journal journal,
+    ShiftedStorage storage,
+    FeatureLevels levels,
+    MessageSender outbound,
+    LoopTasks loop,
+    ReplicaLogger log) {}

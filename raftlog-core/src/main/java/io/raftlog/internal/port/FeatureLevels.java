@@ -1,0 +1,67 @@
+package io.raftlog.internal.port;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.core.state.CoreConfig;
+import io.raftlog.internal.message.AppendRequest;
+import io.raftlog.internal.message.Envelope;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Knows which kinds of entries and messages the other members understand. A leader uses a feature
+ * for the first time only when all members have its level. Owned by the loop thread.
+ *
+ * <p>Each message has its sender's level. Append requests have the lowest level of all members
+ * instead, so that the next leader knows it even if a member is down by then.
+ */
+public final class FeatureLevels {
+  /** The level that every version has; assumed of a member that has not been heard. */
+  public static final int BASIC = 1;
+
+  /** Trim entries, snapshots, and checkpoints of version 3. */
+  public static final int TRIMMING = 2;
+
+  /** The level of this version. */
+  public static final int OWN = TRIMMING;
+
+  private final List<NodeId> peers;
+
+  /** In the order of {@link #peers}; 0 for a version that sends no level. */
+  private final int[] levels;
+
+  public FeatureLevels(CoreConfig config) {
+    peers = config.members().stream().filter(id -> !id.equals(config.self())).toList();
+    levels = new int[peers.size()];
+    Arrays.fill(levels, BASIC);
+  }
+
+  /** Notes the level in a message that is not of an earlier term. */
+  public void received(Envelope envelope) {
+    int sender = peers.indexOf(envelope.from());
+    if (sender < 0) {
+      return;
+    }
+    if (envelope.message() instanceof AppendRequest) {
+      Arrays.fill(levels, Math.max(BASIC, envelope.featureLevel()));
+    }
+    levels[sender] = envelope.featureLevel();
+  }
+
+  /** Adds the level to a message that leaves. */
+  public Envelope stamp(Envelope envelope) {
+    int level = OWN;
+    if (envelope.message() instanceof AppendRequest) {
+      for (int ofPeer : levels) {
+        level = Math.min(level, Math.max(BASIC, ofPeer));
+      }
+    }
+    return envelope.with(envelope.message(), level);
+  }
+
+  /**
+   * The members that are not known to have a level. Below {@link #BASIC} are those that send none.
+   */
+  public List<NodeId> below(int level) {
+    return peers.stream().filter(peer -> levels[peers.indexOf(peer)] < level).toList();
+  }
+}

@@ -1,0 +1,109 @@
+package io.raftlog.internal.trim;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.log.LogApplier;
+import io.raftlog.internal.log.Mark;
+import io.raftlog.internal.log.Marks;
+import io.raftlog.internal.log.ReplicaParts;
+
+/**
+ * Writes checkpoints, so that a start replays few entries. The same write deletes the entries
+ * before the log's start offset, so no entry goes before the tables that replace it are durable.
+ * Owned by the loop thread.
+ */
+final class Checkpoints {
+  /**
+   * The most trimmed bytes that a leader keeps for a follower, in checkpoint intervals: 256 MiB.
+   */
+  private static final int HELD_INTERVALS = 8;
+
+  /**
+   * After this many election timeouts, entries are deleted even if they are smaller than a
+   * checkpoint.
+   */
+  private static final int PATIENCE_TIMEOUTS = 120;
+
+  private final ReplicaParts parts;
+  private final RaftCore core;
+  private final LogApplier applier;
+
+  /** {@link LogApplier#appliedBytes} at the last checkpoint. */
+  private long writtenBytes;
+
+  private long writtenNanos;
+  private long checkedNanos;
+
+  Checkpoints(ReplicaParts parts, long nowNanos) {
+    this.parts = parts;
+    this.core = parts.core();
+    this.applier = parts.applier();
+    this.writtenNanos = nowNanos;
+    this.checkedNanos = nowNanos;
+  }
+
+  void writeIfDue(long nowNanos) {
+    long applied = applier.appliedBytes() - writtenBytes;
+    if (parts.journal().isCheckpointDue(applied, parts.config().checkpointBytes())
+        || isDeletionDue(nowNanos)) {
+      write(nowNanos);
+    }
+  }
+
+  /** Writes a checkpoint before the replica closes, if anything was applied since the last. */
+  void writeLast(long nowNanos) {
+    if (applier.appliedBytes() > writtenBytes) {
+      write(nowNanos);
+    }
+  }
+
+  private boolean isDeletionDue(long nowNanos) {
+    long timeout = core.config().electionTimeoutNanos();
+    if (nowNanos - checkedNanos < timeout) {
+      return false;
+    }
+    checkedNanos = nowNanos;
+    long freed = nextBase(nowNanos).bytes() - applier.marks().base().bytes();
+    boolean isOverdue = (nowNanos - writtenNanos) / PATIENCE_TIMEOUTS >= timeout;
+    return freed > 0 && parts.journal().isCheckpointDue(isOverdue ? Long.MAX_VALUE : freed, 0);
+  }
+
+  private void write(long nowNanos) {
+    if (applier.isRestoring()) {
+      return;
+    }
+    Mark base = nextBase(nowNanos);
+    if (base.index() > core.baseIndex()) {
+      applier.marks().trimTo(base, core.termAt(base.index()));
+      core.trimTo(base.index());
+    }
+    writtenBytes = applier.appliedBytes();
+    writtenNanos = nowNanos;
+    checkedNanos = nowNanos;
+    parts.journal().writeCheckpoint(parts.storage(), applier, core.hardState(), core.commitIndex());
+  }
+
+  /**
+   * Up to where entries may be deleted. A leader keeps what an answering follower still lacks, up
+   * to a bound. Otherwise a follower that begins at the base would be behind it again after each
+   * trim.
+   */
+  private Mark nextBase(long nowNanos) {
+    Marks marks = applier.marks();
+    long startOffset = applier.tables().trim().startOffset();
+    if (startOffset == 0) {
+      return marks.base();
+    }
+    Mark base = marks.floor(Mark::endOffset, startOffset);
+    long heldFrom = base.bytes() - HELD_INTERVALS * parts.config().checkpointBytes();
+    for (NodeId member : core.config().members()) {
+      if (core.role().hasHeard(member, nowNanos - 2 * core.config().electionTimeoutNanos())) {
+        Mark reached = marks.floor(Mark::index, core.role().matchIndex(member));
+        if (reached.index() < base.index() && reached.bytes() >= heldFrom) {
+          base = reached;
+        }
+      }
+    }
+    return base;
+  }
+}

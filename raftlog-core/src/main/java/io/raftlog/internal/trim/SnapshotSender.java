@@ -1,0 +1,103 @@
+package io.raftlog.internal.trim;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.log.ReplicaParts;
+import io.raftlog.internal.message.SnapshotRequest;
+import io.raftlog.internal.message.SnapshotResponse;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Sends the leader's checkpoint to each follower that lacks trimmed entries, one part at a time.
+ * The retained entries follow by normal replication. Owned by the loop thread.
+ *
+ * <p>When a response is late, an empty request asks how much has arrived. So a transfer resumes
+ * where it broke off, and a slow link is not filled with copies.
+ */
+final class SnapshotSender {
+  private static final int MAX_PART_BYTES = 256 << 10;
+
+  /** One checkpoint on its way to one follower. */
+  private static final class Transfer {
+    final long term;
+    final long baseIndex;
+    final long snapshotId;
+    final ByteBuffer bytes;
+
+    /** The last request with a part; responses to earlier ones are outdated. */
+    long partRequestId;
+
+    long sentNanos;
+
+    Transfer(RaftCore core, long snapshotId, ByteBuffer bytes) {
+      this.term = core.term();
+      this.baseIndex = core.baseIndex();
+      this.snapshotId = snapshotId;
+      this.bytes = bytes;
+    }
+  }
+
+  private final ReplicaParts parts;
+  private final RaftCore core;
+  private final Map<NodeId, Transfer> transfers = new HashMap<>();
+  private long lastRequestId;
+
+  SnapshotSender(ReplicaParts parts) {
+    this.parts = parts;
+    this.core = parts.core();
+  }
+
+  void work(long nowNanos) {
+    if (core.baseIndex() == 0) {
+      return;
+    }
+    for (NodeId member : core.config().members()) {
+      Transfer transfer = transfers.get(member);
+      if (!core.role().needsSnapshot(member)) {
+        transfers.remove(member);
+      } else if (transfer == null
+          || transfer.term != core.term()
+          || transfer.baseIndex != core.baseIndex()) {
+        begin(member, nowNanos);
+      } else if (nowNanos - transfer.sentNanos >= core.config().heartbeatNanos()) {
+        send(member, transfer, 0, 0, nowNanos);
+      }
+    }
+  }
+
+  private void begin(NodeId follower, long nowNanos) {
+    Transfer transfer =
+        new Transfer(core, lastRequestId + 1, parts.applier().checkpoint().encode());
+    transfers.put(follower, transfer);
+    parts.log().info("sends a snapshot: peer=" + follower + " bytes=" + transfer.bytes.limit());
+    sendPart(follower, transfer, 0, nowNanos);
+  }
+
+  void onResponse(NodeId follower, SnapshotResponse response, long nowNanos) {
+    Transfer transfer = transfers.get(follower);
+    if (transfer != null
+        && response.term() == transfer.term
+        && response.requestId() >= transfer.partRequestId
+        && response.receivedBytes() < transfer.bytes.limit()) {
+      sendPart(follower, transfer, response.receivedBytes(), nowNanos);
+    }
+  }
+
+  private void sendPart(NodeId follower, Transfer transfer, int position, long nowNanos) {
+    int most = Math.min(MAX_PART_BYTES, core.config().maxAppendBytes());
+    send(follower, transfer, position, Math.min(most, transfer.bytes.limit() - position), nowNanos);
+    transfer.partRequestId = lastRequestId;
+  }
+
+  private void send(NodeId follower, Transfer transfer, int position, int length, long nowNanos) {
+    lastRequestId++;
+    transfer.sentNanos = nowNanos;
+    SnapshotRequest request =
+        new SnapshotRequest(
+            transfer.term, lastRequestId, transfer.snapshotId, transfer.bytes.limit(), position);
+    parts.outbound().send(follower, request, List.of(transfer.bytes.slice(position, length)));
+  }
+}

@@ -1,0 +1,86 @@
+package io.raftlog.internal.trim;
+
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.append.Admission;
+import io.raftlog.internal.append.PendingAppends;
+import io.raftlog.internal.log.ReplicaParts;
+import io.raftlog.internal.message.Envelope;
+import io.raftlog.internal.message.SnapshotRequest;
+import io.raftlog.internal.message.SnapshotResponse;
+import io.raftlog.internal.message.TrimRequest;
+import io.raftlog.internal.port.Completions;
+import java.nio.ByteBuffer;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a replica's checkpoints, trims and snapshots. Owned by the loop thread. */
+public final class Trimming {
+  private final TrimProposer proposer;
+  private final TrimCalls calls;
+  private final Checkpoints checkpoints;
+  private final LogMeasurement measurement;
+  private final SnapshotSender sender;
+  private final SnapshotReceiver receiver;
+
+  public Trimming(
+      ReplicaParts parts,
+      PendingAppends pending,
+      Completions completions,
+      Executor catchUpReads,
+      long nowNanos) {
+    proposer = new TrimProposer(parts, nowNanos);
+    calls = new TrimCalls(parts, proposer, completions);
+    checkpoints = new Checkpoints(parts, nowNanos);
+    measurement = new LogMeasurement(parts, catchUpReads, nowNanos);
+    sender = new SnapshotSender(parts);
+    receiver = new SnapshotReceiver(parts, pending);
+  }
+
+  /** Accepts the callers' trims; any thread. */
+  public TrimCalls calls() {
+    return calls;
+  }
+
+  /** Whether a call on this node waits for a commit. */
+  public boolean hasCalls() {
+    return !calls.isEmpty();
+  }
+
+  /** Handles a message of the present term. The admission is null unless this replica leads. */
+  public void receive(
+      Envelope envelope, ByteBuffer body, @Nullable Admission admission, long nowNanos) {
+    if (envelope.message() instanceof TrimRequest request && admission != null) {
+      proposer.onRequest(request.wanted(), admission, nowNanos);
+    } else if (envelope.message() instanceof SnapshotRequest request) {
+      receiver.onRequest(envelope.from(), request, body);
+    } else if (envelope.message() instanceof SnapshotResponse response) {
+      sender.onResponse(envelope.from(), response, nowNanos);
+    }
+  }
+
+  /** Proposes the trims that are due. To be called before the core's effects are taken. */
+  public void propose(@Nullable Admission admission, long nowNanos) {
+    calls.work(admission, nowNanos);
+    proposer.applyRetention(admission, nowNanos);
+  }
+
+  /**
+   * Sends, installs and writes what is due. To be called after the core's effects were carried out.
+   */
+  public void work(long nowNanos) {
+    sender.work(nowNanos);
+    receiver.work();
+    measurement.work(nowNanos);
+    checkpoints.writeIfDue(nowNanos);
+  }
+
+  /** Writes the checkpoint of a replica that closes. */
+  public void writeLastCheckpoint(long nowNanos) {
+    checkpoints.writeLast(nowNanos);
+  }
+
+  /** Refuses all calls from now on, and fails those that wait. */
+  public void close(RaftLogException cause) {
+    calls.close(cause);
+  }
+}

@@ -1,0 +1,86 @@
+package io.raftlog;
+
+import static io.raftlog.TestCluster.SOON;
+import static io.raftlog.TestCluster.failure;
+import static io.raftlog.TestCluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.raftlog.spi.StoredEntry;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/** A {@link TestCluster} with a retention, and one producer whose records say their offsets. */
+final class TrimmedCluster implements AutoCloseable {
+  static final int RECORD_BYTES = 1000;
+
+  final TestCluster nodes;
+  private long appended;
+
+  TrimmedCluster(int size, Retention retention) {
+    nodes =
+        TestCluster.started(size, TestCluster.fast().cacheBytes(0).retention(retention).build());
+  }
+
+  static byte[] payload(long offset) {
+    return ByteBuffer.allocate(RECORD_BYTES).putLong(offset).array();
+  }
+
+  static void until(Callable<Boolean> condition) {
+    await().atMost(SOON).pollInterval(Duration.ofMillis(5)).until(condition);
+  }
+
+  RaftLog leader() {
+    return nodes.log(nodes.awaitLeader());
+  }
+
+  String follower() {
+    return nodes.other(nodes.awaitLeader());
+  }
+
+  /** Appends records, an entry each. */
+  void append(RaftLog log, int count) {
+    for (int i = 0; i < count; i++) {
+      assertThat(get(log.append("p", appended, payload(appended))).offset()).isEqualTo(appended);
+      appended++;
+    }
+  }
+
+  /** Waits until the storages of some nodes have at most this many records. */
+  void awaitStored(List<String> ids, long records) {
+    for (String id : ids) {
+      until(
+          () ->
+              nodes.stored(id).entries().stream().mapToLong(StoredEntry::recordCount).sum()
+                  <= records);
+    }
+  }
+
+  /** Waits until all running nodes begin at an offset, and reads their records. */
+  void assertAllBeginAt(long start) {
+    for (String id : nodes.running()) {
+      RaftLog log = nodes.log(id);
+      until(() -> log.status().startOffset() >= start && log.status().endOffset() == appended);
+      assertThat(failure(log.read(start - 1), OffsetTrimmedException.class).startOffset())
+          .isEqualTo(start);
+      assertThat(get(log.offsetAt(Instant.EPOCH))).isEqualTo(start);
+      for (long offset = start; offset < appended; offset++) {
+        assertThat(get(log.read(offset, 1)).records().get(0).payloadBytes())
+            .isEqualTo(payload(offset));
+      }
+    }
+  }
+
+  void restartAll() {
+    nodes.running().forEach(nodes::stop);
+    nodes.startAll();
+  }
+
+  @Override
+  public void close() {
+    nodes.close();
+  }
+}
