@@ -24,6 +24,7 @@
     <given.workload/>
     <given.seed/>
     <given.rate/>
+    <given.retention/>
     <given.image/>
     <given.subnet/>
     <given.mutant/>
@@ -114,7 +115,7 @@
                     <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
                     <TESTCONTAINERS_CHECKS_DISABLE>true</TESTCONTAINERS_CHECKS_DISABLE>
                   </environmentVariables>
-                  <commandlineArgs>-Xmx3g ${jvm.flags} "-Dsources=${maven.multiModuleProjectDirectory}" "-Druns=${project.build.directory}/runs" ${given.nodes} ${given.minutes} ${given.nemesis} ${given.workload} ${given.seed} ${given.rate} ${given.image} ${given.subnet} ${given.mutant} ${given.disk} ${given.runs} ${given.check} ${given.expect} -classpath %classpath io.raftlog.jepsen.JepsenMain</commandlineArgs>
+                  <commandlineArgs>-Xmx3g ${jvm.flags} "-Dsources=${maven.multiModuleProjectDirectory}" "-Druns=${project.build.directory}/runs" ${given.nodes} ${given.minutes} ${given.nemesis} ${given.workload} ${given.seed} ${given.rate} ${given.retention} ${given.image} ${given.subnet} ${given.mutant} ${given.disk} ${given.runs} ${given.check} ${given.expect} -classpath %classpath io.raftlog.jepsen.JepsenMain</commandlineArgs>
                 </configuration>
               </execution>
             </executions>
@@ -192,6 +193,18 @@
       </activation>
       <properties>
         <given.rate>"-Drate=${rate}"</given.rate>
+      </properties>
+    </profile>
+
+    <profile>
+      <id>given-retention</id>
+      <activation>
+        <property>
+          <name>retention</name>
+        </property>
+      </activation>
+      <properties>
+        <given.retention>"-Dretention=${retention}"</given.retention>
       </properties>
     </profile>
 

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
  * @param workloads the kinds of clients
  * @param seed the seed of all random choices
  * @param rate approximate number of appends per second, for each workload that appends
+ * @param retentionKib how much the log keeps beyond what subscriptions need; 0 to keep everything
  * @param base the base image of the containers; empty to build one from this machine's JDK
  * @param subnet the first three numbers of the addresses in the private network
  * @param mutant the name of one of the simulator's mutants to run; empty for none
@@ -35,6 +36,7 @@ record Options(
     List<Workload> workloads,
     long seed,
     int rate,
+    int retentionKib,
     String base,
     String subnet,
     String mutant,
@@ -61,6 +63,7 @@ record Options(
         workloads(System.getProperty("workload", "all")),
         seed,
         Integer.getInteger("rate", 150),
+        Integer.parseInt(System.getProperty("retention", "0")),
         System.getProperty("image", ""),
         System.getProperty("subnet", "10.213.77"),
         System.getProperty("mutant", ""),
@@ -82,7 +85,20 @@ record Options(
     if (seconds < 10) {
       throw new IllegalArgumentException("minutes must be at least 0.17, are " + seconds / 60.0);
     }
+    if (retentionKib < 0) {
+      throw new IllegalArgumentException("retention must not be negative, is " + retentionKib);
+    }
+    if (retentionKib > 0 && !workloads.contains(Workload.SUBSCRIBE)) {
+      throw new IllegalArgumentException(
+          "retention needs the workload subscribe, which records what is trimmed later");
+    }
     Fault.named(nemesis);
+  }
+
+  /** The faults to inject. Without a retention, disks are emptied only if that is asked by name. */
+  List<Fault> faults() {
+    boolean wipes = retentionKib > 0 || !nemesis.equals("all");
+    return Fault.named(nemesis).stream().filter(fault -> wipes || !fault.isWipe()).toList();
   }
 
   private static List<Workload> workloads(String names) {
@@ -106,6 +122,7 @@ record Options(
         + workloads.stream().map(Workload::label).collect(Collectors.joining(","))
         + " -Drate="
         + rate
+        + (retentionKib == 0 ? "" : " -Dretention=" + retentionKib)
         + (mutant.isEmpty() ? "" : " \"-Dmutant=" + mutant + "\"")
         + " -Dseed="
         + seed;

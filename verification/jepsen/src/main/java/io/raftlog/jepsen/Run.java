@@ -9,11 +9,13 @@ import io.raftlog.jepsen.history.HistoryWriter;
 import io.raftlog.jepsen.nemesis.Fault;
 import io.raftlog.jepsen.nemesis.Nemesis;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Performs one run: starts the cluster, the clients and the nemesis. Leaves a folder with the
@@ -27,6 +29,9 @@ final class Run {
   private static final long DRAIN_SECONDS = 90;
 
   private static final long FINAL_READ_SECONDS = 120;
+
+  /** Part of the line that a node logs when it has installed a snapshot. */
+  private static final String INSTALLED = "continues from a snapshot";
 
   private final Options options;
 
@@ -52,14 +57,43 @@ final class Run {
       Thread cleaner = new Thread(() -> cleanUp(cluster), "clean-up");
       Runtime.getRuntime().addShutdownHook(cleaner);
       cluster.capabilities().missing().forEach(System.out::println);
+      if (options.retentionKib() > 0) {
+        startTrimming(cluster, history);
+      }
       strike(cluster, history);
+      countSnapshots(cluster, history);
       Runtime.getRuntime().removeShutdownHook(cleaner);
+    }
+  }
+
+  /** Creates the subscriptions first, so that every record is delivered before it is trimmed. */
+  private void startTrimming(Cluster cluster, HistoryWriter history) throws InterruptedException {
+    for (String subscription : Workload.SUBSCRIPTIONS) {
+      require(cluster, "claim " + subscription);
+    }
+    history.nemesis(Event.RETENTION, "", options.retentionKib() + " KiB");
+    require(cluster, "retain " + options.retentionKib() * 1024L);
+  }
+
+  private static void require(Cluster cluster, String request) throws InterruptedException {
+    if (!cluster.askAny(request)) {
+      throw new IllegalStateException("no node executed " + request);
+    }
+  }
+
+  private void countSnapshots(Cluster cluster, HistoryWriter history) throws IOException {
+    for (String node : cluster.nodes()) {
+      Path log = options.folder().resolve("nodes").resolve(node + ".log");
+      try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
+        long count = lines.filter(line -> line.contains(INSTALLED)).count();
+        history.nemesis(Event.SNAPSHOTS, "", String.valueOf(count));
+      }
     }
   }
 
   private void strike(Cluster cluster, HistoryWriter history) throws InterruptedException {
     SplittableRandom random = new SplittableRandom(options.seed());
-    Nemesis nemesis = new Nemesis(cluster, history, random.split(), Fault.named(options.nemesis()));
+    Nemesis nemesis = new Nemesis(cluster, history, random.split(), options.faults());
     System.out.println(
         "nemesis: " + nemesis.faults().stream().map(Fault::label).collect(Collectors.joining(" ")));
     Workload.Running clients =
@@ -75,6 +109,10 @@ final class Run {
       history.nemesis(Event.WORKLOAD, "", "ends");
       left.forEach(client -> history.nemesis(Event.UNRESOLVED, "", client));
       progress.say("reading every node");
+    }
+    // The start offset must not move while the nodes are compared.
+    if (options.retentionKib() > 0 && !cluster.askAny("retain " + Long.MAX_VALUE)) {
+      history.nemesis(Event.UNRESOLVED, "", "changeRetention");
     }
     FinalReads reads = new FinalReads(history, cluster);
     for (String node : cluster.nodes()) {

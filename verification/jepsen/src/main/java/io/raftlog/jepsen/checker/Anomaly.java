@@ -38,6 +38,14 @@ public enum Anomaly {
   ZOMBIE_COMMIT,
   /** A record was delivered to no consumer of a subscription. */
   UNDELIVERED,
+  /** A record was reported as trimmed, but is retained. */
+  FALSE_TRIM,
+  /** A record was trimmed without a retention, or before every subscription had committed it. */
+  EARLY_TRIM,
+  /** Nodes end with different start offsets, or a read returned a record after its trim. */
+  INCONSISTENT_START,
+  /** A node whose disk was emptied did not get its vote back. */
+  NOT_READMITTED,
   /** An answer that the contract does not allow. */
   UNEXPECTED_ERROR,
   /**

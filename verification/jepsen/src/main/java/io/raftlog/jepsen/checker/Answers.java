@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 
 /**
  * Checks that operations failed only with exceptions that the contract allows, and that no producer
- * had to repeat records that were proven to be in the log.
+ * had to repeat records that were proven to be in the log. {@link Trims} checks each answer that a
+ * record was trimmed.
  */
 final class Answers {
   /**
@@ -32,7 +33,11 @@ final class Answers {
 
   private static final Set<String> DELIVER_ERRORS =
       Set.of(
-          "LogFailedException", "NodeClosedException", "SubscriptionFencedException", "NoAnswer");
+          "LogFailedException",
+          "NodeClosedException",
+          "SubscriptionFencedException",
+          "NoAnswer",
+          Event.TRIMMED);
 
   private static final Set<String> READ_ERRORS =
       Set.of(
@@ -42,6 +47,7 @@ final class Answers {
           "NodeClosedException",
           "OffsetOutOfRangeException",
           "StaleReadException",
+          Event.TRIMMED,
           "NoAnswer");
 
   private Answers() {}

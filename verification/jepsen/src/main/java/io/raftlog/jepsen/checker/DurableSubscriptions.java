@@ -17,22 +17,6 @@ import java.util.TreeMap;
  * them, and that every record was delivered. {@link Reads} checks the delivered records.
  */
 final class DurableSubscriptions {
-  /** Finds the highest of all numbers that were added before a given time. */
-  private static final class Highest {
-    private final TreeMap<Long, Long> byMicros = new TreeMap<>();
-
-    /** Adds a number. Times must not decrease from call to call. */
-    void add(long micros, long number) {
-      byMicros.put(micros, Math.max(number, before(micros + 1)));
-    }
-
-    /** The highest number from before a time, or -1 if there is none. */
-    long before(long micros) {
-      Map.Entry<Long, Long> last = byMicros.lowerEntry(micros);
-      return last == null ? -1 : last.getValue();
-    }
-  }
-
   /**
    * The operations on one subscription, in the order of the calls: successful claims, all commits,
    * and the delivered offsets.

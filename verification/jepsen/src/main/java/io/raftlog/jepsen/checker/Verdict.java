@@ -20,6 +20,7 @@ public record Verdict(Findings findings, List<String> brokenRules, Availability 
     new Reads(run, findings).check();
     Answers.check(run, findings);
     new DurableSubscriptions(run, findings).check();
+    new Trims(run, findings).check();
     List<String> broken = SimulatorRules.check(run, findings);
     Availability availability = Availability.of(run);
     availability.check(findings);
@@ -47,6 +48,8 @@ public record Verdict(Findings findings, List<String> brokenRules, Availability 
             findings.add(Anomaly.UNRESOLVED, () -> event.text("value") + " had something left");
         case Event.NOT_READ ->
             findings.add(Anomaly.UNSEEN, () -> event.text("value") + " could not be read");
+        case Event.NOT_READMITTED ->
+            findings.add(Anomaly.NOT_READMITTED, () -> event.text("value") + " does not vote");
         default -> {}
       }
     }

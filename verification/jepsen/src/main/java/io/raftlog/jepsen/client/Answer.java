@@ -1,5 +1,6 @@
 package io.raftlog.jepsen.client;
 
+import io.raftlog.jepsen.history.Event;
 import java.util.List;
 
 /**
@@ -35,6 +36,11 @@ public record Answer(Kind kind, List<String> fields) {
   /** Whether the request succeeded. */
   public boolean ok() {
     return kind == Kind.OK;
+  }
+
+  /** Whether the requested record was trimmed. Field 1 is then the start offset. */
+  boolean isTrimmed() {
+    return !ok() && fields.get(0).equals(Event.TRIMMED);
   }
 
   /** Returns a field as a number. */

@@ -21,8 +21,8 @@ public final class FinalReads {
   }
 
   /**
-   * Reads a node's log from the first record to the end. The first read is linearizable, so that it
-   * returns the current end of the log. The others are local.
+   * Reads a node's log from the first retained record to the end. The first read is linearizable,
+   * so that it returns the current end of the log. The others are local.
    *
    * @return whether the end was reached in time
    */
@@ -34,6 +34,10 @@ public final class FinalReads {
       try (NodeConnection connection = NodeConnection.open(servers.control(node))) {
         while (System.nanoTime() - deadline < 0) {
           Answer answer = readOnce(connection, node, end < 0, offset);
+          if (end < 0 && answer.isTrimmed() && answer.number(1) > offset) {
+            offset = answer.number(1);
+            continue;
+          }
           if (!answer.ok()) {
             break;
           }

@@ -13,6 +13,7 @@ final class ReaderClient extends Client {
   private static final int MAX_WAIT_MILLIS = 1_000;
 
   private int outstanding;
+  private long knownStart;
   private long knownEnd;
 
   ReaderClient(
@@ -54,7 +55,10 @@ final class ReaderClient extends Client {
         linearizable, offset, maxRecords, 100 + random.nextInt(MAX_TIMEOUT_MILLIS), wait);
   }
 
-  /** Draws an offset: at the end, slightly beyond it, shortly before it, or anywhere. */
+  /**
+   * Draws an offset: at the end, slightly beyond it, shortly before it, or anywhere from shortly
+   * before the start on.
+   */
   private long offset() {
     double drawn = random.nextDouble();
     if (drawn < 0.3) {
@@ -65,12 +69,16 @@ final class ReaderClient extends Client {
     }
     return drawn < 0.7
         ? Math.max(0, knownEnd - 1 - random.nextInt(50))
-        : random.nextLong(knownEnd + 1);
+        : random.nextLong(Math.max(0, knownStart - 50), knownEnd + 1);
   }
 
   private void completed(
       HistoryWriter writer, String process, long op, long offset, Answer answer) {
     outstanding--;
+    if (answer.isTrimmed()) {
+      knownStart = Math.max(knownStart, answer.number(1));
+      knownEnd = Math.max(knownEnd, knownStart);
+    }
     knownEnd = Math.max(knownEnd, record(writer, process, op, offset, answer));
   }
 

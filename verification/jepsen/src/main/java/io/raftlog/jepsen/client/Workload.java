@@ -78,12 +78,12 @@ public enum Workload {
     @Override
     List<Client> clients(Setting setting) {
       List<Client> clients = new ArrayList<>();
-      for (int i = 0; i < SUBSCRIPTIONS; i++) {
+      for (String subscription : SUBSCRIPTIONS) {
         for (int j = 0; j < CONSUMERS; j++) {
           clients.add(
               new SubscriberClient(
-                  "s" + i + "-" + j,
-                  "s" + i,
+                  subscription + "-" + j,
+                  subscription,
                   setting.random().split(),
                   setting.history(),
                   setting.servers(),
@@ -111,10 +111,12 @@ public enum Workload {
       double appendsPerSecond,
       double readsPerSecond) {}
 
+  /** The names of the durable subscriptions. */
+  public static final List<String> SUBSCRIPTIONS = List.of("s0", "s1");
+
   private static final int PRODUCERS = 8;
   private static final int STORMERS = 4;
   private static final int READERS = 6;
-  private static final int SUBSCRIPTIONS = 2;
 
   /** The number of consumers that share a subscription. */
   private static final int CONSUMERS = 2;

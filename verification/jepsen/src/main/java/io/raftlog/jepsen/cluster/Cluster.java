@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.testcontainers.containers.Network;
 
 /**
@@ -40,6 +41,10 @@ public final class Cluster implements Servers, Closeable {
   private final Set<String> up = new TreeSet<>();
   private final Set<String> paused = new TreeSet<>();
   private final Set<String> full = new TreeSet<>();
+
+  /** Nodes whose disks were emptied, until they are seen to vote. They count for no majority. */
+  private final Set<String> learners = new TreeSet<>();
+
   private final Set<Topology.Direction> cut = new TreeSet<>();
   private final Map<String, LinkShape> shapes = new TreeMap<>();
   private final Consumer<Topology> listener;
@@ -163,7 +168,9 @@ public final class Cluster implements Servers, Closeable {
 
   /** The current state of the nodes and links. */
   public Topology topology() {
-    return new Topology(nodes(), up, cut);
+    Set<String> voters = new TreeSet<>(up);
+    voters.removeAll(learners);
+    return new Topology(nodes(), voters, cut);
   }
 
   private void tell() {
@@ -196,6 +203,25 @@ public final class Cluster implements Servers, Closeable {
       }
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
+  }
+
+  /**
+   * Sends a request to the nodes in turn until it succeeds. Returns false if it does not in time.
+   */
+  public boolean askAny(String request) throws InterruptedException {
+    return awaitAnswer(nodes(), request, any -> true);
+  }
+
+  private boolean awaitAnswer(List<String> names, String request, Predicate<Answer> wanted)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
+    for (int i = 0; System.nanoTime() - deadline < 0; i++) {
+      if (node(names.get(i % names.size())).ask(request).filter(wanted).isPresent()) {
+        return true;
+      }
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    }
+    return false;
   }
 
   /** Kills the running processes among these nodes at the same time, with SIGKILL. */
@@ -332,6 +358,28 @@ public final class Cluster implements Servers, Closeable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Kills a node and empties its disk, unless no majority of voters would be left. */
+  public boolean tryWipe(String name) {
+    if (nodes.size() - learners.size() - 1 <= nodes.size() / 2) {
+      return false;
+    }
+    learners.add(name);
+    kill(List.of(name));
+    node(name).volume().wipe();
+    return true;
+  }
+
+  /** Waits until the nodes with emptied disks vote again. Returns those that do not in time. */
+  public List<String> awaitReadmission() throws InterruptedException {
+    for (String name : List.copyOf(learners)) {
+      if (awaitAnswer(List.of(name), "status", status -> status.fields().get(3).equals("true"))) {
+        learners.remove(name);
+        tell();
+      }
+    }
+    return List.copyOf(learners);
   }
 
   /** Sets the difference of a node's wall clock from the true time. */

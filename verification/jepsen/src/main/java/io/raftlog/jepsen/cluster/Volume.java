@@ -108,6 +108,12 @@ final class Volume {
             "status=none"));
   }
 
+  /** Deletes the node's data. The sync keeps a later power failure from bringing it back. */
+  void wipe() {
+    Shell.must("rm", "-rf", directory.resolve("node").toString());
+    Shell.must("sync", directory.toString());
+  }
+
   /** Deletes the files that fill the volume. */
   void free() throws IOException {
     Files.deleteIfExists(directory.resolve(FILLER));

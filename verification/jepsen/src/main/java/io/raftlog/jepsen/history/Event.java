@@ -76,6 +76,18 @@ public record Event(long micros, String process, Type type, String f, long op, J
   /** A node could not be read completely at the end. */
   public static final String NOT_READ = "not-read";
 
+  /** A node whose disk was emptied did not vote long after the faults were healed. */
+  public static final String NOT_READMITTED = "not-readmitted";
+
+  /** The log gets a retention. */
+  public static final String RETENTION = "retention";
+
+  /** Has the number of snapshots that one node installed in the whole run. */
+  public static final String SNAPSHOTS = "snapshots";
+
+  /** The error of a read before the start offset. */
+  public static final String TRIMMED = "OffsetTrimmedException";
+
   /**
    * Prefix of the names of the processes that read a whole node at the end. The node's name
    * follows.

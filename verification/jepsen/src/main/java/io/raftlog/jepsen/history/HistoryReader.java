@@ -24,6 +24,10 @@ public final class HistoryReader {
   private final Map<Long, Operation> operations = new LinkedHashMap<>();
   private final List<Event> nemesis = new ArrayList<>();
   private final Map<String, List<RecordKey>> finalLogs = new TreeMap<>();
+  private final Map<String, Long> finalStarts = new TreeMap<>();
+
+  /** The first record that a subscription delivered at each offset. */
+  private final Map<Long, RecordKey> archive = new HashMap<>();
 
   /**
    * One instance of each key. Many reads return the same record, and the history of a long run must
@@ -53,7 +57,7 @@ public final class HistoryReader {
 
   private RecordedRun finish() {
     return new RecordedRun(
-        List.copyOf(operations.values()), nemesis, history, Map.copyOf(finalLogs));
+        List.copyOf(operations.values()), nemesis, history, Map.copyOf(finalLogs), finalStarts);
   }
 
   private void replay(Event event) {
@@ -121,6 +125,7 @@ public final class HistoryReader {
     List<String> offsets = answer.texts("offsets");
     List<String> values = answer.texts("values");
     for (int i = 0; i < values.size(); i++) {
+      archive.putIfAbsent(offset + i, key(values.get(i)));
       history.delivered(
           "claim " + invoked.number("claim"),
           offsets.isEmpty() ? offset + i : Long.parseLong(offsets.get(i)),
@@ -139,12 +144,22 @@ public final class HistoryReader {
   }
 
   private void addFinal(String node, long offset, List<RecordKey> records) {
-    List<RecordKey> log = finalLogs.computeIfAbsent(node, any -> new ArrayList<>());
+    finalStarts.putIfAbsent(node, offset);
+    List<RecordKey> log = finalLogs.computeIfAbsent(node, any -> archivedBefore(offset));
     if (log.size() != offset) {
       throw new IllegalArgumentException(
           "the final read of " + node + " continues at " + offset + ", not at " + log.size());
     }
     log.addAll(records);
+  }
+
+  /** The trimmed records. One that was never delivered gets a key that no client sent. */
+  private List<RecordKey> archivedBefore(long startOffset) {
+    List<RecordKey> log = new ArrayList<>();
+    for (long offset = 0; offset < startOffset; offset++) {
+      log.add(archive.getOrDefault(offset, new RecordKey("undelivered", offset, 0)));
+    }
+    return log;
   }
 
   private RecordKey key(String text) {

@@ -87,7 +87,7 @@ public final class HistoryWriter implements Closeable {
    * @param definitely whether the operation certainly had no effect
    * @param error the name of the exception's class
    * @param detail a number from the exception: the expected sequence after a gap, the end offset
-   *     for a read beyond it, or else -1
+   *     for a read beyond it, the start offset for a read before it, or else -1
    */
   public void failed(
       String process, long op, String f, boolean definitely, String error, long detail) {

@@ -11,13 +11,34 @@ import java.util.Map;
  * @param operations all operations, in the order of the calls
  * @param nemesis the events of the nemesis, and the states of the cluster
  * @param history the operations as the simulator's checkers need them
- * @param finalLogs the log of each node, as read at the end, by the node's name
+ * @param finalLogs the log of each node, as read at the end, by the node's name. Records before the
+ *     node's start offset are those that subscriptions delivered
+ * @param finalStarts the start offset of each node at the end
  */
 public record RecordedRun(
     List<Operation> operations,
     List<Event> nemesis,
     History history,
-    Map<String, List<RecordKey>> finalLogs) {
+    Map<String, List<RecordKey>> finalLogs,
+    Map<String, Long> finalStarts) {
+  /** The highest start offset of a node at the end. */
+  public long startOffset() {
+    return finalStarts.values().stream().max(Long::compare).orElse(0L);
+  }
+
+  /** Whether the log had a retention. */
+  public boolean hasRetention() {
+    return nemesis.stream().anyMatch(event -> event.f().equals(Event.RETENTION));
+  }
+
+  /** The number of snapshots that all nodes installed. */
+  public long snapshots() {
+    return nemesis.stream()
+        .filter(event -> event.f().equals(Event.SNAPSHOTS))
+        .mapToLong(event -> event.number("value"))
+        .sum();
+  }
+
   /** The log of the run: the longest of the nodes' final logs; empty if there is none. */
   public List<RecordKey> log() {
     List<RecordKey> longest = List.of();

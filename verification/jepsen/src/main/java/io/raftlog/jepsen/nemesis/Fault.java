@@ -65,6 +65,11 @@ public enum Fault {
   /** The leader's disk is full. */
   DISK_FULL_LEADER(Group.DISK, (c, r) -> Strikes.fill(c, Target.LEADER.draw(c, r))),
 
+  /** A follower is killed, and starts with an empty disk. */
+  WIPE_FOLLOWER(Group.WIPE, (c, r) -> Strikes.wipe(c, Target.FOLLOWER.draw(c, r))),
+  /** The leader is killed, and starts with an empty disk. */
+  WIPE_LEADER(Group.WIPE, (c, r) -> Strikes.wipe(c, Target.LEADER.draw(c, r))),
+
   /** A node loses power, and with it its unsynced writes. */
   POWER_ONE(Group.POWER, (c, r) -> Strikes.cutPower(c, Target.ONE.draw(c, r))),
   /** The leader loses power. */
@@ -89,6 +94,7 @@ public enum Fault {
     PARTITION,
     LINK,
     DISK,
+    WIPE,
     POWER,
     CLOCK,
     RESTART
@@ -116,6 +122,11 @@ public enum Fault {
     return arm.strike(cluster, random);
   }
 
+  /** Whether this fault empties a disk. */
+  public boolean isWipe() {
+    return group == Group.WIPE;
+  }
+
   /** The name on the command line and in reports. */
   public String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -133,7 +144,7 @@ public enum Fault {
       case PARTITION -> capabilities.rules().isEmpty();
       case DISK, POWER -> capabilities.volumes().isEmpty();
       case CLOCK -> capabilities.clock().isEmpty();
-      case KILL, PAUSE, LINK, RESTART -> true;
+      case KILL, PAUSE, LINK, WIPE, RESTART -> true;
     };
   }
 

@@ -65,6 +65,9 @@ public final class Nemesis {
         strike();
         sleep(MIN_STRIKE_MILLIS, MAX_STRIKE_MILLIS, deadline);
         heal();
+        cluster
+            .awaitReadmission()
+            .forEach(node -> history.nemesis(Event.NOT_READMITTED, "none", node));
       }
     }
   }

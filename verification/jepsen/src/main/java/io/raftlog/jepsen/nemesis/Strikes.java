@@ -81,6 +81,13 @@ final class Strikes {
         });
   }
 
+  /** Starts the node again at once, so that it catches up under the other active faults. */
+  static Strike wipe(Cluster cluster, List<String> nodes) throws InterruptedException {
+    List<String> wiped = nodes.stream().filter(cluster::tryWipe).toList();
+    start(cluster, wiped);
+    return new Strike(wiped.isEmpty() ? "skipped: too few voters" : names(wiped), () -> {});
+  }
+
   static Strike shiftClocks(Cluster cluster, SplittableRandom random, List<String> nodes) {
     List<String> told = new ArrayList<>();
     for (String node : nodes) {

@@ -9,6 +9,7 @@ import java.util.SplittableRandom;
 enum Target {
   ONE,
   LEADER,
+  FOLLOWER,
   MINORITY,
   MAJORITY,
   ALL;
@@ -20,6 +21,10 @@ enum Target {
     return switch (this) {
       case ONE -> shuffled.subList(0, 1);
       case LEADER -> List.of(cluster.leader().orElse(shuffled.get(0)));
+      case FOLLOWER -> {
+        boolean leads = cluster.leader().filter(shuffled.get(0)::equals).isPresent();
+        yield List.of(shuffled.get(leads ? all - 1 : 0));
+      }
       case MINORITY -> shuffled.subList(0, Math.max(1, (all - 1) / 2));
       case MAJORITY -> shuffled.subList(0, all / 2 + 1);
       case ALL -> shuffled;

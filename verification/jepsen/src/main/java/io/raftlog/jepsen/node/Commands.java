@@ -5,9 +5,11 @@ import io.raftlog.LogRecord;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
 import io.raftlog.OffsetOutOfRangeException;
+import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogException;
 import io.raftlog.ReadOptions;
+import io.raftlog.Retention;
 import io.raftlog.SequenceGapException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * N claim SUBSCRIPTION                                N ok CLAIM POSITION
  * N deliver CLAIM MAX                                 N ok END OFFSET:PRODUCER:SEQUENCE:BASE64,…
  * N commit CLAIM POSITION                             N ok
+ * N retain BYTES                                      N ok
  * N status                                            N ok ROLE TERM LEADER VOTING END
  * N shape PEER DELAY JITTER BYTES_BETWEEN_FLIPS       N ok
  *                                                     N fail|info EXCEPTION DETAIL
@@ -36,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Durations are in milliseconds. As in Jepsen's histories, {@code fail} means that the request
  * had no effect, and {@code info} that the outcome is unknown. DETAIL is the expected sequence
- * after a gap, the end offset for a read beyond it, or else -1.
+ * after a gap, the end offset for a read beyond it, the start offset for a read before it, or else
+ * -1.
  */
 final class Commands {
   private final RaftLog log;
@@ -62,6 +66,11 @@ final class Commands {
         case "commit" ->
             answer(
                 subscribers.commit(Long.parseLong(fields[2]), Long.parseLong(fields[3])),
+                nothing -> "ok",
+                reply);
+        case "retain" ->
+            answer(
+                log.changeRetention(Retention.ofBytes(Long.parseLong(fields[2]))),
                 nothing -> "ok",
                 reply);
         case "status" -> reply.accept(status(log.status()));
@@ -163,6 +172,8 @@ final class Commands {
       detail = gap.expectedSequence();
     } else if (failure instanceof OffsetOutOfRangeException beyond) {
       detail = beyond.endOffset();
+    } else if (failure instanceof OffsetTrimmedException trimmed) {
+      detail = trimmed.startOffset();
     }
     return (definite ? "fail " : "info ") + failure.getClass().getSimpleName() + " " + detail;
   }

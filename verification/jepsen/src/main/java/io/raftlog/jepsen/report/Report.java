@@ -67,6 +67,9 @@ public final class Report {
     verdict
         .brokenRules()
         .forEach(rule -> summary.append("rule broken: ").append(rule).append('\n'));
+    if (run.hasRetention()) {
+      summary.append(trimming()).append('\n');
+    }
     summary.append(
         String.format(
             Locale.ROOT,
@@ -79,6 +82,14 @@ public final class Report {
             verdict.availability().longestGapMicros() / 1e6,
             folder.resolve("verdict.md")));
     return summary.toString();
+  }
+
+  private String trimming() {
+    return String.format(
+        Locale.ROOT,
+        "The log was trimmed before offset %,d. Snapshots installed: %,d.",
+        run.startOffset(),
+        run.snapshots());
   }
 
   private long count(String f) {
@@ -112,6 +123,9 @@ public final class Report {
     counts.forEach((what, count) -> line(what + " | " + number(count) + " |"));
     line("");
     line("Records in the log: " + number(run.log().size()) + ".");
+    if (run.hasRetention()) {
+      line(trimming());
+    }
   }
 
   private static String outcome(Operation operation) {

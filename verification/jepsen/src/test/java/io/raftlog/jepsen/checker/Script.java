@@ -141,6 +141,24 @@ final class Script {
     return readOk("final-" + node, op, "'end':%d,'values':%s".formatted(keys.length, array(keys)));
   }
 
+  /** A local read is told that the log starts at {@code start}. */
+  Script trimmed(String session, long offset, long start) {
+    long op = read(session, false, offset);
+    line(
+        "r",
+        "fail",
+        "read",
+        "'op':%d,'error':'OffsetTrimmedException','detail':%d".formatted(op, start));
+    return this;
+  }
+
+  /** In the end a node has only these records, from {@code start} on. */
+  Script retainedBy(String node, long start, String... keys) {
+    long op = trimmed(node + "/z", 0, start).read("final-" + node, node + "/z", true, start);
+    return readOk(
+        "final-" + node, op, "'end':%d,'values':%s".formatted(start + keys.length, array(keys)));
+  }
+
   RecordedRun run() {
     return HistoryReader.parse(lines);
   }
