@@ -229,7 +229,7 @@ final class BatchWriter implements Runnable {
         bytes += task.bytes();
         if (failure == null) {
           if (batch.isEmpty()) {
-            committer.begin(batch);
+            committer.begin(batch, task.needsOwnFile());
           }
           task.addTo(batch);
         }
@@ -247,6 +247,8 @@ final class BatchWriter implements Runnable {
     Task next = queue.peek();
     if (next == null
         || bytes >= WalRecord.MAX_BATCH_BYTES
+        || next.needsOwnFile()
+        || tasks.get(0).needsOwnFile()
         || (next.readsBeforeItWrites() && !batch.isEmpty())) {
       return null;
     }

@@ -7,8 +7,12 @@ import org.rocksdb.RocksDBException;
 
 /** Makes batches durable. Called by the writer thread only. */
 interface Committer {
-  /** Prepares an empty batch to be filled. An exception is as final as one of {@link #commit}. */
-  void begin(Batch batch) throws IOException, RocksDBException;
+  /**
+   * Prepares an empty batch to be filled. An exception is as final as one of {@link #commit}.
+   *
+   * @param inOwnFile whether no other batch may be in the same file
+   */
+  void begin(Batch batch, boolean inOwnFile) throws IOException, RocksDBException;
 
   /**
    * Writes a batch and syncs it. After an exception it is unknown what is on the disk, so this must

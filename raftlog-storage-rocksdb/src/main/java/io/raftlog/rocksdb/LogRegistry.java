@@ -16,6 +16,16 @@ final class LogRegistry {
     return number == null ? OptionalInt.empty() : OptionalInt.of(Layout.u32(number));
   }
 
+  /** Whether a stored log was ever trimmed. */
+  static boolean isAnyTrimmed(Database database) throws RocksDBException {
+    for (int log = nextNumber(database) - 1; log > Layout.NODE; log--) {
+      if (RecoveredLog.firstIndex(database, log) > 1) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** The number for the next new log: one more than the highest that a log has. */
   static int nextNumber(Database database) throws RocksDBException {
     int last = Layout.NODE;

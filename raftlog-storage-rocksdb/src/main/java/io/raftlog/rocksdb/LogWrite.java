@@ -43,6 +43,12 @@ record LogWrite(RocksDbLog log, StorageWrite write, LogKeyChange change) impleme
     return change.truncates() || change.trims();
   }
 
+  /** A checkpoint is needed in the write-ahead log only until RocksDB has written its tables. */
+  @Override
+  public boolean needsOwnFile() {
+    return remaining(write.checkpoint()) >= OWN_FILE_BYTES;
+  }
+
   @Override
   public void addTo(Batch batch) throws RocksDBException {
     log.logWriter().add(batch, write, change);

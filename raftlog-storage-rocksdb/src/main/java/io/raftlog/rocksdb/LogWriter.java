@@ -10,6 +10,7 @@ import io.raftlog.spi.StoredEntry;
 import io.raftlog.spi.StoredState.TermStart;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -25,7 +26,8 @@ final class LogWriter {
 
   private final int number;
   private final Database database;
-  private final Consumer<Trim> reclaimer;
+  private final Consumer<Trim> trimListener;
+  private final LongConsumer truncationListener;
 
   /**
    * The end, exclusive, of the indexes that trims since the opening have covered with tombstones.
@@ -35,16 +37,22 @@ final class LogWriter {
   private long trimmedOffset;
   private @Nullable Trim uncommitted;
 
-  LogWriter(int number, Database database, Consumer<Trim> reclaimer) {
+  /** The first index that the current batch truncates, or 0. */
+  private long truncatedFrom;
+
+  LogWriter(
+      int number, Database database, Consumer<Trim> trimListener, LongConsumer truncationListener) {
     this.number = number;
     this.database = database;
-    this.reclaimer = reclaimer;
+    this.trimListener = trimListener;
+    this.truncationListener = truncationListener;
   }
 
   /** Adds a write to a batch, deletions first. */
   void add(Batch batch, StorageWrite write, LogKeyChange change) throws RocksDBException {
     if (change.truncates()) {
       truncate(batch, change, change.removeFrom() + write.entries().size());
+      truncatedFrom = change.removeFrom();
     }
     if (change.trims()) {
       trim(batch, change, write.entries());
@@ -75,8 +83,12 @@ final class LogWriter {
 
   /** Called when the added write is durable. Only now may the reclaimer delete files. */
   void committed() {
+    if (truncatedFrom > 0) {
+      truncationListener.accept(truncatedFrom);
+      truncatedFrom = 0;
+    }
     if (uncommitted != null) {
-      reclaimer.accept(uncommitted);
+      trimListener.accept(uncommitted);
       uncommitted = null;
     }
   }

@@ -8,6 +8,7 @@ import io.raftlog.rocksdb.wal.DurableMark;
 import io.raftlog.rocksdb.wal.WriteAheadLog;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -31,6 +32,10 @@ final class LoggedCommits implements Committer, AutoCloseable {
   private final WriteAheadLog log;
   private final DurableMark mark;
   private long lastCheckNanos = System.nanoTime();
+  private LongConsumer fileListener = number -> {};
+
+  /** Whether the last batch has the current file for itself. */
+  private boolean isFileTaken;
 
   LoggedCommits(
       DirectoryLock lock,
@@ -45,6 +50,12 @@ final class LoggedCommits implements Committer, AutoCloseable {
     this.mark = mark;
   }
 
+  /** Tells a listener the number of the current file, now and whenever the next one begins. */
+  void reportFilesTo(LongConsumer listener) {
+    fileListener = listener;
+    listener.accept(log.fileNumber());
+  }
+
   /**
    * {@inheritDoc}
    *
@@ -52,12 +63,17 @@ final class LoggedCommits implements Committer, AutoCloseable {
    * opening the storage takes no longer than reading the last few files.
    */
   @Override
-  public void begin(Batch batch) throws IOException, RocksDBException {
+  public void begin(Batch batch, boolean inOwnFile) throws IOException, RocksDBException {
     withDatabase(database::checkBackgroundErrors);
-    if (log.isFull()) {
+    boolean isFinished = log.isFull() || isFileTaken;
+    if ((isFinished || inOwnFile) && log.hasRecordInFile()) {
       beginFile();
-      withDatabase(database::flush);
+      if (isFinished) { // otherwise the next batch begins a file too
+        withDatabase(database::flush);
+      }
+      fileListener.accept(log.fileNumber());
     }
+    isFileTaken = inOwnFile;
     batch.begin(log.fileNumber(), log.position());
   }
 

@@ -40,8 +40,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs an open storage: owns its lock, its write-ahead log, its database and its threads.
- * Thread-safe: {@code opening} guards the set of open logs and the next log number, all else is
- * final.
+ * Thread-safe: {@code opening} guards the set of open logs and the next log number, and keeps
+ * entries from being moved; all else is final.
  */
 final class OpenStorage {
   private static final Logger LOG = LoggerFactory.getLogger(OpenStorage.class);
@@ -59,7 +59,7 @@ final class OpenStorage {
   private final Thread thread;
   private final SpaceReclaimer reclaimer;
   private final Thread reclaimerThread;
-  private final ReentrantLock opening = new ReentrantLock();
+  private final ReentrantLock opening = new ReentrantLock(true);
   private final Set<String> openLogs = new HashSet<>();
   private int nextLogNumber;
 
@@ -86,7 +86,17 @@ final class OpenStorage {
     this.nextLogNumber = LogRegistry.nextNumber(database);
     this.writer = new BatchWriter(node, path, commits, this::release);
     this.thread = writer.newThread();
-    this.reclaimer = new SpaceReclaimer(node, database, files);
+    EntryMover mover =
+        new EntryMover(
+            node,
+            database,
+            files,
+            settings.logFileBytes(),
+            writer::submit,
+            held.path().toFile()::getUsableSpace,
+            opening);
+    this.reclaimer = new SpaceReclaimer(node, database, files, mover);
+    commits.reportFilesTo(reclaimer::fileBegun);
     this.reclaimerThread = new Thread(reclaimer, "raftlog-" + node + "-storage-reclaimer");
     this.reclaimerThread.setDaemon(true);
   }
@@ -166,7 +176,9 @@ final class OpenStorage {
     WriteAheadLog log = null;
     try {
       ManifestCheck.run(directory.rocks());
-      database = openDatabase(settings, directory.rocks(), held.path().resolve("rocksdb"));
+      database =
+          Database.open(
+              directory.rocks(), held.path().resolve("rocksdb"), new DatabaseOptions(settings));
       check(database, directory.rocks(), incarnation);
       WalDirectory files = new WalDirectory(directory.wal(), held.path().resolve("wal"));
       log = openWal(settings, files, node, incarnation, database, mark.record());
@@ -212,21 +224,12 @@ final class OpenStorage {
     return mark;
   }
 
-  private static Database openDatabase(StorageSettings settings, Path rocks, Path held)
-      throws RocksDBException {
-    DatabaseOptions options = new DatabaseOptions(settings);
-    try {
-      return Database.open(rocks, held, options);
-    } catch (RocksDBException | RuntimeException e) {
-      options.close();
-      throw e;
-    }
-  }
-
   private static void check(Database database, Path rocks, UUID incarnation)
       throws RocksDBException {
     byte[] version = database.metadata(Layout.metadataKey(Layout.NODE, Layout.KIND_VERSION));
-    if (version != null && Layout.u32(version) != Layout.VERSION) {
+    if (version != null
+        && Layout.u32(version) != Layout.VERSION
+        && Layout.u32(version) != Layout.VERSION_WITH_RUNS) {
       throw new NodeStartException(
           Layout.u32(version) > Layout.VERSION ? Reason.NEWER_FORMAT : Reason.OTHER,
           rocks
@@ -234,6 +237,8 @@ final class OpenStorage {
               + Layout.u32(version)
               + ", this raftlog reads only "
               + Layout.VERSION
+              + " and "
+              + Layout.VERSION_WITH_RUNS
               + "; start it with the version that wrote it",
           null);
     }
@@ -335,7 +340,9 @@ final class OpenStorage {
         logId,
         recovered.state().firstIndex(),
         recovered.state().lastIndex());
-    LogWriter logWriter = new LogWriter(number, database, reclaimer::trimmed);
+    LogWriter logWriter =
+        new LogWriter(
+            number, database, reclaimer::trimmed, from -> reclaimer.truncated(number, from));
     return new RocksDbLog(
         logId,
         number,
@@ -352,6 +359,7 @@ final class OpenStorage {
    * Waits until everything is written and all native memory is freed, except on the writer thread.
    */
   void close() {
+    reclaimer.end();
     descriptors.close();
     writer.end();
     if (Thread.currentThread() != thread) {

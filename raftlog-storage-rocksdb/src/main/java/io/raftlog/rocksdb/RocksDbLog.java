@@ -113,15 +113,21 @@ final class RocksDbLog implements LogStorage {
   }
 
   /**
-   * Reads entries from their places in the write-ahead log. Meanwhile they may be truncated or
-   * trimmed, and their file deleted. So after a failure the places are looked up again, and the
+   * Reads entries from their places in the write-ahead log. Meanwhile they may be moved, truncated
+   * or trimmed, and their file deleted. So after a failure the places are looked up again, and the
    * read is repeated if they have changed.
    */
   private List<ByteBuffer> read(String what, long fromIndex, int maxBytes) {
     List<EntryLocation> places = places(what, fromIndex, maxBytes);
     while (true) {
       try (EntryReader reader = new EntryReader(what, files)) {
-        return reader.read(places);
+        List<ByteBuffer> entries = reader.read(places);
+        int count = entries.size();
+        if (count == places.size()
+            || places(what, fromIndex + count, 0).contains(places.get(count))) {
+          return entries;
+        }
+        places = places(what, fromIndex, maxBytes);
       } catch (StorageException e) {
         List<EntryLocation> now = places(what, fromIndex, maxBytes);
         if (!now.isEmpty() && now.get(0).equals(places.get(0))) {

@@ -48,13 +48,14 @@ import org.jspecify.annotations.Nullable;
  *   <li>Native memory: up to 96 MiB for places and metadata, and the block cache, all of which fill
  *       only under load; also a few of the last checkpoints.
  *   <li>Java's direct memory: 1 MiB, or less if the process has less.
- *   <li>Heap: writes that are queued or in progress, and up to 4 MiB for small writes.
+ *   <li>Heap: writes that are queued or in progress, and up to 4 MiB for small writes; 8 MiB while
+ *       entries are moved, and one small object for each log in each file.
  *   <li>Threads: two, named after the node, and RocksDB's two, which all databases of a process
  *       share.
  *   <li>Disk: the entries, uncompressed, with about 250 bytes more for each (under load an entry is
  *       a batch of records), and all other changes. A file is deleted when all entries in it have
- *       been trimmed. So a log that is never trimmed keeps the files that it shares with other
- *       logs.
+ *       been trimmed. Entries that keep a mostly unused file are written again, and the file is
+ *       deleted.
  * </ul>
  *
  * <p>The directory must be on a file system whose syncs reach the disk, and which keeps the inode

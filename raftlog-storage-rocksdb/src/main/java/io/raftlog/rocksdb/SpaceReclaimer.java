@@ -1,18 +1,16 @@
 package io.raftlog.rocksdb;
 
 import io.raftlog.rocksdb.index.Database;
-import io.raftlog.rocksdb.index.Layout;
 import io.raftlog.rocksdb.index.Trim;
 import io.raftlog.rocksdb.wal.WalDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.locks.Condition;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
@@ -21,101 +19,171 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees disk space after a log was trimmed. It has a thread of its own, because that takes time and
- * must not delay a write. At most one trim per log waits.
+ * Frees disk space. It has a thread of its own, because that takes time and must not delay a write.
+ * That thread owns the fields that are neither final nor volatile.
  *
  * <p>A file of the write-ahead log is deleted when no log needs an entry in it, and all its records
- * are in RocksDB's tables. The reclaimer looks for such files after each trim, and once after
- * opening: a crash may have prevented a deletion, and a file may hold nothing but metadata.
+ * are in RocksDB's tables. The reclaimer looks for such files after opening, and after each trim,
+ * truncation and new file. {@link EntryMover} empties the files that are mostly unused.
  */
 final class SpaceReclaimer implements Runnable {
   /** RocksDB's tables are compacted when the places of trimmed entries take up this many bytes. */
   private static final long COMPACT_FROM_BYTES = 16L << 20;
+
+  /** The pause while RocksDB writes its tables. */
+  private static final long TABLES_PAUSE_MILLIS = 20;
+
+  /** The pause before work is tried again that has failed, or had no room on the disk. */
+  private static final long RETRY_PAUSE_MILLIS = 1000;
+
+  private static final long REPORT_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
 
   private final String node;
   private final Database database;
   private final WalDirectory files;
+  private final EntryMover mover;
   private final CompactRangeOptions options =
       new CompactRangeOptions().setExclusiveManualCompaction(false);
 
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition();
-  private final Map<Integer, Trim> waiting = new LinkedHashMap<>();
-  private boolean ended;
+  /** Keeps {@link #end} from using the options after they were closed. */
+  private final ReentrantLock ending = new ReentrantLock();
 
-  SpaceReclaimer(String node, Database database, WalDirectory files) {
+  private final Semaphore wakeUps = new Semaphore(0);
+
+  /** The last trim and the lowest truncated index that were not handled yet, by log number. */
+  private final Map<Integer, Trim> trims = new ConcurrentHashMap<>();
+
+  private final Map<Integer, Long> truncations = new ConcurrentHashMap<>();
+  private volatile long currentFile;
+  private volatile boolean ended;
+
+  /** Null at first, and after a failure. */
+  private @Nullable FileUsage knownUsage;
+
+  /**
+   * Entries are moved only after a trim: until then, builds without runs can open the directory.
+   */
+  private boolean isAnyTrimmed;
+
+  /** All records up to the end of this file are in RocksDB's tables. */
+  private long persistedFile;
+
+  private long nextReportNanos = System.nanoTime();
+
+  SpaceReclaimer(String node, Database database, WalDirectory files, EntryMover mover) {
     this.node = node;
     this.database = database;
     this.files = files;
+    this.mover = mover;
   }
 
-  /** Queues a trim. Called by the writer thread when the trim is durable. */
+  /** Called by the writer thread when a trim is durable. */
   void trimmed(Trim trim) {
-    lock.lock();
-    try {
-      waiting.put(trim.logNumber(), trim);
-      changed.signal();
-    } finally {
-      lock.unlock();
-    }
+    trims.put(trim.logNumber(), trim);
+    wakeUps.release();
+  }
+
+  /** Called by the writer thread when a truncation is durable. */
+  void truncated(int log, long fromIndex) {
+    truncations.merge(log, fromIndex, Math::min);
+    wakeUps.release();
+  }
+
+  /** Called when a file has begun, and RocksDB has the keys of all earlier files. */
+  void fileBegun(long number) {
+    currentFile = number;
+    wakeUps.release();
   }
 
   /** Ends the thread soon, and cancels a compaction in progress. Any thread may call this. */
   void end() {
-    lock.lock();
+    ending.lock();
     try {
-      ended = true;
-      options.setCanceled(true);
-      changed.signal();
+      if (!ended) {
+        options.setCanceled(true);
+        ended = true;
+      }
     } finally {
-      lock.unlock();
+      ending.unlock();
     }
+    wakeUps.release();
   }
 
   @Override
   public void run() {
-    try (options) {
-      deleteUnusedFiles(UsedFiles.NONE);
-      for (Trim trim = next(); trim != null; trim = next()) {
-        reclaim(trim);
+    try {
+      while (!ended) {
+        try {
+          pause(reclaim());
+        } catch (Throwable e) {
+          knownUsage = null;
+          warn("give back disk space", e);
+          pause(RETRY_PAUSE_MILLIS);
+        }
+      }
+    } finally {
+      end();
+      options.close();
+    }
+  }
+
+  private void pause(long millis) {
+    try {
+      if (wakeUps.tryAcquire(millis, TimeUnit.MILLISECONDS)) {
+        wakeUps.drainPermits();
+      }
+    } catch (InterruptedException e) {
+      LOG.debug("node={} the storage's reclaimer thread ignores an interrupt", node);
+    }
+  }
+
+  /** A failure costs space, not data, so it is only logged. */
+  private void warn(String what, Throwable cause) {
+    long now = System.nanoTime();
+    if (!ended && now - nextReportNanos >= 0) {
+      nextReportNanos = now + REPORT_PAUSE_NANOS;
+      try {
+        LOG.warn("node={} could not {}, and will try again", node, what, cause);
+      } catch (OutOfMemoryError e) {
+        nextReportNanos = now; // the thread must go on, or the disk fills
       }
     }
   }
 
-  private boolean isEnded() {
-    lock.lock();
-    try {
-      return ended;
-    } finally {
-      lock.unlock();
+  /** Does the work that is due, and returns the longest pause after it, in milliseconds. */
+  private long reclaim() throws IOException {
+    FileUsage usage = knownUsage;
+    if (usage == null) {
+      isAnyTrimmed = database.read("where the logs begin", LogRegistry::isAnyTrimmed);
+      usage = new FileUsage(database, files, () -> ended);
+      knownUsage = usage;
     }
-  }
-
-  private @Nullable Trim next() {
-    lock.lock();
-    try {
-      while (!ended && waiting.isEmpty()) {
-        changed.awaitUninterruptibly();
-      }
-      return ended ? null : waiting.remove(waiting.keySet().iterator().next());
-    } finally {
-      lock.unlock();
+    for (Map.Entry<Integer, Long> truncation : Map.copyOf(truncations).entrySet()) {
+      truncations.remove(truncation.getKey(), truncation.getValue());
+      usage.removed(truncation.getKey(), truncation.getValue(), Long.MAX_VALUE);
     }
-  }
-
-  /**
-   * Frees the space of a trim. A failure costs space, not data, so it is only logged, and the next
-   * trim tries again.
-   */
-  private void reclaim(Trim trim) {
-    try {
-      deleteUnusedFiles(firstFile(trim.logNumber()));
+    List<Trim> taken = List.copyOf(trims.values());
+    for (Trim trim : taken) {
+      trims.remove(trim.logNumber(), trim);
+      usage.removed(trim.logNumber(), 0, trim.firstIndex());
+      isAnyTrimmed = true;
+    }
+    usage.addBefore(currentFile);
+    boolean needsTables = !deleteUnusedFiles(usage);
+    for (Trim trim : taken) {
       database.read("tables of " + trim, db -> compact(db, trim));
-    } catch (Throwable e) {
-      LOG.warn("node={} could not give back the space of {}", node, trim, e);
     }
+    EntryMover.Step step = isAnyTrimmed ? mover.step(usage) : EntryMover.Step.NOTHING;
+    needsTables |= step == EntryMover.Step.NEEDS_TABLES;
+    if (needsTables) {
+      database.read("RocksDB's memory, to write it to tables", Database::maybeFlush);
+    }
+    if (step == EntryMover.Step.PROGRESS) {
+      return 0;
+    }
+    return needsTables ? TABLES_PAUSE_MILLIS : RETRY_PAUSE_MILLIS;
   }
 
   private boolean compact(Database db, Trim trim) throws RocksDBException {
@@ -127,64 +195,31 @@ final class SpaceReclaimer implements Runnable {
     return isWorthIt;
   }
 
-  private long firstFile(int log) {
-    return database.read("files of log number " + log, db -> firstFile(db, log));
-  }
-
-  private static long firstFile(Database db, int log) throws RocksDBException {
-    try (UsedFiles used = new UsedFiles(db, log)) {
-      return used.next(0);
-    }
-  }
-
-  /** Deletes the unused files whose numbers are lower than {@code before}. */
-  private void deleteUnusedFiles(long before) {
-    int deleted = 0;
-    try {
-      for (long number : unusedFiles(before)) {
-        if (isEnded()) {
-          return;
-        }
-        deleted += delete(files.file(number)) ? 1 : 0;
+  /** Returns false when an unused file stays because RocksDB's tables lack some of its records. */
+  private boolean deleteUnusedFiles(FileUsage usage) throws IOException {
+    for (long number : usage.unused()) {
+      if (ended) {
+        break;
       }
-    } catch (Throwable e) {
-      LOG.warn("node={} could not find out which files are unused", node, e);
-    }
-    LOG.debug("node={} deleted unused files count={}", node, deleted);
-  }
-
-  private boolean delete(Path file) {
-    try {
-      Files.delete(file);
-      return true;
-    } catch (IOException e) {
-      String name = files.readable(file.toString());
-      LOG.warn("node={} could not delete unused file {}", node, name, e);
-      return false;
-    }
-  }
-
-  private Set<Long> unusedFiles(long before) throws IOException {
-    NavigableSet<Long> unused = new TreeSet<>();
-    long persisted = database.read("the last persisted record", Database::persistedRecord);
-    for (Path file : files.before(persisted + 1)) {
-      unused.add(WalDirectory.number(file));
-    }
-    unused.tailSet(before).clear();
-    return database.read("which files are used", db -> withoutUsed(db, unused));
-  }
-
-  private static Set<Long> withoutUsed(Database db, NavigableSet<Long> unused)
-      throws RocksDBException {
-    for (int log = LogRegistry.nextNumber(db) - 1; log > Layout.NODE; log--) {
-      try (UsedFiles used = new UsedFiles(db, log)) {
-        for (Long file = unused.ceiling(0L); file != null; ) {
-          long next = used.next(file);
-          unused.remove(next);
-          file = unused.ceiling(next);
-        }
+      if (!isPersisted(number)) {
+        return false;
+      }
+      Path file = files.file(number);
+      try {
+        Files.deleteIfExists(file);
+        usage.deleted(number);
+      } catch (IOException e) {
+        warn("delete unused file " + files.readable(file.toString()), e);
       }
     }
-    return unused;
+    return true;
+  }
+
+  private boolean isPersisted(long file) throws IOException {
+    if (file > persistedFile) {
+      long record = database.read("the last persisted record", Database::persistedRecord);
+      persistedFile = files.fileOf(record + 1, currentFile) - 1;
+    }
+    return file <= persistedFile;
   }
 }

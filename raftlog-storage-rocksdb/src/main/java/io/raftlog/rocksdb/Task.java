@@ -5,6 +5,9 @@ import org.rocksdb.RocksDBException;
 
 /** A change that is queued for the writer thread, which calls every method. */
 interface Task {
+  /** From this many bytes on, a file of their own is worth the syncs that it costs. */
+  int OWN_FILE_BYTES = 2 << 20;
+
   /**
    * The owner of the task. Of an owner's tasks in one batch, {@link #durable} is called for the
    * last one only.
@@ -19,6 +22,14 @@ interface Task {
    * out what to write.
    */
   boolean readsBeforeItWrites();
+
+  /**
+   * Whether the task gets a file of the write-ahead log for itself, because its bytes are needed
+   * for a much shorter or longer time than the entries around it.
+   */
+  default boolean needsOwnFile() {
+    return false;
+  }
 
   /** Adds the change to a batch. After an exception the batch is not written. */
   void addTo(Batch batch) throws RocksDBException;

@@ -9,35 +9,100 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /**
- * Finds the files of the write-ahead log that hold a log's entries. Entries were written in the
- * order of their indexes, so the files' numbers grow with the indexes, and a binary search finds
- * the next file without a look at every entry. Used by one thread, while the database cannot be
- * closed.
+ * Finds the files of the write-ahead log that hold a log's entries. A log consists of runs, within
+ * which the files' numbers grow with the indexes; only an {@link EntryMove} begins another run. So
+ * a binary search finds the next file without a look at every entry. Used by one thread, while the
+ * database cannot be closed and no entry is moved.
  *
  * <p>A place before the first index is ignored. It was trimmed, but is visible again, because
  * RocksDB has deleted a table with the tombstone while an older table still has the place.
  */
 final class UsedFiles implements AutoCloseable {
-  /** Stands for no file; greater than every file's number. */
-  static final long NONE = Long.MAX_VALUE;
+  /** A question about one log. */
+  interface Query<T> {
+    T from(UsedFiles used) throws RocksDBException;
+  }
 
+  private final Database database;
   private final int logNumber;
   private final long firstIndex;
   private final RocksIterator places;
 
   UsedFiles(Database database, int logNumber) throws RocksDBException {
+    this.database = database;
     this.logNumber = logNumber;
     this.firstIndex = RecoveredLog.firstIndex(database, logNumber);
     this.places = database.iterator(database.entries());
   }
 
-  /** The lowest number of a file, from this one on, that has an entry of the log. */
-  long next(long from) throws RocksDBException {
-    return seek(from) ? place().file() : NONE;
+  /** Answers a question within {@link Database#read}. */
+  static <T> T read(Database database, int logNumber, Query<T> query) {
+    return database.read(
+        "the files of log number " + logNumber,
+        db -> {
+          try (UsedFiles used = new UsedFiles(db, logNumber)) {
+            return query.from(used);
+          }
+        });
+  }
+
+  /** The indexes after the first one at which a run begins. The caller may change the set. */
+  NavigableSet<Long> laterRunStarts() throws RocksDBException {
+    byte[] value = database.metadata(Layout.metadataKey(logNumber, Layout.KIND_RUN_STARTS));
+    NavigableSet<Long> starts = Layout.indexes(value == null ? new byte[0] : value);
+    starts.headSet(firstIndex, true).clear();
+    return starts;
+  }
+
+  /** The log's entries in the files from {@code fromFile} to {@code toFile}, exclusive. */
+  List<Span> spans(long fromFile, long toFile) throws RocksDBException {
+    List<Span> spans = new ArrayList<>();
+    NavigableSet<Long> runEnds = laterRunStarts();
+    runEnds.add(Long.MAX_VALUE);
+    long runStart = firstIndex;
+    for (long runEnd : runEnds) {
+      places.seekForPrev(Layout.key(logNumber, runEnd - 1));
+      if (isOfLog() && index() >= runStart && place().file() >= fromFile) {
+        long end = index() + 1;
+        seek(fromFile, runStart, end);
+        while (isOfLog() && index() < end && place().file() < toFile) {
+          long file = place().file();
+          long from = index();
+          spans.add(new Span(logNumber, file, from, seek(file + 1, from + 1, end)));
+        }
+      }
+      runStart = runEnd;
+    }
+    return spans;
+  }
+
+  /**
+   * The places of consecutive entries; none if there is no entry {@code fromIndex}.
+   *
+   * @param toIndex exclusive
+   * @param maxBytes the most bytes of the entries, unless there is only one
+   */
+  List<EntryLocation> places(long fromIndex, long toIndex, long maxBytes) throws RocksDBException {
+    List<EntryLocation> found = new ArrayList<>();
+    long bytes = 0;
+    places.seek(Layout.key(logNumber, Math.max(fromIndex, firstIndex)));
+    for (long index = fromIndex; index < toIndex && isOfLog() && index() == index; index++) {
+      EntryLocation place = place();
+      bytes += place.length();
+      if (bytes > maxBytes && !found.isEmpty()) {
+        break;
+      }
+      found.add(place);
+      places.next();
+    }
+    return found;
   }
 
   /**
@@ -46,12 +111,11 @@ final class UsedFiles implements AutoCloseable {
    * @throws StorageException when a file is missing or too short, or cannot be checked
    */
   void check(WalDirectory directory) throws RocksDBException {
-    for (long file = next(0); file != NONE; ) {
-      long next = next(file + 1);
-      long end = next == NONE ? -1 : index() - 1;
-      places.seekForPrev(Layout.key(logNumber, end)); // to its last entry
-      check(directory.file(file), place());
-      file = next;
+    for (Span span : spans(0, Long.MAX_VALUE)) {
+      places.seekForPrev(Layout.key(logNumber, span.toIndex - 1));
+      if (isOfLog()) {
+        check(directory.file(span.file), place());
+      }
     }
   }
 
@@ -67,25 +131,25 @@ final class UsedFiles implements AutoCloseable {
     }
   }
 
-  /** Moves to the first entry in this file or a later one; returns false when there is none. */
-  private boolean seek(long file) throws RocksDBException {
-    places.seekForPrev(Layout.key(logNumber, -1));
-    if (!isOfLog() || index() < firstIndex || place().file() < file) {
-      return false;
-    }
-    long low = firstIndex;
-    long high = index();
+  /**
+   * Moves to the first entry of a run that is in this file or a later one, or else behind the run.
+   *
+   * @return the index after the entries in earlier files
+   */
+  private long seek(long file, long fromIndex, long toIndex) throws RocksDBException {
+    long low = fromIndex;
+    long high = toIndex;
     while (low < high) {
       long middle = low + (high - low) / 2;
       places.seek(Layout.key(logNumber, middle));
-      if (isOfLog() && place().file() < file) {
+      if (isOfLog() && index() < toIndex && place().file() < file) {
         low = index() + 1;
       } else {
         high = middle;
       }
     }
-    places.seek(Layout.key(logNumber, high));
-    return isOfLog();
+    places.seek(Layout.key(logNumber, low));
+    return low;
   }
 
   private boolean isOfLog() throws RocksDBException {

@@ -38,7 +38,7 @@ class BatchWriterTest {
     final AtomicInteger markSyncs = new AtomicInteger();
 
     @Override
-    public void begin(Batch batch) {}
+    public void begin(Batch batch, boolean inOwnFile) {}
 
     @Override
     public void commit(Batch batch) throws IOException, RocksDBException {

@@ -492,7 +492,7 @@ class CrashRecoveryTest {
     try (Database database = Database.open(rocks, new DatabaseOptions(settings));
         Batch batch = new Batch()) {
       byte[] version = Layout.metadataKey(Layout.NODE, Layout.KIND_VERSION);
-      batch.put(database.metadata(), version, Layout.u32(Layout.VERSION + 1));
+      batch.put(database.metadata(), version, Layout.u32(Layout.VERSION_WITH_RUNS + 1));
       long number = database.appliedRecord() + 1;
       database.apply(batch.batch(), number);
       database.flush();
@@ -502,7 +502,7 @@ class CrashRecoveryTest {
     assertThatThrownBy(() -> open(RocksDbStorage.at(live())))
         .isInstanceOfSatisfying(
             NodeStartException.class, e -> assertThat(e.reason()).isEqualTo(Reason.NEWER_FORMAT))
-        .hasMessageContaining("layout version 3");
+        .hasMessageContaining("layout version 4");
   }
 
   @Test

@@ -134,7 +134,7 @@ public class DiskTest {
   }
 
   @Test
-  void shouldReturnTheSpaceOfMetadataWhenItIsOpenedAgain() throws IOException {
+  void shouldReturnTheSpaceOfMetadata() throws IOException {
     try (RocksDbStorage node = open(temp)) {
       TestLog log = new TestLog(node, "orders");
       append(log, 1, 1);
@@ -143,13 +143,12 @@ public class DiskTest {
         log.write(null, 0, List.of(), ByteBuffer.wrap(checkpoint), 0);
         log.awaitAll();
       }
-      assertThat(usedBytes(temp)).isGreaterThan(20_000_000);
-    }
 
-    try (RocksDbStorage node = open(temp)) {
       Awaitility.await()
           .atMost(Duration.ofSeconds(30))
           .untilAsserted(() -> assertThat(usedBytes(temp)).isLessThan(8_000_000));
+    }
+    try (RocksDbStorage node = open(temp)) {
       assertThat(new TestLog(node, "orders").read(1)).hasSize(1);
     }
   }

@@ -59,7 +59,7 @@ class RocksDbLogTest {
               task -> {},
               new RecordingListener(),
               RecoveredLog.of(database, 1, files),
-              new LogWriter(1, database, trim -> {}));
+              new LogWriter(1, database, trim -> {}, index -> {}));
 
       // when, then
       assertThatThrownBy(() -> log.read(1, 1000))

@@ -73,16 +73,21 @@ public final class Database implements AutoCloseable {
     this.directory = directory;
     this.held = held;
     this.options = options;
-    this.rocks = open();
+    try {
+      this.rocks = open();
+    } catch (Throwable e) {
+      closeOptions();
+      throw e;
+    }
   }
 
-  /** Opens the database. If that succeeds, the database owns the options from then on. */
+  /** Opens the database, which owns the options from now on, and closes them if it fails. */
   public static Database open(Path directory, DatabaseOptions options) throws RocksDBException {
     return open(directory, directory, options);
   }
 
   /**
-   * Opens the database. If that succeeds, the database owns the options from then on.
+   * Opens the database, which owns the options from now on, and closes them if it fails.
    *
    * @param directory the database's directory, for messages
    * @param held the same directory, reached through the {@link HeldDirectory}
@@ -185,8 +190,13 @@ public final class Database implements AutoCloseable {
 
   /** The number up to which all records are in synced tables, or 0. Called by the reclaimer. */
   public long persistedRecord() throws RocksDBException {
-    byte[] number = rocks.get(metadata().handle(), readTables, APPLIED);
+    byte[] number = persistedMetadata(APPLIED);
     return number == null ? 0 : Layout.u64(number);
+  }
+
+  /** A metadata value as the synced tables have it, or null. Called by the reclaimer. */
+  public byte @Nullable [] persistedMetadata(byte[] key) throws RocksDBException {
+    return rocks.get(metadata().handle(), readTables, key);
   }
 
   /**
@@ -225,6 +235,15 @@ public final class Database implements AutoCloseable {
   /** Makes RocksDB write its memory to tables; does not wait for that. */
   public void flush() throws RocksDBException {
     rocks.flush(flush, handles);
+  }
+
+  /** Calls {@link #flush} unless RocksDB is writing tables already; returns whether it did. */
+  public boolean maybeFlush() throws RocksDBException {
+    boolean isIdle = rocks.getLongProperty("rocksdb.num-immutable-mem-table") == 0;
+    if (isIdle) {
+      flush();
+    }
+    return isIdle;
   }
 
   /**
@@ -351,14 +370,18 @@ public final class Database implements AutoCloseable {
     try {
       closed = true;
       closeRocks();
-      readOptions.close();
-      readTables.close();
-      unlogged.close();
-      atOnce.close();
-      flush.close();
-      options.close();
+      closeOptions();
     } finally {
       lock.unlock();
     }
+  }
+
+  private void closeOptions() {
+    readOptions.close();
+    readTables.close();
+    unlogged.close();
+    atOnce.close();
+    flush.close();
+    options.close();
   }
 }

@@ -57,6 +57,15 @@ public final class DatabaseOptions implements AutoCloseable {
   /** The largest size of each of RocksDB's diagnostic files, LOG*, in bytes. */
   private static final long DIAGNOSTICS_BYTES = 4L << 20;
 
+  /** RocksDB begins a new manifest at this size, in bytes; its default is 1 GiB. */
+  private static final long MANIFEST_BYTES = 4L << 20;
+
+  /**
+   * A checkpoint of this many bytes or more is kept in a blob file. In a table, each compaction
+   * would copy it, and each lookup of a key in the same block would read it.
+   */
+  private static final long BLOB_BYTES = 2L << 20;
+
   private static final int NEVER = 1 << 30;
 
   private final List<RocksObject> owned = new ArrayList<>();
@@ -67,7 +76,7 @@ public final class DatabaseOptions implements AutoCloseable {
     Cache cache = own(new LRUCache(settings.blockCacheBytes()));
     this.families =
         List.of(
-            descriptor(0, family(cache)),
+            descriptor(0, metadata(cache)),
             descriptor(1, family(cache)),
             descriptor(2, family(cache)));
     this.database = own(database(settings));
@@ -107,9 +116,19 @@ public final class DatabaseOptions implements AutoCloseable {
         .setEnableWriteThreadAdaptiveYield(false)
         .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
         .setMaxLogFileSize(DIAGNOSTICS_BYTES)
+        .setMaxManifestFileSize(MANIFEST_BYTES)
         .setKeepLogFileNum(4)
         .setStatsDumpPeriodSec(0)
         .setStatsPersistPeriodSec(0);
+  }
+
+  /** Only a compaction removes replaced checkpoints, so it begins at two tables instead of four. */
+  private ColumnFamilyOptions metadata(Cache cache) {
+    return family(cache)
+        .setEnableBlobFiles(true)
+        .setMinBlobSize(BLOB_BYTES)
+        .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
+        .setLevel0FileNumCompactionTrigger(2);
   }
 
   private ColumnFamilyOptions family(Cache cache) {

@@ -3,6 +3,8 @@ package io.raftlog.rocksdb.index;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 
 /**
  * Encodes the keys and values in RocksDB, version {@value #VERSION}. Stateless.
@@ -23,15 +25,20 @@ import java.util.List;
  * default        log number u32, CHECKPOINT u8                the checkpoint's bytes
  * default        log number u32, FIRST_INDEX u8               index u64; absent until the first trim
  * default        log number u32, TERM_START u8, index u64     term u64
+ * default        log number u32, RUN_STARTS u8                indexes u64; absent until the first move
  * }</pre>
  *
  * <p>Only entries with records are in {@code offsets}. A log's last index is the one in its last
  * key in {@code entries}, or the first index less one without such a key. The term of the first
- * entry may have begun before the first index, and its term start stays there.
+ * entry may have begun before the first index, and its term start stays there. An entry is in the
+ * same file as the entry before it or in a later one, unless its index is one of the run starts.
  */
 public final class Layout {
   /** The version of this layout. */
   public static final int VERSION = 2;
+
+  /** The version of a database in which entries may have been moved; it adds the run starts. */
+  public static final int VERSION_WITH_RUNS = 3;
 
   /**
    * The column families. A family's position in this list, from 0, is its code in the records of
@@ -57,6 +64,7 @@ public final class Layout {
   public static final byte KIND_CHECKPOINT = 7;
   public static final byte KIND_FIRST_INDEX = 8;
   public static final byte KIND_TERM_START = 9;
+  public static final byte KIND_RUN_STARTS = 10;
 
   private static final int KIND_KEY_BYTES = 5;
 
@@ -104,6 +112,20 @@ public final class Layout {
   /** Whether a metadata key belongs to this log and kind. */
   public static boolean isOf(byte[] key, int logNumber, byte kind) {
     return key.length >= KIND_KEY_BYTES && logNumberOf(key) == logNumber && key[4] == kind;
+  }
+
+  public static byte[] indexes(NavigableSet<Long> indexes) {
+    ByteBuffer value = ByteBuffer.allocate(8 * indexes.size());
+    indexes.forEach(value::putLong);
+    return value.array();
+  }
+
+  public static NavigableSet<Long> indexes(byte[] value) {
+    NavigableSet<Long> indexes = new TreeSet<>();
+    for (ByteBuffer bytes = ByteBuffer.wrap(value); bytes.hasRemaining(); ) {
+      indexes.add(bytes.getLong());
+    }
+    return indexes;
   }
 
   public static byte[] u32(int value) {

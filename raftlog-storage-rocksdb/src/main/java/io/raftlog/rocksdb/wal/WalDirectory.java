@@ -97,19 +97,17 @@ public final class WalDirectory {
   }
 
   /**
-   * The files that hold only records before this one: all before the last file that begins with
-   * this record or an earlier one.
+   * The number of the last file that begins with this record or an earlier one. All files from that
+   * one to {@code lastFile} must exist, as they do for a record that RocksDB's tables lack.
    */
-  public List<Path> before(long record) throws IOException {
-    List<Path> files = files();
-    for (int i = files.size() - 1; i >= 0; i--) {
-      try (WalFile file = WalFile.open(files.get(i))) {
+  public long fileOf(long record, long lastFile) throws IOException {
+    for (long number = lastFile; ; number--) {
+      try (WalFile file = WalFile.open(file(number))) {
         if (file.header().firstRecord() <= record) {
-          return files.subList(0, i);
+          return number;
         }
       }
     }
-    return List.of();
   }
 
   /** A file's number, or 0 when the file does not belong to the log. */

@@ -65,6 +65,11 @@ public final class WriteAheadLog implements AutoCloseable {
     return out.position();
   }
 
+  /** Whether the current file has a record. */
+  public boolean hasRecordInFile() {
+    return position() > WalFile.FIRST_RECORD;
+  }
+
   /** Whether the current file is full, so that the next record needs a new file. */
   public boolean isFull() {
     return position() >= fileBytes;

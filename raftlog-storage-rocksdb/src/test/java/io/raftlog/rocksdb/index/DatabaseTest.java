@@ -1,6 +1,7 @@
 package io.raftlog.rocksdb.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.rocksdb.TestLog;
 import io.raftlog.rocksdb.files.StorageSettings;
@@ -59,6 +60,16 @@ class DatabaseTest {
       iterator.status();
       return iterator.isValid() ? Layout.numberOf(iterator.key()) : 0;
     }
+  }
+
+  @Test
+  void shouldCloseTheOptionsWhenItCannotBeOpened() {
+    DatabaseOptions options = new DatabaseOptions(settings);
+
+    assertThatThrownBy(() -> Database.open(directory.resolve("missing"), options))
+        .isInstanceOf(RocksDBException.class);
+
+    assertThat(options.database().isOwningHandle()).isFalse();
   }
 
   @Test

@@ -37,6 +37,8 @@ class LayoutTest {
   @Test
   void shouldKeepTheKeys() {
     assertThat(Layout.VERSION).isEqualTo(2);
+    assertThat(Layout.VERSION_WITH_RUNS).isEqualTo(3);
+    assertThat(hex(Layout.metadataKey(1, Layout.KIND_RUN_STARTS))).isEqualTo("000000010a");
     assertThat(hex(Layout.key(0x01020304, 0x05060708090a0b0cL)))
         .isEqualTo("0102030405060708090a0b0c");
     assertThat(hex(Layout.metadataKey(0, Layout.KIND_VERSION))).isEqualTo("0000000001");

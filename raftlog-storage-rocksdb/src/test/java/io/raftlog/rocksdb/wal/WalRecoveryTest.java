@@ -326,7 +326,8 @@ class WalRecoveryTest {
     assertThat(files).hasSizeGreaterThan(4);
 
     // when what was trimmed is gone
-    for (Path file : new WalDirectory(directory).before(38)) {
+    int needed = (int) new WalDirectory(directory).fileOf(38, files.size());
+    for (Path file : files.subList(0, needed - 1)) {
       Files.delete(file);
     }
 

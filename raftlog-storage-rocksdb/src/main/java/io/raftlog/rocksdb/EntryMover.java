@@ -1,0 +1,129 @@
+package io.raftlog.rocksdb;
+
+import io.raftlog.rocksdb.index.Database;
+import io.raftlog.rocksdb.index.Layout;
+import io.raftlog.rocksdb.wal.EntryLocation;
+import io.raftlog.rocksdb.wal.EntryReader;
+import io.raftlog.rocksdb.wal.WalDirectory;
+import io.raftlog.spi.StorageException;
+import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves needed entries out of files that are mostly unused, one {@link EntryMove} at a time. Owned
+ * by the reclaimer thread.
+ */
+final class EntryMover {
+  /** The result of a step. */
+  enum Step {
+    /** No move is worth its cost, or the disk has no room for it. */
+    NOTHING,
+    /** RocksDB has to write its tables first. */
+    NEEDS_TABLES,
+    /** The usage of files has changed. */
+    PROGRESS
+  }
+
+  /** What a move leaves free on the disk, in bytes: a write that fails stops the storage. */
+  private static final long SPARE_BYTES = 4L << 20;
+
+  private static final Logger LOG = LoggerFactory.getLogger(EntryMover.class);
+
+  private final String node;
+  private final Database database;
+  private final WalDirectory files;
+  private final long fileBytes;
+  private final Consumer<Task> writer;
+  private final LongSupplier freeBytes;
+  private final Lock opening;
+
+  /**
+   * Creates the mover.
+   *
+   * @param fileBytes the size at which a file is full
+   * @param opening held while a log is opened, which checks the files that its entries are in
+   */
+  EntryMover(
+      String node,
+      Database database,
+      WalDirectory files,
+      long fileBytes,
+      Consumer<Task> writer,
+      LongSupplier freeBytes,
+      Lock opening) {
+    this.node = node;
+    this.database = database;
+    this.files = files;
+    this.fileBytes = fileBytes;
+    this.writer = writer;
+    this.freeBytes = freeBytes;
+    this.opening = opening;
+  }
+
+  /** Makes at most one move, and waits until it is durable. */
+  Step step(FileUsage usage) {
+    FileUsage.Choice choice = usage.choose(fileBytes);
+    if (choice == null || freeBytes.getAsLong() < SPARE_BYTES) {
+      return Step.NOTHING;
+    }
+    if (!raiseVersion()) {
+      return Step.NEEDS_TABLES;
+    }
+    Span first = choice.first();
+    long to = Math.min(choice.toIndex(), first.fromIndex + EntryMove.MAX_ENTRIES);
+    long room = freeBytes.getAsLong() - SPARE_BYTES;
+    long maxBytes = Math.min(EntryMove.MAX_BYTES, room);
+    List<EntryLocation> places =
+        UsedFiles.read(database, first.log, used -> used.places(first.fromIndex, to, maxBytes));
+    if (places.isEmpty() || places.get(0).length() > room) {
+      return Step.NOTHING; // without places, the trim or truncation wakes the reclaimer again
+    }
+    EntryMove move;
+    try (EntryReader reader = new EntryReader("log number " + first.log, files)) {
+      move = new EntryMove(database, first.log, first.fromIndex, places, reader.read(places));
+    } catch (StorageException e) {
+      if (!e.isCorruption()) {
+        throw e;
+      }
+      LOG.warn("node={} keeps a mostly unused file, because an entry in it is damaged", node, e);
+      usage.damaged(first.file);
+      return Step.PROGRESS;
+    }
+    writeAndWait(move);
+    usage.removed(first.log, first.fromIndex, move.toIndex());
+    return Step.PROGRESS;
+  }
+
+  private void writeAndWait(EntryMove move) {
+    opening.lock();
+    try {
+      writer.accept(move);
+      move.done().join();
+    } finally {
+      opening.unlock();
+    }
+  }
+
+  /**
+   * Raises the layout's version, and returns whether RocksDB's tables have it. A build that knows
+   * no runs would delete needed files, and it checks the version before it replays any record.
+   */
+  private boolean raiseVersion() {
+    byte[] key = Layout.metadataKey(Layout.NODE, Layout.KIND_VERSION);
+    if (!database.read("the version", db -> hasRuns(db.metadata(key)))) {
+      MetadataWrite write = new MetadataWrite(database, key, Layout.u32(Layout.VERSION_WITH_RUNS));
+      writer.accept(write);
+      write.done().join();
+    }
+    return database.read("the version", db -> hasRuns(db.persistedMetadata(key)));
+  }
+
+  private static boolean hasRuns(byte @Nullable [] version) {
+    return version != null && Layout.u32(version) == Layout.VERSION_WITH_RUNS;
+  }
+}

@@ -1,0 +1,48 @@
+package io.raftlog.rocksdb;
+
+import io.raftlog.rocksdb.index.Database;
+import io.raftlog.rocksdb.index.Layout;
+import io.raftlog.rocksdb.wal.EntryLocation;
+import io.raftlog.rocksdb.wal.WalRecord;
+import java.util.List;
+
+/** Consecutive entries of one log in one file of the write-ahead log. Used by one thread. */
+final class Span {
+  /** What a record needs for an entry beside its bytes. */
+  private static final int OVERHEAD_BYTES = WalRecord.OPERATION_BYTES + Layout.KEY_BYTES;
+
+  final int log;
+  final long file;
+  final long fromIndex;
+
+  /** Exclusive. */
+  final long toIndex;
+
+  private long bytes = -1;
+
+  Span(int log, long file, long fromIndex, long toIndex) {
+    this.log = log;
+    this.file = file;
+    this.fromIndex = fromIndex;
+    this.toIndex = toIndex;
+  }
+
+  boolean overlaps(int otherLog, long from, long to) {
+    return log == otherLog && fromIndex < to && from < toIndex;
+  }
+
+  /**
+   * The bytes that the entries take up; looked up once. A long span is estimated from its first
+   * entries. The result is exact for what one move has written, so that it is not moved for ever.
+   */
+  long bytes(Database database) {
+    if (bytes < 0) {
+      long to = Math.min(toIndex, fromIndex + EntryMove.MAX_ENTRIES);
+      List<EntryLocation> places =
+          UsedFiles.read(database, log, used -> used.places(fromIndex, to, Long.MAX_VALUE));
+      long sum = places.stream().mapToLong(place -> OVERHEAD_BYTES + place.length()).sum();
+      bytes = sum * (toIndex - fromIndex) / (to - fromIndex);
+    }
+    return bytes;
+  }
+}
