@@ -28,6 +28,9 @@ import java.util.Optional;
  * @param storageDelay how long the oldest write of this node's storage has been waiting to become
  *     durable; zero if there is none. Milliseconds under load, seconds when a disk hangs
  * @param peers the other members, ordered by id; empty when the replica has stopped
+ * @param disk the room on this node's disk; empty if its storage does not measure that
+ * @param fullDisks the members whose full disks make this node refuse appends of records, ordered
+ *     by id; empty while it takes them. Does not affect {@link #isReady}: reads and trims go on
  */
 public record LogStatus(
     Role role,
@@ -40,7 +43,9 @@ public record LogStatus(
     Optional<String> failure,
     boolean caughtUp,
     Duration storageDelay,
-    List<PeerStatus> peers) {
+    List<PeerStatus> peers,
+    Optional<DiskSpace> disk,
+    List<NodeId> fullDisks) {
   /**
    * The {@link #storageDelay} from which on a node is not ready. 5 s: a working disk is faster,
    * even under load.
@@ -64,9 +69,53 @@ public record LogStatus(
     CLOSED
   }
 
-  /** Copies the list. */
+  /** Copies the lists. */
   public LogStatus {
     peers = List.copyOf(peers);
+    fullDisks = List.copyOf(fullDisks);
+  }
+
+  /**
+   * Creates the status of a replica that knows nothing about disk space.
+   *
+   * @param role the replica's current role; for details of each parameter see the record
+   * @param term the Raft term
+   * @param formed whether the log is formed
+   * @param leader the known leader
+   * @param voting whether this replica votes
+   * @param startOffset the first offset that is retained
+   * @param endOffset the end of what is committed, exclusive
+   * @param failure why the replica has stopped for good, if it has
+   * @param caughtUp whether this node has what is committed
+   * @param storageDelay how long the oldest write has been waiting
+   * @param peers the other members
+   */
+  public LogStatus(
+      Role role,
+      long term,
+      boolean formed,
+      Optional<NodeId> leader,
+      boolean voting,
+      long startOffset,
+      long endOffset,
+      Optional<String> failure,
+      boolean caughtUp,
+      Duration storageDelay,
+      List<PeerStatus> peers) {
+    this(
+        role,
+        term,
+        formed,
+        leader,
+        voting,
+        startOffset,
+        endOffset,
+        failure,
+        caughtUp,
+        storageDelay,
+        peers,
+        Optional.empty(),
+        List.of());
   }
 
   /**

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
@@ -35,6 +36,12 @@ final class ChaosLog {
   private CountDownLatch readGate = new CountDownLatch(0);
   private Runnable atReadGate = () -> {};
   private Opened opened;
+  private volatile Optional<DiskSpace> space = Optional.empty();
+
+  /** Sets what the storage says of its disk. */
+  void fillTo(DiskSpace.Level level) {
+    space = Optional.of(new DiskSpace(level, 1, 100));
+  }
 
   synchronized LogStorage open(StorageListener listener) {
     failure = null;
@@ -267,6 +274,11 @@ final class ChaosLog {
         }
         return read;
       }
+    }
+
+    @Override
+    public Optional<DiskSpace> space() {
+      return space;
     }
 
     @Override

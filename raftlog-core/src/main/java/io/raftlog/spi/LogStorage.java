@@ -1,7 +1,9 @@
 package io.raftlog.spi;
 
+import io.raftlog.DiskSpace;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Stores one log's entries and metadata on one node. {@link io.raftlog.spi} has the rules for
@@ -37,10 +39,10 @@ public interface LogStorage {
    * <p>After a write or an fsync has failed, the storage must report {@link
    * StorageListener#onFailure} for it and for every later write. It must not retry the fsync. It
    * must never again report a write as durable until it is opened anew; {@link StoredState} says
-   * what it may trust then. A full disk is such a failure. So is the loss of durable data, once the
-   * storage notices it; if no write is in progress then, the next one fails. If logs share the file
-   * or the fsync that failed, all of them fail. When raftlog has noticed the failure, it passes no
-   * more writes of that log.
+   * what it may trust then. A write that finds no space is such a failure; see {@link #space}. So
+   * is the loss of durable data, once the storage notices it; if no write is in progress then, the
+   * next one fails. If logs share the file or the fsync that failed, all of them fail. When raftlog
+   * has noticed the failure, it passes no more writes of that log.
    *
    * <p>Raftlog stays correct however long a write takes. But a vote is also a write: if storages
    * are slower than the election timeout, elections take long. Raftlog limits the bytes of
@@ -88,4 +90,16 @@ public interface LogStorage {
    * @throws StorageException as in {@link #read}
    */
   long indexOf(long offset);
+
+  /**
+   * Returns how much room the disk has, so that raftlog can refuse appends before a write fails.
+   * Called very often, by the thread that calls {@link #write}, so it returns the last measurement
+   * and never blocks. The storage measures while it is idle too, logs its own warnings, and accepts
+   * writes at every level. A wrapper around a storage should pass this call on.
+   *
+   * @return the last measurement; by default empty, and then nothing is refused for this disk
+   */
+  default Optional<DiskSpace> space() {
+    return Optional.empty();
+  }
 }

@@ -1,6 +1,7 @@
 package io.raftlog.rocksdb;
 
 import io.raftlog.rocksdb.files.DirectoryLock;
+import io.raftlog.rocksdb.files.DiskGauge;
 import io.raftlog.rocksdb.files.FileDescriptors;
 import io.raftlog.rocksdb.index.Batch;
 import io.raftlog.rocksdb.index.Database;
@@ -21,6 +22,9 @@ final class LoggedCommits implements Committer, AutoCloseable {
    */
   private static final long CHECK_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  /** The disk is measured after this many bytes, and with each check of the directory. */
+  private static final long MEASURE_BYTES = 1 << 20;
+
   /** An operation on RocksDB. */
   private interface Action {
     void run() throws IOException, RocksDBException;
@@ -31,7 +35,9 @@ final class LoggedCommits implements Committer, AutoCloseable {
   private final Database database;
   private final WriteAheadLog log;
   private final DurableMark mark;
+  private final DiskGauge gauge;
   private long lastCheckNanos = System.nanoTime();
+  private long unmeasuredBytes;
   private LongConsumer fileListener = number -> {};
 
   /** Whether the last batch has the current file for itself. */
@@ -42,12 +48,14 @@ final class LoggedCommits implements Committer, AutoCloseable {
       FileDescriptors descriptors,
       Database database,
       WriteAheadLog log,
-      DurableMark mark) {
+      DurableMark mark,
+      DiskGauge gauge) {
     this.lock = lock;
     this.descriptors = descriptors;
     this.database = database;
     this.log = log;
     this.mark = mark;
+    this.gauge = gauge;
   }
 
   /** Tells a listener the number of the current file, now and whenever the next one begins. */
@@ -97,7 +105,13 @@ final class LoggedCommits implements Committer, AutoCloseable {
     mark.advanceTo(number);
     withDatabase(() -> database.apply(batch.batch(), number));
     long now = System.nanoTime();
-    if (now - lastCheckNanos >= CHECK_PAUSE_NANOS) {
+    boolean isCheckDue = now - lastCheckNanos >= CHECK_PAUSE_NANOS;
+    unmeasuredBytes += batch.record().length();
+    if (isCheckDue || unmeasuredBytes >= MEASURE_BYTES) {
+      gauge.measure();
+      unmeasuredBytes = 0;
+    }
+    if (isCheckDue) {
       lock.check();
       lastCheckNanos = now;
     }

@@ -5,6 +5,7 @@ import io.raftlog.NodeStartException;
 import io.raftlog.NodeStartException.Reason;
 import io.raftlog.rocksdb.files.Corruption;
 import io.raftlog.rocksdb.files.DirectoryLock;
+import io.raftlog.rocksdb.files.DiskGauge;
 import io.raftlog.rocksdb.files.FileDescriptors;
 import io.raftlog.rocksdb.files.HeldDirectory;
 import io.raftlog.rocksdb.files.StorageSettings;
@@ -55,6 +56,7 @@ final class OpenStorage {
   private final Database database;
   private final WalDirectory files;
   private final LoggedCommits commits;
+  private final DiskGauge gauge;
   private final BatchWriter writer;
   private final Thread thread;
   private final SpaceReclaimer reclaimer;
@@ -72,7 +74,8 @@ final class OpenStorage {
       FileDescriptors descriptors,
       Database database,
       WalDirectory files,
-      LoggedCommits commits)
+      LoggedCommits commits,
+      DiskGauge gauge)
       throws RocksDBException {
     this.node = node;
     this.path = settings.directory();
@@ -83,19 +86,14 @@ final class OpenStorage {
     this.database = database;
     this.files = files;
     this.commits = commits;
+    this.gauge = gauge;
     this.nextLogNumber = LogRegistry.nextNumber(database);
     this.writer = new BatchWriter(node, path, commits, this::release);
     this.thread = writer.newThread();
     EntryMover mover =
         new EntryMover(
-            node,
-            database,
-            files,
-            settings.logFileBytes(),
-            writer::submit,
-            held.path().toFile()::getUsableSpace,
-            opening);
-    this.reclaimer = new SpaceReclaimer(node, database, files, mover);
+            node, database, files, gauge.fileBytes(), writer::submit, gauge::freeBytes, opening);
+    this.reclaimer = new SpaceReclaimer(node, database, files, mover, gauge);
     commits.reportFilesTo(reclaimer::fileBegun);
     this.reclaimerThread = new Thread(reclaimer, "raftlog-" + node + "-storage-reclaimer");
     this.reclaimerThread.setDaemon(true);
@@ -181,9 +179,10 @@ final class OpenStorage {
               directory.rocks(), held.path().resolve("rocksdb"), new DatabaseOptions(settings));
       check(database, directory.rocks(), incarnation);
       WalDirectory files = new WalDirectory(directory.wal(), held.path().resolve("wal"));
-      log = openWal(settings, files, node, incarnation, database, mark.record());
+      DiskGauge gauge = new DiskGauge(node, settings, held.path().toFile());
+      log = openWal(gauge.fileBytes(), files, node, incarnation, database, mark.record());
       FileDescriptors descriptors = new FileDescriptors(node);
-      LoggedCommits commits = new LoggedCommits(lock, descriptors, database, log, mark);
+      LoggedCommits commits = new LoggedCommits(lock, descriptors, database, log, mark, gauge);
       OpenStorage storage =
           new OpenStorage(
               settings,
@@ -194,7 +193,8 @@ final class OpenStorage {
               descriptors,
               database,
               files.held(),
-              commits);
+              commits,
+              gauge);
       storage.start();
       return storage;
     } catch (Throwable e) {
@@ -249,7 +249,7 @@ final class OpenStorage {
   }
 
   private static WriteAheadLog openWal(
-      StorageSettings settings,
+      long fileBytes,
       WalDirectory files,
       String node,
       UUID incarnation,
@@ -258,8 +258,7 @@ final class OpenStorage {
       throws IOException, RocksDBException {
     long applied = database.appliedRecord();
     try (WalReplay replay = new WalReplay(database)) {
-      return WalRecovery.run(
-          node, files, incarnation, settings.logFileBytes(), applied, durable, replay);
+      return WalRecovery.run(node, files, incarnation, fileBytes, applied, durable, replay);
     }
   }
 
@@ -352,7 +351,8 @@ final class OpenStorage {
         writer::submit,
         listener,
         recovered,
-        logWriter);
+        logWriter,
+        gauge);
   }
 
   /**

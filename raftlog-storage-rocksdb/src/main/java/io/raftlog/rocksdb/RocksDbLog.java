@@ -1,5 +1,7 @@
 package io.raftlog.rocksdb;
 
+import io.raftlog.DiskSpace;
+import io.raftlog.rocksdb.files.DiskGauge;
 import io.raftlog.rocksdb.files.FileDescriptors;
 import io.raftlog.rocksdb.index.Database;
 import io.raftlog.rocksdb.index.Layout;
@@ -14,6 +16,7 @@ import io.raftlog.spi.StoredState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.rocksdb.RocksDBException;
@@ -34,6 +37,7 @@ final class RocksDbLog implements LogStorage {
   private final StoredState stored;
   private final LogShape shape;
   private final LogWriter logWriter;
+  private final DiskGauge gauge;
 
   private long lastWriteId;
   private volatile long firstIndex;
@@ -47,7 +51,8 @@ final class RocksDbLog implements LogStorage {
       Consumer<Task> writer,
       StorageListener listener,
       RecoveredLog recovered,
-      LogWriter logWriter) {
+      LogWriter logWriter,
+      DiskGauge gauge) {
     this.logId = logId;
     this.number = number;
     this.database = database;
@@ -59,6 +64,7 @@ final class RocksDbLog implements LogStorage {
     this.stored = recovered.state();
     this.firstIndex = stored.firstIndex();
     this.logWriter = logWriter;
+    this.gauge = gauge;
   }
 
   @Override
@@ -75,6 +81,11 @@ final class RocksDbLog implements LogStorage {
     LogKeyChange change = shape.apply(write);
     lastWriteId = write.writeId();
     writer.accept(new LogWrite(this, write, change));
+  }
+
+  @Override
+  public Optional<DiskSpace> space() {
+    return gauge.space();
   }
 
   LogWriter logWriter() {

@@ -6,6 +6,7 @@ import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageListener;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +23,10 @@ import org.jspecify.annotations.Nullable;
  * since the last sync as one record of the write-ahead log, and syncs it once. A write is durable
  * when that sync has returned. An entry's bytes are written to the disk only this once; RocksDB
  * gets their place. The first write, sync or flush that fails is final: every log of the node
- * fails, and nothing is written until the node is started again. A full disk is such a failure, and
- * so is a directory that was deleted or replaced. While the process has no file descriptor left,
- * writes and reads wait.
+ * fails, and nothing is written until the node is started again. A write that finds no space is
+ * such a failure, which {@link Builder#diskReserveBytes} is there to prevent, and so is a directory
+ * that was deleted or replaced. While the process has no file descriptor left, writes and reads
+ * wait.
  *
  * <p><b>Starting.</b> Every start checks that everything reported as durable is there. A last write
  * that a crash has torn is dropped. A start is refused with {@link io.raftlog.NodeStartException}
@@ -162,6 +164,8 @@ public final class RocksDbStorage implements NodeStorage {
     private long logFileBytes = DEFAULT_LOG_FILE_BYTES;
     private long blockCacheBytes = DEFAULT_BLOCK_CACHE_BYTES;
     private int maxOpenFiles = DEFAULT_MAX_OPEN_FILES;
+    private OptionalLong diskReserveBytes = OptionalLong.empty();
+    private OptionalLong diskWarningBytes = OptionalLong.empty();
 
     private Builder(Path directory) {
       this.directory = directory;
@@ -186,6 +190,7 @@ public final class RocksDbStorage implements NodeStorage {
      * Sets the size, in bytes, at which a file of the write-ahead log is full and the next one
      * begins. The last batch may make a file longer. Default {@value #DEFAULT_LOG_FILE_BYTES}.
      * Opening the storage reads the last few files, and trimming frees disk space by whole files.
+     * So on a small disk a file is full at a 32nd of the disk.
      *
      * @param bytes 1 MiB to 1 GiB
      * @return this
@@ -232,6 +237,41 @@ public final class RocksDbStorage implements NodeStorage {
     }
 
     /**
+     * Sets the free space, in bytes, below which the disk is {@link
+     * io.raftlog.DiskSpace.Level#FULL}. Below half of it the disk is {@link
+     * io.raftlog.DiskSpace.Level#EXHAUSTED}. Each half should hold the appends in flight and the
+     * checkpoints of all logs. Default: a 20th of the disk, from 256 MiB to 2 GiB, but at most a
+     * quarter of the disk.
+     *
+     * @param bytes from 0; with 0 nothing is refused, and the storage fails when no space is left
+     * @return this
+     */
+    public Builder diskReserveBytes(long bytes) {
+      diskReserveBytes = notNegative("diskReserveBytes", bytes);
+      return this;
+    }
+
+    /**
+     * Sets the free space, in bytes, below which the disk is {@link
+     * io.raftlog.DiskSpace.Level#LOW}, and a warning is logged each minute. Default: a tenth of the
+     * disk up to 20 GiB, but at least one and a half times the reserve.
+     *
+     * @param bytes from 0; warnings begin at the reserve at the latest
+     * @return this
+     */
+    public Builder diskWarningBytes(long bytes) {
+      diskWarningBytes = notNegative("diskWarningBytes", bytes);
+      return this;
+    }
+
+    private static OptionalLong notNegative(String option, long bytes) {
+      if (bytes < 0) {
+        throw new IllegalArgumentException(option + " must not be negative, but is " + bytes);
+      }
+      return OptionalLong.of(bytes);
+    }
+
+    /**
      * Builds the storage.
      *
      * @return a storage that is not open yet; no file was touched
@@ -239,7 +279,13 @@ public final class RocksDbStorage implements NodeStorage {
     public RocksDbStorage build() {
       return new RocksDbStorage(
           new StorageSettings(
-              directory, acceptCopiedDirectory, logFileBytes, blockCacheBytes, maxOpenFiles));
+              directory,
+              acceptCopiedDirectory,
+              logFileBytes,
+              blockCacheBytes,
+              maxOpenFiles,
+              diskReserveBytes,
+              diskWarningBytes));
     }
   }
 }

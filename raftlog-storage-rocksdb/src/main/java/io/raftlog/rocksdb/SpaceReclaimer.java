@@ -1,5 +1,6 @@
 package io.raftlog.rocksdb;
 
+import io.raftlog.rocksdb.files.DiskGauge;
 import io.raftlog.rocksdb.index.Database;
 import io.raftlog.rocksdb.index.Trim;
 import io.raftlog.rocksdb.wal.WalDirectory;
@@ -33,7 +34,7 @@ final class SpaceReclaimer implements Runnable {
   /** The pause while RocksDB writes its tables. */
   private static final long TABLES_PAUSE_MILLIS = 20;
 
-  /** The pause before work is tried again that has failed, or had no room on the disk. */
+  /** The longest pause. After it the disk is measured, and failed work is tried again. */
   private static final long RETRY_PAUSE_MILLIS = 1000;
 
   private static final long REPORT_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -44,6 +45,7 @@ final class SpaceReclaimer implements Runnable {
   private final Database database;
   private final WalDirectory files;
   private final EntryMover mover;
+  private final DiskGauge gauge;
   private final CompactRangeOptions options =
       new CompactRangeOptions().setExclusiveManualCompaction(false);
 
@@ -72,11 +74,13 @@ final class SpaceReclaimer implements Runnable {
 
   private long nextReportNanos = System.nanoTime();
 
-  SpaceReclaimer(String node, Database database, WalDirectory files, EntryMover mover) {
+  SpaceReclaimer(
+      String node, Database database, WalDirectory files, EntryMover mover, DiskGauge gauge) {
     this.node = node;
     this.database = database;
     this.files = files;
     this.mover = mover;
+    this.gauge = gauge;
   }
 
   /** Called by the writer thread when a trim is durable. */
@@ -156,6 +160,7 @@ final class SpaceReclaimer implements Runnable {
   private long reclaim() throws IOException {
     FileUsage usage = knownUsage;
     if (usage == null) {
+      gauge.measure(); // also when the work below fails each time
       isAnyTrimmed = database.read("where the logs begin", LogRegistry::isAnyTrimmed);
       usage = new FileUsage(database, files, () -> ended);
       knownUsage = usage;
@@ -172,6 +177,7 @@ final class SpaceReclaimer implements Runnable {
     }
     usage.addBefore(currentFile);
     boolean needsTables = !deleteUnusedFiles(usage);
+    gauge.measure();
     for (Trim trim : taken) {
       database.read("tables of " + trim, db -> compact(db, trim));
     }

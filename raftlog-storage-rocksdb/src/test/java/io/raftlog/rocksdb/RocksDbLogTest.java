@@ -3,6 +3,7 @@ package io.raftlog.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlog.rocksdb.files.DiskGauge;
 import io.raftlog.rocksdb.files.FileDescriptors;
 import io.raftlog.rocksdb.files.StorageSettings;
 import io.raftlog.rocksdb.index.Batch;
@@ -59,7 +60,8 @@ class RocksDbLogTest {
               task -> {},
               new RecordingListener(),
               RecoveredLog.of(database, 1, files),
-              new LogWriter(1, database, trim -> {}, index -> {}));
+              new LogWriter(1, database, trim -> {}, index -> {}),
+              new DiskGauge("n1", settings, settings.directory().toFile()));
 
       // when, then
       assertThatThrownBy(() -> log.read(1, 1000))

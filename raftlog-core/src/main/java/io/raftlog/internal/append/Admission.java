@@ -5,6 +5,7 @@ import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.state.WantedControl;
 import io.raftlog.internal.entry.EntryDraft;
 import io.raftlog.internal.entry.Extent;
+import io.raftlog.internal.entry.RunCursor;
 import io.raftlog.internal.entry.TrimState;
 import io.raftlog.internal.log.EntryTail;
 import io.raftlog.internal.log.LogEntry;
@@ -70,6 +71,7 @@ public final class Admission {
   private final ArrayDeque<Extent> ownUncommitted = new ArrayDeque<>();
 
   private long ownUncommittedBytes;
+  private boolean takesRecords = true;
 
   /**
    * Makes the admission of a new term.
@@ -179,9 +181,26 @@ public final class Admission {
     return last != null && last.index() > Math.max(core.durableIndex(), core.commitIndex());
   }
 
+  /**
+   * Sets whether the disks have room for records. Without room, a batch with records has to be sent
+   * again: it was in flight before its node began to refuse, or comes from an older version.
+   */
+  public void takeRecords(boolean takes) {
+    takesRecords = takes;
+  }
+
+  private static boolean hasRecords(ByteBuffer draft) {
+    for (RunCursor run = new RunCursor(draft); run.nextRun(); ) {
+      if (!run.isControl()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Appends what is next. An append that must be refused is parked, unless {@code forGood}. */
   private Answer decide(ByteBuffer draft, Origin origin, List<Verdict> verdicts, boolean forGood) {
-    if (!hasRoom(origin.node())) {
+    if (!hasRoom(origin.node()) || (!takesRecords && hasRecords(draft))) {
       return Answer.SEND_AGAIN;
     }
     AdmissionBatch batch =

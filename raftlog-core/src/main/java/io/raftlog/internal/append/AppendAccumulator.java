@@ -2,6 +2,7 @@ package io.raftlog.internal.append;
 
 import io.raftlog.AppendResult;
 import io.raftlog.BackpressureException;
+import io.raftlog.NodeId;
 import io.raftlog.RaftLogException;
 import io.raftlog.internal.entry.ControlRun;
 import io.raftlog.internal.entry.EntryDraft;
@@ -14,6 +15,7 @@ import io.raftlog.internal.port.MemoryBudget;
 import io.raftlog.internal.port.ReplicaConfig;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,6 +39,7 @@ public final class AppendAccumulator {
   private final AtomicInteger inFlightAppends = new AtomicInteger();
 
   private volatile Runnable onRelease = () -> {};
+  private volatile List<NodeId> fullDisks = List.of();
 
   /** Guarded by the lock; the last one is open. */
   private final ArrayDeque<AppendBatch> batches = new ArrayDeque<>();
@@ -66,6 +69,17 @@ public final class AppendAccumulator {
   /** Appends records under a registration of their producer, or without one if that is 0. */
   public CompletableFuture<AppendResult> append(
       ProducerId producer, long registration, long firstSequence, RecordBodies records) {
+    List<NodeId> full = fullDisks;
+    if (!full.isEmpty() && closed == null) {
+      return CompletableFuture.failedFuture(
+          new BackpressureException(
+              "log "
+                  + config.logId()
+                  + ": the disks of "
+                  + full
+                  + " are full, and nothing was appended. Trim the log, shorten its retention, or"
+                  + " make room on these disks; then retry. No restart is needed"));
+    }
     long bytes = EntryDraft.bytesFor(producer, records);
     return add(
         bytes, batch -> batch.add(producer, registration, firstSequence, records, bytes).future);
@@ -213,6 +227,11 @@ public final class AppendAccumulator {
     if (waiting > 0) {
       wakeUp.run();
     }
+  }
+
+  /** Refuses records because of these members' disks; takes them again if there are none. */
+  public void refuseRecords(List<NodeId> full) {
+    fullDisks = full;
   }
 
   /** Refuses all appends from now on. */

@@ -79,6 +79,9 @@ final class FollowerProgress {
   /** Whether an append or a read on the follower's node waits for a commit. */
   boolean wantsCommit;
 
+  /** Whether it gets no entries, because its disk has no room. */
+  boolean isPaused;
+
   /** The commit index that was last sent to it. */
   long sentCommitIndex;
 

@@ -67,6 +67,20 @@ final class Leader implements Role {
   }
 
   @Override
+  public void setPaused(NodeId follower, boolean isPaused) {
+    FollowerProgress progress = tracker.of(follower);
+    if (progress != null) {
+      progress.isPaused = isPaused;
+    }
+  }
+
+  @Override
+  public boolean isPaused(NodeId follower) {
+    FollowerProgress progress = tracker.of(follower);
+    return progress != null && progress.isPaused;
+  }
+
+  @Override
   public boolean hasHeard(NodeId follower, long sinceNanos) {
     FollowerProgress progress = tracker.of(follower);
     return progress != null && progress.lastContactNanos - sinceNanos >= 0;

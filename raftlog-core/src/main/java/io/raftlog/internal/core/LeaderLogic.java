@@ -1,5 +1,6 @@
 package io.raftlog.internal.core;
 
+import io.raftlog.NodeId;
 import io.raftlog.internal.core.FollowerProgress.Mode;
 import io.raftlog.internal.core.state.Invariants;
 import io.raftlog.internal.core.state.TailSizes;
@@ -12,6 +13,7 @@ import io.raftlog.internal.message.TimeoutNow;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,7 +131,7 @@ final class LeaderLogic {
     if (p.nextIndex() <= state.log.baseIndex()) {
       p.probeFrom(state.log.baseIndex() + 1);
     }
-    if (p.mode() == Mode.SNAPSHOT) {
+    if (p.mode() == Mode.SNAPSHOT || p.isPaused) {
       return false;
     }
     if (p.mode() == Mode.REPLICATE && p.nextIndex() < sizes.fromIndex()) {
@@ -321,7 +323,7 @@ final class LeaderLogic {
     // still be a candidate, and a second one would split the vote.
     if (leader.lag.measure(nowNanos)
         && nowNanos - leader.transferDeadlineNanos >= state.config.electionTimeoutNanos()) {
-      startTransfer(nowNanos);
+      startTransfer(node -> true, nowNanos);
     }
   }
 
@@ -332,7 +334,7 @@ final class LeaderLogic {
         && state.commitIndex() >= state.log.membershipIndex();
   }
 
-  void startTransfer(long nowNanos) {
+  void startTransfer(Predicate<NodeId> isEligible, long nowNanos) {
     if (leader.transferTarget != null) {
       return;
     }
@@ -341,7 +343,7 @@ final class LeaderLogic {
     for (FollowerProgress p : leader.tracker.followers()) {
       boolean mayLead =
           membership != null && !membership.isJoint() && membership.contains(p.member());
-      if (mayLead && (best == null || isBetterTarget(p, best))) {
+      if (mayLead && isEligible.test(p.node()) && (best == null || isBetterTarget(p, best))) {
         best = p;
       }
     }

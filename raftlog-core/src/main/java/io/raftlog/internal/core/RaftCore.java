@@ -20,6 +20,7 @@ import io.raftlog.internal.message.RaftMessage;
 import io.raftlog.internal.message.VoteRequest;
 import io.raftlog.internal.message.VoteResponse;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -170,8 +171,13 @@ public final class RaftCore {
    * meanwhile, for at most an election timeout. Does nothing if this replica does not lead.
    */
   public void transferLeadership(long nowNanos) {
+    transferLeadership(node -> true, nowNanos);
+  }
+
+  /** Transfers leadership to the best of the eligible voters, if there is one. */
+  public void transferLeadership(Predicate<NodeId> isEligible, long nowNanos) {
     if (role() instanceof Leader leader) {
-      leader.leading.startTransfer(nowNanos);
+      leader.leading.startTransfer(isEligible, nowNanos);
     }
   }
 

@@ -58,6 +58,16 @@ public sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
     return false;
   }
 
+  /**
+   * Sets whether a follower gets heartbeats but no entries. Does nothing unless this replica leads.
+   */
+  default void setPaused(NodeId follower, boolean isPaused) {}
+
+  /** Whether this replica leads, and sends a follower no entries. */
+  default boolean isPaused(NodeId follower) {
+    return false;
+  }
+
   /** Whether this replica leads, and a follower has answered since a time of the steady clock. */
   default boolean hasHeard(NodeId follower, long sinceNanos) {
     return false;

@@ -1,5 +1,6 @@
 package io.raftlog.internal.log;
 
+import io.raftlog.DiskSpace;
 import io.raftlog.internal.entry.MalformedEntryException;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.StorageWrite;
@@ -8,6 +9,7 @@ import io.raftlog.spi.StoredState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Lets a log jump forward to the base of a snapshot, on any storage. The SPI has no gaps in indexes
@@ -100,6 +102,11 @@ public final class ShiftedStorage implements LogStorage {
   @Override
   public List<ByteBuffer> read(long fromIndex, int maxBytes) {
     return storage.read(fromIndex - shift.indexes(), maxBytes);
+  }
+
+  @Override
+  public Optional<DiskSpace> space() {
+    return storage.space();
   }
 
   @Override

@@ -19,6 +19,7 @@ import java.util.UUID;
  * @param message the message
  * @param featureLevel the sender's feature level; in an append request, the lowest one of all
  *     members. 0 from versions that do not send it
+ * @param disks what the sender says about full disks
  */
 public record Envelope(
     NodeId from,
@@ -27,14 +28,17 @@ public record Envelope(
     UUID fromIncarnation,
     UUID toIncarnation,
     RaftMessage message,
-    int featureLevel) {
+    int featureLevel,
+    DiskReport disks) {
   /** The formation of a node whose storage is empty. */
   public static final UUID UNFORMED = new UUID(0, 0);
 
   /** Stands for an incarnation that is not known. */
   public static final UUID NO_INCARNATION = new UUID(0, 0);
 
-  /** An envelope without a feature level, which is set when the message leaves. */
+  /**
+   * An envelope without a feature level and a disk report, which are set when the message leaves.
+   */
   public Envelope(
       NodeId from,
       NodeId to,
@@ -42,12 +46,18 @@ public record Envelope(
       UUID fromIncarnation,
       UUID toIncarnation,
       RaftMessage message) {
-    this(from, to, formation, fromIncarnation, toIncarnation, message, 0);
+    this(from, to, formation, fromIncarnation, toIncarnation, message, 0, DiskReport.NONE);
   }
 
   /** The same sender and receiver with other contents. */
   public Envelope with(RaftMessage newMessage, int newFeatureLevel) {
     return new Envelope(
-        from, to, formation, fromIncarnation, toIncarnation, newMessage, newFeatureLevel);
+        from, to, formation, fromIncarnation, toIncarnation, newMessage, newFeatureLevel, disks);
+  }
+
+  /** The same message with another disk report. */
+  public Envelope with(DiskReport report) {
+    return new Envelope(
+        from, to, formation, fromIncarnation, toIncarnation, message, featureLevel, report);
   }
 }

@@ -28,6 +28,7 @@ final class MessageIntake {
   private final ForwardedAppends forwarded;
   private final AppendDispatcher dispatcher;
   private final ReadRounds reads;
+  private final DiskGuard disks;
   private final Trimming trimming;
   private final FeatureLevels levels;
 
@@ -38,6 +39,7 @@ final class MessageIntake {
       ForwardedAppends forwarded,
       AppendDispatcher dispatcher,
       ReadRounds reads,
+      DiskGuard disks,
       Trimming trimming) {
     this.core = parts.core();
     this.tail = parts.tail();
@@ -48,12 +50,14 @@ final class MessageIntake {
     this.forwarded = forwarded;
     this.dispatcher = dispatcher;
     this.reads = reads;
+    this.disks = disks;
   }
 
   void receive(Received received, long nowNanos) {
     Envelope envelope = received.envelope();
     if (envelope.message().term() >= core.term()) {
       levels.received(envelope);
+      disks.received(envelope);
     }
     switch (envelope.message().kind()) {
       case APPEND_REQUEST -> {

@@ -71,6 +71,7 @@ public final class Replica {
   private final Replicator replicator;
   private final Completions completions;
   private final Handover handover;
+  private final DiskGuard disks;
   private final Trimming trimming;
 
   private State state = State.RUNNING;
@@ -124,7 +125,8 @@ public final class Replica {
     this.core = recovery.resume(config, tail, applier, pending, ports.random(), nowNanos);
     FollowerLags lags = new FollowerLags(core, tail, applier);
     FeatureLevels levels = new FeatureLevels(config.core());
-    this.replicator = new Replicator(config, codec, ports, loop, core, lags, levels);
+    this.disks = new DiskGuard(core, storage, tail, accumulator, log);
+    this.replicator = new Replicator(config, codec, ports, loop, core, lags, levels, disks);
 
     this.dispatcher =
         new AppendDispatcher(config, core, accumulator, pending, replicator, ports.wakeUp());
@@ -139,10 +141,11 @@ public final class Replica {
             config, core, tail, applier, journal, storage, levels, replicator, loop, log);
     this.trimming = new Trimming(parts, pending, completions, ports.catchUpReads(), nowNanos);
     this.messages =
-        new MessageIntake(parts, pending, leadership, forwarded, dispatcher, readRounds, trimming);
+        new MessageIntake(
+            parts, pending, leadership, forwarded, dispatcher, readRounds, disks, trimming);
     this.handover = new Handover(core, pending, accumulator);
 
-    this.status = new StatusBoard(core, applier, journal, lags, ports, nowNanos);
+    this.status = new StatusBoard(core, applier, journal, lags, disks, ports, nowNanos);
     makeRoom(); // before the next log is recovered: replayed entries would add up
     log.recovered(recovery, applier.view().endOffset());
   }
@@ -251,6 +254,7 @@ public final class Replica {
     pending.expire(nowNanos);
     trimming.propose(admission, nowNanos);
     dispatcher.dispatch(admission, nowNanos);
+    disks.work(admission, nowNanos);
     reading.ask(nowNanos);
     core.wantCommit(!pending.isEmpty() || !reading.isEmpty() || trimming.hasCalls());
     perform(core.takeEffects(nowNanos), nowNanos);

@@ -33,6 +33,7 @@ final class Replicator implements MessageSender {
   private final int maxReadBytes;
   private final FollowerLags lags;
   private final FeatureLevels levels;
+  private final DiskGuard disks;
 
   Replicator(
       ReplicaConfig config,
@@ -41,7 +42,8 @@ final class Replicator implements MessageSender {
       LoopTasks loop,
       RaftCore core,
       FollowerLags lags,
-      FeatureLevels levels) {
+      FeatureLevels levels,
+      DiskGuard disks) {
     this.logId = config.logId();
     this.maxReadBytes = config.core().maxAppendBytes();
     this.codec = codec;
@@ -50,6 +52,7 @@ final class Replicator implements MessageSender {
     this.core = core;
     this.lags = lags;
     this.levels = levels;
+    this.disks = disks;
   }
 
   void perform(List<Send> sends, EntryTail tail) {
@@ -147,7 +150,8 @@ final class Replicator implements MessageSender {
     ports
         .send()
         .accept(
-            envelope.to(), new Frame(priority, codec.encode(logId, levels.stamp(envelope)), body));
+            envelope.to(),
+            new Frame(priority, codec.encode(logId, disks.stamp(levels.stamp(envelope))), body));
   }
 
   /** Sends a message of the replica, rather than of its core. */

@@ -26,6 +26,7 @@ final class StatusBoard {
   private final LogApplier applier;
   private final Journal journal;
   private final FollowerLags followerLags;
+  private final DiskGuard disks;
   private final Supplier<Map<NodeId, PeerConnection>> connections;
   private final CommitLag lag;
   private final Member self;
@@ -43,12 +44,14 @@ final class StatusBoard {
       LogApplier applier,
       Journal journal,
       FollowerLags followerLags,
+      DiskGuard disks,
       ReplicaPorts ports,
       long nowNanos) {
     this.core = core;
     this.applier = applier;
     this.journal = journal;
     this.followerLags = followerLags;
+    this.disks = disks;
     this.connections = ports.connections();
     this.self = new Member(core.config().self(), core.config().incarnation());
     this.others =
@@ -78,7 +81,9 @@ final class StatusBoard {
         last.failure(),
         last.caughtUp(),
         last.storageDelay(),
-        last.peers().stream().map(peer -> connected(peer, known.get(peer.node()))).toList());
+        last.peers().stream().map(peer -> connected(peer, known.get(peer.node()))).toList(),
+        last.disk(),
+        last.fullDisks());
   }
 
   private static PeerStatus connected(PeerStatus peer, @Nullable PeerConnection connection) {
@@ -105,6 +110,8 @@ final class StatusBoard {
             why,
             false,
             last.storageDelay(),
+            List.of(),
+            last.disk(),
             List.of());
   }
 
@@ -139,7 +146,9 @@ final class StatusBoard {
         Optional.empty(),
         caughtUp,
         storageDelayNanos == 0 ? Duration.ZERO : Duration.ofNanos(storageDelayNanos),
-        peers);
+        peers,
+        disks.space(),
+        disks.fullDisks());
   }
 
   /**

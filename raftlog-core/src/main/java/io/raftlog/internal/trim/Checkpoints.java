@@ -86,7 +86,7 @@ final class Checkpoints {
   /**
    * Up to where entries may be deleted. A leader keeps what an answering follower still lacks, up
    * to a bound. Otherwise a follower that begins at the base would be behind it again after each
-   * trim.
+   * trim. A follower whose disk has no room is not waited for: a snapshot frees its disk.
    */
   private Mark nextBase(long nowNanos) {
     Marks marks = applier.marks();
@@ -97,7 +97,8 @@ final class Checkpoints {
     Mark base = marks.floor(Mark::endOffset, startOffset);
     long heldFrom = base.bytes() - HELD_INTERVALS * parts.config().checkpointBytes();
     for (NodeId member : core.config().members()) {
-      if (core.role().hasHeard(member, nowNanos - 2 * core.config().electionTimeoutNanos())) {
+      if (!core.role().isPaused(member)
+          && core.role().hasHeard(member, nowNanos - 2 * core.config().electionTimeoutNanos())) {
         Mark reached = marks.floor(Mark::index, core.role().matchIndex(member));
         if (reached.index() < base.index() && reached.bytes() >= heldFrom) {
           base = reached;

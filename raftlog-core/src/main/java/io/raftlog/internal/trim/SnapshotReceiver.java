@@ -1,5 +1,6 @@
 package io.raftlog.internal.trim;
 
+import io.raftlog.DiskSpace;
 import io.raftlog.NodeId;
 import io.raftlog.internal.append.PendingAppends;
 import io.raftlog.internal.core.RaftCore;
@@ -72,6 +73,9 @@ final class SnapshotReceiver {
     if (bytes == null || bytes.hasRemaining() || core.role().kind() != Role.Kind.FOLLOWER) {
       return;
     }
+    if (core.nextIndex() == core.baseIndex() + 1 && isDiskExhausted()) {
+      return; // the snapshot would take room, and there is no entry to delete
+    }
     ByteBuffer whole = bytes.duplicate().flip();
     Checkpoint snapshot;
     try {
@@ -84,6 +88,14 @@ final class SnapshotReceiver {
       bytes = null;
     }
     install(snapshot, whole);
+  }
+
+  private boolean isDiskExhausted() {
+    return parts
+        .storage()
+        .space()
+        .filter(disk -> disk.level() == DiskSpace.Level.EXHAUSTED)
+        .isPresent();
   }
 
   private void install(Checkpoint snapshot, ByteBuffer encoded) {

@@ -1,6 +1,7 @@
 package io.raftlog.internal.wire;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlog.internal.message.DiskReport;
 import io.raftlog.internal.message.Envelope;
 import io.raftlog.internal.message.RaftMessage;
 import io.raftlog.internal.wire.proto.Header;
@@ -59,6 +60,9 @@ public final class WireCodec {
             .setProtocolVersion(PROTOCOL_VERSION)
             .setLogId(logId)
             .setFeatureLevel(envelope.featureLevel())
+            .setFullMembers(envelope.disks().fullMembers())
+            .setDiskExhausted(envelope.disks().isExhausted())
+            .setDiskEndOffset(envelope.disks().endOffset())
             .setFrom(envelope.from().value())
             .setTo(envelope.to().value())
             .setFormationHigh(formation.getMostSignificantBits())
@@ -115,7 +119,11 @@ public final class WireCodec {
             fromIncarnation,
             new UUID(wire.getToIncarnationHigh(), wire.getToIncarnationLow()),
             message,
-            wire.getFeatureLevel()));
+            wire.getFeatureLevel(),
+            wire.getFullMembers() == 0
+                ? DiskReport.NONE
+                : new DiskReport(
+                    wire.getFullMembers(), wire.getDiskExhausted(), wire.getDiskEndOffset())));
   }
 
   private static void checkVersion(int version) {

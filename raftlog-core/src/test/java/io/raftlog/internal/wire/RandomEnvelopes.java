@@ -8,6 +8,7 @@ import io.raftlog.internal.entry.ProducerId;
 import io.raftlog.internal.entry.TrimState;
 import io.raftlog.internal.message.AppendRequest;
 import io.raftlog.internal.message.AppendResponse;
+import io.raftlog.internal.message.DiskReport;
 import io.raftlog.internal.message.Envelope;
 import io.raftlog.internal.message.ForwardRequest;
 import io.raftlog.internal.message.ForwardResponse;
@@ -51,7 +52,10 @@ final class RandomEnvelopes {
         uuid(),
         random.nextInt(4) == 0 ? Envelope.NO_INCARNATION : uuid(),
         message(kind),
-        random.nextInt(4));
+        random.nextInt(4),
+        random.nextBoolean()
+            ? DiskReport.NONE
+            : new DiskReport(1 + random.nextInt(7), random.nextBoolean(), random.nextInt(1000)));
   }
 
   String logId() {

@@ -2,6 +2,7 @@ package io.raftlog.rocksdb.files;
 
 import io.raftlog.rocksdb.RocksDbStorage;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 
 /**
  * The options that were set with {@link RocksDbStorage.Builder}.
@@ -11,10 +12,47 @@ import java.nio.file.Path;
  * @param logFileBytes the size at which a file of the write-ahead log is full
  * @param blockCacheBytes how much memory caches the places of entries
  * @param maxOpenFiles how many files RocksDB keeps open
+ * @param diskReserveBytes the free space below which the disk is full; empty for the default
+ * @param diskWarningBytes the free space below which the storage warns; empty for the default
  */
 public record StorageSettings(
     Path directory,
     boolean acceptCopiedDirectory,
     long logFileBytes,
     long blockCacheBytes,
-    int maxOpenFiles) {}
+    int maxOpenFiles,
+    OptionalLong diskReserveBytes,
+    OptionalLong diskWarningBytes) {
+  /** Half of this holds the default {@code maxInFlightBytes} and the largest checkpoint. */
+  private static final long SMALL_RESERVE_BYTES = 256L << 20;
+
+  private static final long MAX_RESERVE_BYTES = 2L << 30;
+  private static final long MAX_WARNING_BYTES = 20L << 30;
+
+  /** Settings with the default thresholds of free space. */
+  public StorageSettings(
+      Path directory,
+      boolean acceptCopiedDirectory,
+      long logFileBytes,
+      long blockCacheBytes,
+      int maxOpenFiles) {
+    this(
+        directory,
+        acceptCopiedDirectory,
+        logFileBytes,
+        blockCacheBytes,
+        maxOpenFiles,
+        OptionalLong.empty(),
+        OptionalLong.empty());
+  }
+
+  long reserveBytes(long diskBytes) {
+    long least = Math.min(diskBytes / 4, SMALL_RESERVE_BYTES);
+    return diskReserveBytes.orElse(Math.max(least, Math.min(diskBytes / 20, MAX_RESERVE_BYTES)));
+  }
+
+  long warningBytes(long diskBytes) {
+    long least = reserveBytes(diskBytes) / 2 * 3;
+    return diskWarningBytes.orElse(Math.max(least, Math.min(diskBytes / 10, MAX_WARNING_BYTES)));
+  }
+}

@@ -55,7 +55,7 @@ public final class WalRecord {
   }
 
   /** The payload's length, in bytes. */
-  int length() {
+  public int length() {
     return length;
   }
 

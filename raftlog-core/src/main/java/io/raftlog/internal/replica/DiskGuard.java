@@ -1,0 +1,183 @@
+package io.raftlog.internal.replica;
+
+import io.raftlog.DiskSpace;
+import io.raftlog.NodeId;
+import io.raftlog.internal.append.Admission;
+import io.raftlog.internal.append.AppendAccumulator;
+import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.log.EntryTail;
+import io.raftlog.internal.log.ReplicaLogger;
+import io.raftlog.internal.message.AppendRequest;
+import io.raftlog.internal.message.DiskReport;
+import io.raftlog.internal.message.Envelope;
+import io.raftlog.spi.LogStorage;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps records away from full disks. Followers report their disks, the leader decides whether the
+ * log takes records, and each node refuses the appends that are called on it. Only there is it
+ * certain that a refused append is not in the log. Owned by the loop thread.
+ *
+ * <p>Sets of members are bits, as in {@link DiskReport}.
+ */
+final class DiskGuard {
+  /** Election timeouts before a full leader hands over: disks of one size fill together. */
+  private static final int HANDOVER_TIMEOUTS = 2;
+
+  private final RaftCore core;
+  private final LogStorage storage;
+  private final EntryTail tail;
+  private final AppendAccumulator accumulator;
+  private final ReplicaLogger log;
+  private final List<NodeId> members;
+  private final int self;
+
+  /** Each member's last report about itself. */
+  private final DiskReport[] reports;
+
+  private Optional<DiskSpace> space = Optional.empty();
+
+  /** The members in the last append request's report. */
+  private int namedByLeader;
+
+  /** The members whose disks make this node refuse records, and their ids. */
+  private int blocking;
+
+  private List<NodeId> blockingIds = List.of();
+
+  /** When a handover was last tried, or there was no reason for one. */
+  private long handoverNanos;
+
+  DiskGuard(
+      RaftCore core,
+      LogStorage storage,
+      EntryTail tail,
+      AppendAccumulator accumulator,
+      ReplicaLogger log) {
+    this.core = core;
+    this.storage = storage;
+    this.tail = tail;
+    this.accumulator = accumulator;
+    this.log = log;
+    this.members = core.config().members().stream().sorted().toList();
+    this.self = members.indexOf(core.config().self());
+    this.reports = new DiskReport[members.size()];
+    Arrays.fill(reports, DiskReport.NONE);
+  }
+
+  Optional<DiskSpace> space() {
+    return space;
+  }
+
+  /** The members whose disks make this node refuse records. */
+  List<NodeId> fullDisks() {
+    return blockingIds;
+  }
+
+  /** Notes the report in a message that is not of an earlier term. */
+  void received(Envelope envelope) {
+    int sender = members.indexOf(envelope.from());
+    if (envelope.message() instanceof AppendRequest) {
+      namedByLeader = envelope.disks().fullMembers();
+    } else if (sender >= 0) {
+      reports[sender] = envelope.disks();
+    }
+  }
+
+  /** Adds the report to a message that leaves. */
+  Envelope stamp(Envelope envelope) {
+    if (envelope.message() instanceof AppendRequest) {
+      return blocking == 0 ? envelope : envelope.with(new DiskReport(blocking, false, 0));
+    }
+    return reports[self].fullMembers() == 0 ? envelope : envelope.with(reports[self]);
+  }
+
+  /**
+   * Acts on the disks' state. To be called after the round's proposals, before the core's effects
+   * are taken. The admission is null unless this replica leads.
+   */
+  void work(@Nullable Admission admission, long nowNanos) {
+    space = storage.space();
+    DiskSpace.Level level = space.isPresent() ? space.get().level() : DiskSpace.Level.OK;
+    boolean isExhausted = level == DiskSpace.Level.EXHAUSTED;
+    reports[self] =
+        level.isFull()
+            ? new DiskReport(1 << self, isExhausted, tail.appliedEndOffset())
+            : DiskReport.NONE;
+    if (admission != null) {
+      lead(admission, nowNanos);
+    } else {
+      handoverNanos = nowNanos;
+      refuseFor((core.role().leader() == null ? 0 : namedByLeader) | (isExhausted ? 1 << self : 0));
+    }
+  }
+
+  private void lead(Admission admission, long nowNanos) {
+    long timeout = core.config().electionTimeoutNanos();
+    int present = 0;
+    int full = 0;
+    int exhausted = 0;
+    for (int i = 0; i < reports.length; i++) {
+      if (i == self || core.role().hasHeard(members.get(i), nowNanos - timeout)) {
+        present |= 1 << i;
+        full |= reports[i].fullMembers() == 0 ? 0 : 1 << i;
+        exhausted |= reports[i].isExhausted() ? 1 << i : 0;
+      }
+    }
+    refuseFor(isAnyNeeded(full, present) ? full : 0);
+    admission.takeRecords(!isAnyNeeded(exhausted, present));
+    pauseExhaustedFollowers();
+    int roomy = present & ~full;
+    if (blocking == 0 || !isMajority(roomy)) {
+      handoverNanos = nowNanos;
+    } else if (nowNanos - handoverNanos >= HANDOVER_TIMEOUTS * timeout) {
+      handoverNanos = nowNanos;
+      core.transferLeadership(
+          node -> has(roomy, node) && core.role().matchIndex(node) >= core.commitIndex(), nowNanos);
+    }
+  }
+
+  /** Whether some of these members have to store a record for this leader to commit it. */
+  private boolean isAnyNeeded(int these, int present) {
+    return (these & (1 << self)) != 0 || (these != 0 && !isMajority(present & ~these));
+  }
+
+  private boolean isMajority(int these) {
+    return Integer.bitCount(these) > members.size() / 2;
+  }
+
+  private boolean has(int these, NodeId node) {
+    return (these & (1 << members.indexOf(node))) != 0;
+  }
+
+  /**
+   * An exhausted follower gets entries only while it lacks no record. When the log refuses records,
+   * it gets the uncommitted ones too: a trim could not be committed behind them otherwise.
+   */
+  private void pauseExhaustedFollowers() {
+    for (int i = 0; i < reports.length; i++) {
+      boolean isPaused =
+          reports[i].isExhausted()
+              && reports[i].endOffset()
+                  < (blocking == 0 ? tail.endOffset() : tail.appliedEndOffset());
+      core.role().setPaused(members.get(i), isPaused);
+    }
+  }
+
+  private void refuseFor(int these) {
+    if (these == blocking) {
+      return;
+    }
+    blocking = these;
+    blockingIds = members.stream().filter(node -> has(these, node)).toList();
+    accumulator.refuseRecords(blockingIds);
+    if (these == 0) {
+      log.info("takes appends again");
+    } else {
+      log.warn("refuses appends until there is room: fullDisks=" + blockingIds);
+    }
+  }
+}

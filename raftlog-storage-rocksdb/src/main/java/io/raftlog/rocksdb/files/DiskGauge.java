@@ -1,0 +1,112 @@
+package io.raftlog.rocksdb.files;
+
+import io.raftlog.DiskSpace;
+import io.raftlog.DiskSpace.Level;
+import java.io.File;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Measures the free space of the storage's disk, and logs when it is scarce. The writer and the
+ * reclaimer thread measure, under the lock; any thread may ask for the last result.
+ */
+public final class DiskGauge {
+  private static final long REPORT_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final Logger LOG = LoggerFactory.getLogger(DiskGauge.class);
+
+  private final String node;
+  private final StorageSettings settings;
+  private final File directory;
+  private final ReentrantLock lock = new ReentrantLock();
+  private volatile Optional<DiskSpace> space = Optional.empty();
+  private Level level = Level.OK;
+  private long reportedNanos;
+
+  /** Creates a gauge for the disk of a directory, and measures it. */
+  public DiskGauge(String node, StorageSettings settings, File directory) {
+    this.node = node;
+    this.settings = settings;
+    this.directory = directory;
+    measure();
+  }
+
+  /** The last result; empty if the file system tells no size. */
+  public Optional<DiskSpace> space() {
+    return space;
+  }
+
+  /** The free bytes of the last result, or the largest number without one. */
+  public long freeBytes() {
+    return space.map(DiskSpace::freeBytes).orElse(Long.MAX_VALUE);
+  }
+
+  /**
+   * The size at which a file of the write-ahead log is full. A trim cannot free the current file,
+   * so that file must be a small part of the disk.
+   */
+  public long fileBytes() {
+    long total = space.map(DiskSpace::totalBytes).orElse(Long.MAX_VALUE);
+    return Math.min(settings.logFileBytes(), Math.max(1 << 20, total / 32));
+  }
+
+  /** Measures the disk; its size may have changed too. */
+  public void measure() {
+    lock.lock();
+    try {
+      long free = directory.getUsableSpace();
+      long total = directory.getTotalSpace();
+      if (total <= 0) {
+        space = Optional.empty();
+        return;
+      }
+      Level before = level;
+      level = levelOf(free, total);
+      space = Optional.of(new DiskSpace(level, free, total));
+      long now = System.nanoTime();
+      if (level != before || (level != Level.OK && now - reportedNanos >= REPORT_PAUSE_NANOS)) {
+        reportedNanos = now;
+        report(free, total);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private Level levelOf(long free, long total) {
+    long reserve = settings.reserveBytes(total);
+    if (reaches(Level.EXHAUSTED, reserve / 2, free)) {
+      return Level.EXHAUSTED;
+    }
+    if (reaches(Level.FULL, reserve, free)) {
+      return Level.FULL;
+    }
+    return reaches(Level.LOW, settings.warningBytes(total), free) ? Level.LOW : Level.OK;
+  }
+
+  /**
+   * A level ends an eighth above its threshold, so that it does not come and go with each write.
+   */
+  private boolean reaches(Level other, long threshold, long free) {
+    return free - threshold < (level.compareTo(other) >= 0 ? threshold / 8 : 0);
+  }
+
+  private void report(long free, long total) {
+    if (level == Level.OK) {
+      LOG.info("node={} has enough disk space again freeBytes={} totalBytes={}", node, free, total);
+      return;
+    }
+    LOG.warn(
+        "node={} is short of disk space: level={} freeBytes={} totalBytes={} reserveBytes={}"
+            + " path={}. The reserve is not for new appends. Trim a log, shorten its retention,"
+            + " delete other files, or enlarge the disk",
+        node,
+        level,
+        free,
+        total,
+        settings.reserveBytes(total),
+        settings.directory());
+  }
+}
