@@ -1,0 +1,71 @@
+package io.raftlog.trials.update;
+
+import io.raftlog.LogStatus;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
+import io.raftlog.netty.NettyTransport;
+import io.raftlog.rocksdb.RocksDbStorage;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * A node with a producer that appends until it is closed. It may be loaded together with an earlier
+ * build, so the test reaches it through interfaces of the JDK: whether it leads, and how many
+ * appends were acknowledged.
+ */
+public final class LoadedNode implements AutoCloseable, BooleanSupplier, LongSupplier {
+  private final RaftLogNode node;
+  private final CompletableFuture<Void> load;
+  private volatile long acknowledged;
+  private volatile boolean stopped;
+
+  public LoadedNode(String id, Map<String, String> addresses, Path directory, long sequence) {
+    RaftLogNode.Builder builder = RaftLogNode.builder(id).cluster("update");
+    addresses.forEach(builder::member);
+    node =
+        builder
+            .transport(NettyTransport.builder().build())
+            .storage(RocksDbStorage.at(directory.resolve(id)))
+            .log("log")
+            .start();
+    acknowledged = sequence;
+    load = CompletableFuture.runAsync(() -> append(id, sequence), task -> new Thread(task).start());
+  }
+
+  private void append(String producer, long first) {
+    for (long sequence = first; !stopped; sequence++) {
+      log().append(producer, sequence, new byte[100]).join();
+      acknowledged = sequence + 1;
+    }
+  }
+
+  RaftLog log() {
+    return node.log("log");
+  }
+
+  @Override
+  public boolean getAsBoolean() {
+    return log().status().role() == LogStatus.Role.LEADER;
+  }
+
+  @Override
+  public long getAsLong() {
+    load.getNow(null);
+    return acknowledged;
+  }
+
+  void stopLoad() {
+    stopped = true;
+    load.join();
+  }
+
+  @Override
+  public void close() {
+    try (node) {
+      stopLoad();
+    }
+  }
+}

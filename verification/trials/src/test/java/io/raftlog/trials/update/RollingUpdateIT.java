@@ -1,0 +1,162 @@
+package io.raftlog.trials.update;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlog.Consistency;
+import io.raftlog.LogRecord;
+import io.raftlog.RaftLog;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.trials.FreePorts;
+import io.raftlog.trials.Waiting;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Updates a cluster of the earlier build node by node under load, takes it back, and updates it
+ * again.
+ */
+@EnabledIfSystemProperty(
+    named = "earlier",
+    matches = ".+",
+    disabledReason = "-Dearlier=DIRECTORY does not name the jars of an earlier build")
+class RollingUpdateIT {
+  private static final List<String> IDS = List.of("n1", "n2", "n3");
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  @TempDir Path directory;
+  private final ClassLoader present = getClass().getClassLoader();
+  private final Map<String, String> addresses = FreePorts.addressesFor(IDS);
+  private final Map<String, AutoCloseable> nodes = new TreeMap<>();
+
+  @Test
+  void shouldGoForwardAndBackAndTrimOnlyWhenAllAreUpdated() throws Exception {
+    try (URLClassLoader earlier = earlierBuild()) {
+      for (String id : IDS) {
+        start(id, earlier, 0);
+      }
+      awaitLoad();
+      // The leader goes last, and hands over: so each build leads the other one.
+      for (ClassLoader build : List.of(present, earlier)) {
+        for (String id : leaderLast()) {
+          restart(id, build);
+        }
+      }
+      restart("n1", present);
+      restart("n2", present);
+      if (leads("n3")) {
+        restart("n3", earlier);
+      }
+
+      CompletableFuture<Long> trim = updated("n1").log().trimBefore(1);
+
+      assertThatThrownBy(() -> trim.get(500, TimeUnit.MILLISECONDS))
+          .isInstanceOf(TimeoutException.class);
+      restart("n3", present);
+      assertThat(trim.get()).isEqualTo(1);
+      IDS.forEach(id -> updated(id).stopLoad());
+      IDS.forEach(this::assertWhole);
+    } finally {
+      for (AutoCloseable node : nodes.values()) {
+        node.close();
+      }
+    }
+  }
+
+  private void assertWhole(String id) {
+    long end = IDS.stream().mapToLong(this::acknowledged).sum();
+    RaftLog log = updated(id).log();
+    ReadOptions all =
+        ReadOptions.DEFAULT.withMaxRecords(1000).withConsistency(Consistency.LINEARIZABLE);
+    Map<String, Long> next = new TreeMap<>();
+    for (long offset = 1; offset < end; ) {
+      ReadResult read = log.read(offset, all).join();
+      assertThat(List.of(read.startOffset(), read.endOffset())).containsExactly(1L, end);
+      for (LogRecord record : read.records()) {
+        assertThat(next.put(record.producerId(), record.sequence() + 1))
+            .isIn(null, record.sequence());
+      }
+      offset = read.nextOffset();
+    }
+    IDS.forEach(producer -> assertThat(next).containsEntry(producer, acknowledged(producer)));
+  }
+
+  private void start(String id, ClassLoader build, long sequence) throws Exception {
+    Object node =
+        build
+            .loadClass(LoadedNode.class.getName())
+            .getConstructors()[0]
+            .newInstance(id, addresses, directory, sequence);
+    nodes.put(id, (AutoCloseable) node);
+  }
+
+  private void restart(String id, ClassLoader build) throws Exception {
+    nodes.get(id).close();
+    start(id, build, acknowledged(id));
+    awaitLoad();
+  }
+
+  private void awaitLoad() throws InterruptedException {
+    for (String id : IDS) {
+      long before = acknowledged(id);
+      Waiting.until("appends on " + id, LIMIT, () -> acknowledged(id) > before + 5);
+    }
+  }
+
+  private List<String> leaderLast() {
+    return IDS.stream().sorted(Comparator.comparing(this::leads)).toList();
+  }
+
+  private boolean leads(String id) {
+    return ((BooleanSupplier) nodes.get(id)).getAsBoolean();
+  }
+
+  private long acknowledged(String id) {
+    return ((LongSupplier) nodes.get(id)).getAsLong();
+  }
+
+  private LoadedNode updated(String id) {
+    return (LoadedNode) nodes.get(id);
+  }
+
+  /** Loads raftlog from the earlier jars, and shares all other libraries with this test. */
+  private URLClassLoader earlierBuild() throws IOException {
+    List<URL> urls = new ArrayList<>();
+    try (Stream<Path> jars = Files.list(Path.of(System.getProperty("earlier")))) {
+      for (Path jar : jars.toList()) {
+        urls.add(jar.toUri().toURL());
+      }
+    }
+    urls.add(LoadedNode.class.getProtectionDomain().getCodeSource().getLocation());
+    ClassLoader libraries =
+        new ClassLoader(null) {
+          @Override
+          protected Class<?> findClass(String name) throws ClassNotFoundException {
+            if (name.startsWith("io.raftlog.")) {
+              throw new ClassNotFoundException(name);
+            }
+            return present.loadClass(name);
+          }
+        };
+    return new URLClassLoader(urls.toArray(URL[]::new), libraries);
+  }
+}
