@@ -57,7 +57,7 @@ final class Rounds {
         switch (workload) {
           case APPEND -> runAppends(round);
           case FAILOVER -> runFailovers(round);
-          case READ, RESTART, IDLE, SLOW_FOLLOWER, CATCH_UP, MIXED, SUSTAINED, KERNELS ->
+          case READ, RESTART, IDLE, SLOW_FOLLOWER, CATCH_UP, MIXED, SUSTAINED, RETENTION, KERNELS ->
               runScenario(workload, round);
         }
       }
@@ -201,7 +201,7 @@ final class Rounds {
     }
   }
 
-  /** The time after which any run is killed. Only one workload has sustained loads. */
+  /** The time after which any run is killed. No workload has more than two sustained loads. */
   static Duration limit(Options options) {
     return options
         .warmUp()

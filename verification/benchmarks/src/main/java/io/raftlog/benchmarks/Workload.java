@@ -6,6 +6,7 @@ import io.raftlog.benchmarks.scenario.IdleScenario;
 import io.raftlog.benchmarks.scenario.MixedScenario;
 import io.raftlog.benchmarks.scenario.ReadScenario;
 import io.raftlog.benchmarks.scenario.RestartScenario;
+import io.raftlog.benchmarks.scenario.RetentionScenario;
 import io.raftlog.benchmarks.scenario.Scenario;
 import io.raftlog.benchmarks.scenario.SlowFollowerScenario;
 import io.raftlog.benchmarks.scenario.SustainedScenario;
@@ -39,6 +40,9 @@ enum Workload {
   MIXED,
   /** Load that lasts for minutes. */
   SUSTAINED,
+
+  /** A log that keeps 1 GiB, beside one that keeps everything; a follower with an empty disk. */
+  RETENTION,
   /** The innermost loops, without nodes. */
   KERNELS;
 
@@ -53,6 +57,7 @@ enum Workload {
       case CATCH_UP -> Optional.of(new CatchUpScenario());
       case MIXED -> Optional.of(new MixedScenario());
       case SUSTAINED -> Optional.of(new SustainedScenario());
+      case RETENTION -> Optional.of(new RetentionScenario());
       case KERNELS -> Optional.of(new KernelScenario());
     };
   }

@@ -29,6 +29,7 @@ final class ScenarioSection {
     titles.put("idle", "Sixteen logs, idle and under load");
     titles.put("slow-follower", "A slow follower");
     titles.put("catch-up", "A follower that was down");
+    titles.put("retention", "A log with a retention");
     titles.put("mixed", "Appends beside readers");
     titles.put("sustained", "Load for minutes");
     titles.put("kernels", "Kernels");

@@ -36,6 +36,7 @@ final class LocalCluster implements AutoCloseable {
 
   private final Path directory;
   private final List<String> logs;
+  private final LogOptions options;
   private final List<Integer> ports = Loopback.freePorts(Contender.REPLICAS);
   private final @Nullable RaftLogNode[] nodes = new RaftLogNode[Contender.REPLICAS];
 
@@ -52,6 +53,13 @@ final class LocalCluster implements AutoCloseable {
    * @param storages wraps the storage of each node; empty to leave all as they are
    */
   LocalCluster(Path directory, int logCount, List<UnaryOperator<NodeStorage>> storages) {
+    this(directory, logCount, storages, LogOptions.DEFAULT);
+  }
+
+  /** Starts the cluster with other options. */
+  LocalCluster(
+      Path directory, int logCount, List<UnaryOperator<NodeStorage>> storages, LogOptions options) {
+    this.options = options;
     this.directory = directory;
     this.logs = IntStream.range(0, logCount).mapToObj(i -> "log-" + i).toList();
     for (int i = 0; i < nodes.length; i++) {
@@ -61,8 +69,7 @@ final class LocalCluster implements AutoCloseable {
 
   private void open(int node, UnaryOperator<NodeStorage> storage) {
     nodes[node] =
-        RaftLogNodes.start(
-            new Seat(node, ports, directory, false), logs, LogOptions.DEFAULT, storage);
+        RaftLogNodes.start(new Seat(node, ports, directory, false), logs, options, storage);
   }
 
   /** Opens a node that was closed. Blocks. */
@@ -86,6 +93,10 @@ final class LocalCluster implements AutoCloseable {
       open.close();
       nodes[node] = null;
     }
+  }
+
+  Path directory(int node) {
+    return new Seat(node, ports, directory, false).directory();
   }
 
   RaftLog log(int node, String name) {

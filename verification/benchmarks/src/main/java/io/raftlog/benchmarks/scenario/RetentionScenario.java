@@ -1,0 +1,189 @@
+package io.raftlog.benchmarks.scenario;
+
+import io.raftlog.LogOptions;
+import io.raftlog.RaftLog;
+import io.raftlog.Retention;
+import io.raftlog.benchmarks.contender.Contender;
+import io.raftlog.benchmarks.contender.Directories;
+import io.raftlog.benchmarks.contender.Payloads;
+import io.raftlog.benchmarks.load.AppendRun;
+import io.raftlog.benchmarks.load.MemoryUse;
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.HdrHistogram.Histogram;
+
+/**
+ * Loads a log with a retention in turns with unbounded logs. Then empties a follower's disk under
+ * load, with small tables and with the largest ones. Used once, by one thread.
+ */
+public final class RetentionScenario implements Scenario {
+  private static final int PAYLOAD_BYTES = 1_024;
+  private static final int IN_FLIGHT = 1_024;
+  private static final double MIB = 1 << 20;
+  private static final long POLL_MILLIS = 20;
+  private static final Duration CATCH_UP_LIMIT = Duration.ofMinutes(2);
+
+  private final long keptBytes;
+  private final int producers;
+  private final int subscriptions;
+  private final List<Observation> observations = new ArrayList<>();
+
+  /** Keeps 1 GiB, with the most producers and subscriptions that a log may have. */
+  public RetentionScenario() {
+    this(1L << 30, 150_000, 1_000);
+  }
+
+  RetentionScenario(long keptBytes, int producers, int subscriptions) {
+    this.keptBytes = keptBytes;
+    this.producers = producers;
+    this.subscriptions = subscriptions;
+  }
+
+  /** The sum of the turns of one kind of log. */
+  private static final class Turns {
+    final Histogram latencies = new Histogram(3);
+    long appends;
+    long nanos;
+    long largestDirectory;
+
+    void take(LocalCluster cluster, Duration duration) throws Exception {
+      try (AppendRun load = load(cluster)) {
+        load.warmUp(duration.dividedBy(10));
+        AppendRun.Window window = load.measure(() -> watch(cluster, duration));
+        load.stop();
+        latencies.add(window.latencies());
+        appends += window.acknowledged();
+        nanos += window.used().nanos();
+      }
+    }
+
+    private void watch(LocalCluster cluster, Duration duration) throws InterruptedException {
+      long end = System.nanoTime() + duration.toNanos();
+      for (int poll = 0; System.nanoTime() - end < 0; poll++) {
+        largestDirectory =
+            Math.max(largestDirectory, size(cluster.directory(poll % Contender.REPLICAS).toFile()));
+        Thread.sleep(POLL_MILLIS);
+      }
+    }
+
+    /** Files that are deleted meanwhile count as empty. */
+    private static long size(File file) {
+      File[] children = file.listFiles();
+      return children == null
+          ? file.length()
+          : Arrays.stream(children).mapToLong(Turns::size).sum();
+    }
+
+    FigureMap figures() {
+      return new FigureMap()
+          .put("appends/s", FigureMap.perSecond(appends, nanos))
+          .putPercentiles(latencies)
+          .put("largest directory MiB", largestDirectory / MIB);
+    }
+  }
+
+  @Override
+  public List<Observation> run(Setting setting) throws Exception {
+    LogOptions options =
+        LogOptions.builder()
+            .retention(Retention.ofBytes(keptBytes).withHeldBytes(0))
+            .maxProducers(producers)
+            .build();
+    try (LocalCluster cluster =
+        new LocalCluster(setting.directory().resolve("kept"), 1, List.of(), options)) {
+      new Turns().take(cluster, setting.warmUp());
+      compare(cluster, setting);
+      emptyFollower(cluster, setting, "one producer");
+      fillTables(cluster.log(cluster.awaitLeader(LocalCluster.LOG)));
+      emptyFollower(cluster, setting, producers + " producers");
+    }
+    return observations;
+  }
+
+  /** Each turn has a new unbounded log, since one for all turns would fill the disk. */
+  private void compare(LocalCluster cluster, Setting setting) throws Exception {
+    Turns kept = new Turns();
+    Turns unbounded = new Turns();
+    long heapBefore = MemoryUse.afterCollection().heapBytes();
+    Path scratch = setting.directory().resolve("unbounded");
+    while (kept.nanos < setting.sustained().toNanos()) {
+      try (LocalCluster other = new LocalCluster(scratch, 1)) {
+        unbounded.take(other, setting.duration());
+      }
+      kept.take(cluster, setting.duration());
+      Directories.delete(scratch);
+    }
+    long heapAfter = MemoryUse.afterCollection().heapBytes();
+    observations.add(setting.observed("unbounded", unbounded.figures()));
+    observations.add(
+        setting.observed(
+            "with retention",
+            kept.figures()
+                .put("heap before MiB", heapBefore / MIB)
+                .put("heap after MiB", heapAfter / MIB)));
+  }
+
+  private void emptyFollower(LocalCluster cluster, Setting setting, String tables)
+      throws Exception {
+    try (AppendRun load = load(cluster)) {
+      load.warmUp(setting.duration().dividedBy(2));
+      observations.add(
+          setting.observed(
+              tables + ", all well", new FigureMap().putLoad(load.measure(setting.duration()))));
+      RaftLog leader = cluster.log(cluster.awaitLeader(LocalCluster.LOG));
+      int node = cluster.awaitFollower();
+      cluster.close(node);
+      Directories.delete(cluster.directory(node));
+      long start = leader.status().startOffset();
+      cluster.open(node);
+      AppendRun.Window window = load.measure(() -> awaitReady(cluster.log(node)));
+      long fetched = (cluster.log(node).status().endOffset() - start) * PAYLOAD_BYTES;
+      load.stop();
+      observations.add(
+          setting.observed(
+              tables + ", an empty follower catches up",
+              new FigureMap()
+                  .putLoad(window)
+                  .put("trimmed MiB", start / MIB * PAYLOAD_BYTES)
+                  .put("until it is ready, ms", FigureMap.millis(window.used().nanos()))
+                  .put(
+                      "MiB/s of progress",
+                      FigureMap.perSecond(fetched, window.used().nanos()) / MIB)));
+    }
+  }
+
+  private static void awaitReady(RaftLog log) throws InterruptedException {
+    long end = System.nanoTime() + CATCH_UP_LIMIT.toNanos();
+    while (!log.status().isReady()) {
+      if (System.nanoTime() - end > 0) {
+        throw new IllegalStateException("the follower has not caught up: " + log.status());
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  private void fillTables(RaftLog log) throws InterruptedException {
+    List<CompletableFuture<?>> calls = new ArrayList<>();
+    for (int i = 0; i < subscriptions; i++) {
+      calls.add(log.subscription("subscription-" + i));
+    }
+    calls.forEach(CompletableFuture::join);
+    for (int i = 1; i < producers; i++) {
+      String id = "producer-" + i;
+      calls.add(log.whenRoom(() -> log.append(id, 0, new byte[1])));
+    }
+    calls.forEach(CompletableFuture::join);
+  }
+
+  private static AppendRun load(LocalCluster cluster) throws Exception {
+    AppendRun load =
+        new AppendRun(cluster.producer(LocalCluster.LOG), new Payloads(PAYLOAD_BYTES), IN_FLIGHT);
+    load.start();
+    return load;
+  }
+}
