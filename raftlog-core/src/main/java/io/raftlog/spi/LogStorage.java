@@ -62,8 +62,9 @@ public interface LogStorage {
    * before it, the state after it, or a mixture. But each entry is returned whole, and at its own
    * index.
    *
-   * <p>Raftlog does not retry a read. An exception, or an empty result where an entry must be
-   * found, stops the replica. If a failure may be temporary, the storage itself must retry.
+   * <p>Raftlog retries a read only after a {@link #repair}. Otherwise an exception, or an empty
+   * result where an entry must be found, stops the replica. If a failure may be temporary, the
+   * storage itself must retry.
    *
    * @param fromIndex the first entry's index; any number
    * @param maxBytes the most bytes to return in total, from 0; but at least one entry, however
@@ -101,5 +102,29 @@ public interface LogStorage {
    */
   default Optional<DiskSpace> space() {
     return Optional.empty();
+  }
+
+  /**
+   * Whether {@link #repair} is implemented. If not, a damaged entry stops the replica. Never
+   * blocks.
+   *
+   * @return false unless overridden
+   */
+  default boolean canRepair() {
+    return false;
+  }
+
+  /**
+   * Stores durable entries again, after a read has found one of them damaged. Blocks until they are
+   * durable; called from any thread, also while a write is in progress. A crash must not damage
+   * entries that were intact. Entries that were trimmed meanwhile must not come back.
+   *
+   * @param fromIndex the first entry's index
+   * @param entries consecutive entries from another node, with exactly the bytes that were written
+   *     here
+   * @throws StorageException when they cannot be stored; the replica stops
+   */
+  default void repair(long fromIndex, List<ByteBuffer> entries) {
+    throw new StorageException("this storage cannot repair entries", null);
   }
 }

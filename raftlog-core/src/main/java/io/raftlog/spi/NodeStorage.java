@@ -1,6 +1,7 @@
 package io.raftlog.spi;
 
 import io.raftlog.NodeId;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -71,6 +72,30 @@ public interface NodeStorage extends AutoCloseable {
    *     already open
    */
   LogStorage openLog(String logId, StorageListener listener);
+
+  /**
+   * Provides an empty storage in the place of this one, whose data must be kept aside, not deleted.
+   * Blocks. Called at most once, after {@link #close} or a refused {@link #open}, when a node of
+   * three or more members has found its data corrupted at its start.
+   *
+   * @return a storage that is not open yet, and gets a new incarnation; by default none, and the
+   *     start fails
+   * @throws StorageException when the data cannot be set aside
+   */
+  default Optional<NodeStorage> replaceDamaged() {
+    return Optional.empty();
+  }
+
+  /**
+   * Where the data is that {@link #replaceDamaged} has set aside, at this start or an earlier one.
+   * As long as there is some, the node helps to form no log: if all members were damaged, they
+   * would form an empty one. Called once, after {@link #open}.
+   *
+   * @return the place, for log lines; by default none
+   */
+  default Optional<String> damagedData() {
+    return Optional.empty();
+  }
 
   /**
    * Closes all logs, and releases the lock and every thread that the storage created. Blocks until

@@ -7,6 +7,7 @@ import io.raftlog.rocksdb.index.Database;
 import io.raftlog.rocksdb.index.Layout;
 import io.raftlog.rocksdb.wal.EntryLocation;
 import io.raftlog.rocksdb.wal.EntryReader;
+import io.raftlog.rocksdb.wal.EntryRewriter;
 import io.raftlog.rocksdb.wal.WalDirectory;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.StorageException;
@@ -17,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.rocksdb.RocksDBException;
@@ -223,5 +225,23 @@ final class RocksDbLog implements LogStorage {
       long end = Layout.numberOf(key) + Integer.toUnsignedLong(extent.getInt());
       return offset < end && index >= firstIndex ? index : 0;
     }
+  }
+
+  @Override
+  public boolean canRepair() {
+    return true;
+  }
+
+  @Override
+  public void repair(long fromIndex, List<ByteBuffer> entries) {
+    String what = "log " + logId + " from index " + fromIndex;
+    int bytes = entries.stream().mapToInt(ByteBuffer::remaining).sum();
+    EntryRewriter.rewrite(what, files, places(what, fromIndex, bytes), entries, this::endFile);
+  }
+
+  private void endFile() {
+    FileEnd end = new FileEnd(new CompletableFuture<>());
+    writer.accept(end);
+    end.done().join();
   }
 }

@@ -1,11 +1,16 @@
 package io.raftlog.rocksdb;
 
 import io.raftlog.NodeId;
+import io.raftlog.rocksdb.files.DamagedFiles;
 import io.raftlog.rocksdb.files.StorageSettings;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
+import io.raftlog.spi.StorageException;
 import io.raftlog.spi.StorageListener;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
@@ -68,6 +73,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RocksDbStorage implements NodeStorage {
   private final StorageSettings settings;
+  private final boolean replaceIfDamaged;
 
   /** Guards the lifecycle. */
   private final ReentrantLock lifecycle = new ReentrantLock();
@@ -75,7 +81,8 @@ public final class RocksDbStorage implements NodeStorage {
   private @Nullable OpenStorage open;
   private boolean closed;
 
-  private RocksDbStorage(StorageSettings settings) {
+  private RocksDbStorage(StorageSettings settings, boolean replaceIfDamaged) {
+    this.replaceIfDamaged = replaceIfDamaged;
     this.settings = settings;
   }
 
@@ -121,6 +128,26 @@ public final class RocksDbStorage implements NodeStorage {
     return opened().openLog(logId, listener);
   }
 
+  @Override
+  public Optional<NodeStorage> replaceDamaged() {
+    if (!replaceIfDamaged || damagedData().isPresent()) {
+      return Optional.empty();
+    }
+    try {
+      DamagedFiles.begin(settings.directory());
+    } catch (IOException e) {
+      throw new StorageException(
+          "cannot set the files of " + settings.directory() + " aside: " + e, e);
+    }
+    return Optional.of(new RocksDbStorage(settings, false));
+  }
+
+  @Override
+  public Optional<String> damagedData() {
+    Path folder = DamagedFiles.folder(settings.directory());
+    return Files.notExists(folder) ? Optional.empty() : Optional.of(folder.toString());
+  }
+
   private OpenStorage opened() {
     lifecycle.lock();
     try {
@@ -161,6 +188,7 @@ public final class RocksDbStorage implements NodeStorage {
 
     private final Path directory;
     private boolean acceptCopiedDirectory;
+    private boolean replaceIfDamaged;
     private long logFileBytes = DEFAULT_LOG_FILE_BYTES;
     private long blockCacheBytes = DEFAULT_BLOCK_CACHE_BYTES;
     private int maxOpenFiles = DEFAULT_MAX_OPEN_FILES;
@@ -183,6 +211,20 @@ public final class RocksDbStorage implements NodeStorage {
      */
     public Builder acceptCopiedDirectory(boolean accept) {
       acceptCopiedDirectory = accept;
+      return this;
+    }
+
+    /**
+     * Sets whether a start that finds damage moves all files into the folder {@code damaged} of the
+     * directory, and fetches the logs from the other members. Default false: the start is refused,
+     * because the disk then needs room for the logs twice. Has no effect with fewer than three
+     * members, or while that folder exists.
+     *
+     * @param replace whether to start anew
+     * @return this
+     */
+    public Builder replaceIfDamaged(boolean replace) {
+      replaceIfDamaged = replace;
       return this;
     }
 
@@ -285,7 +327,8 @@ public final class RocksDbStorage implements NodeStorage {
               blockCacheBytes,
               maxOpenFiles,
               diskReserveBytes,
-              diskWarningBytes));
+              diskWarningBytes),
+          replaceIfDamaged);
     }
   }
 }

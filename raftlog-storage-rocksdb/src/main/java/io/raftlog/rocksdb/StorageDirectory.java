@@ -4,6 +4,7 @@ import io.raftlog.NodeId;
 import io.raftlog.NodeStartException;
 import io.raftlog.NodeStartException.Reason;
 import io.raftlog.rocksdb.files.Corruption;
+import io.raftlog.rocksdb.files.DamagedFiles;
 import io.raftlog.rocksdb.files.DirectoryIdentity;
 import io.raftlog.rocksdb.files.DirectoryLock;
 import io.raftlog.rocksdb.files.DurableFiles;
@@ -34,6 +35,7 @@ import org.slf4j.LoggerFactory;
  * identity.new     the same, while the directory is being formatted or a copy is being accepted
  * durable          the number of the last record that was synced: DurableMark
  * accept-copy      created by an operator: this copy is to become the original, once
+ * damaged/         the files of the previous incarnation, which were damaged: DamagedFiles
  * lock, lock-in-process
  * held             exists for a moment of each start: HeldDirectory
  * wal/             the write-ahead log: WalFile
@@ -110,6 +112,7 @@ final class StorageDirectory {
    * @throws NodeStartException when the directory belongs to another node, is a copy, or is damaged
    */
   UUID identify(String clusterId, NodeId nodeId, Path held) throws IOException, RocksDBException {
+    DamagedFiles.finish(path);
     if (!DurableFiles.exists(identity())) {
       boolean written = DurableFiles.exists(rocks()) || DurableFiles.exists(wal());
       if (written && !wasBeingFormatted()) {

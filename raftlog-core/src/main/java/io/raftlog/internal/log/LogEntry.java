@@ -43,16 +43,32 @@ public final class LogEntry {
     return new LogEntry(header, bigEndian.slice(0, header.length()));
   }
 
-  /** Reads and checks entries from an index on, which the storage must have. Blocks. */
+  /**
+   * Reads and checks entries from an index on, which the storage must have. A damaged entry ends
+   * the list; only a read that begins there throws. Blocks.
+   */
   public static List<LogEntry> read(LogStorage storage, long fromIndex, int maxBytes) {
     List<LogEntry> entries = new ArrayList<>();
     for (ByteBuffer bytes : storage.read(fromIndex, maxBytes)) {
-      entries.add(parse(bytes).mustBe(fromIndex + entries.size()));
+      try {
+        entries.add(parse(bytes).mustBe(fromIndex + entries.size()));
+      } catch (MalformedEntryException e) {
+        if (entries.isEmpty()) {
+          throw e;
+        }
+        break;
+      }
     }
     if (entries.isEmpty()) {
       throw StorageException.corrupted("the storage does not hold entry " + fromIndex, null);
     }
     return entries;
+  }
+
+  /** Whether a read has failed because of damaged bytes, and not because of the disk. */
+  public static boolean isDamage(Throwable cause) {
+    return cause instanceof MalformedEntryException
+        || (cause instanceof StorageException failed && failed.isCorruption());
   }
 
   /** Completes an entry: writes the header into the space before the body. */

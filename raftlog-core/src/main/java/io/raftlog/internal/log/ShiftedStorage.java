@@ -115,4 +115,14 @@ public final class ShiftedStorage implements LogStorage {
     long index = storage.indexOf(offset - by.offsets());
     return index == 0 ? 0 : index + by.indexes();
   }
+
+  @Override
+  public boolean canRepair() {
+    return storage.canRepair();
+  }
+
+  @Override
+  public void repair(long fromIndex, List<ByteBuffer> entries) {
+    storage.repair(fromIndex - shift.indexes(), entries);
+  }
 }

@@ -15,7 +15,9 @@ public sealed interface RaftMessage
         ReadIndexResponse,
         TrimRequest,
         SnapshotRequest,
-        SnapshotResponse {
+        SnapshotResponse,
+        RepairRequest,
+        RepairResponse {
   /** One constant per kind, for exhaustive switches. */
   enum Kind {
     PRE_VOTE_REQUEST,
@@ -31,7 +33,9 @@ public sealed interface RaftMessage
     READ_INDEX_RESPONSE,
     TRIM_REQUEST,
     SNAPSHOT_REQUEST,
-    SNAPSHOT_RESPONSE
+    SNAPSHOT_RESPONSE,
+    REPAIR_REQUEST,
+    REPAIR_RESPONSE
   }
 
   /**

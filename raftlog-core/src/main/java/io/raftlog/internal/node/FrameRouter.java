@@ -3,6 +3,7 @@ package io.raftlog.internal.node;
 import io.raftlog.NodeId;
 import io.raftlog.internal.entry.MalformedEntryException;
 import io.raftlog.internal.message.Envelope;
+import io.raftlog.internal.message.RaftMessage;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.wire.Addressed;
 import io.raftlog.internal.wire.MalformedFrameException;
@@ -10,6 +11,7 @@ import io.raftlog.internal.wire.WireCodec;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.TransportListener;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +24,12 @@ final class FrameRouter implements TransportListener {
   private final Map<String, Replica> replicas;
   private final LogLineLimiter warnings = new LogLineLimiter();
 
-  FrameRouter(NodeId self, WireCodec codec, Map<String, Replica> replicas) {
+  /** See {@link io.raftlog.spi.NodeStorage#damagedData}. */
+  private final @Nullable String damagedData;
+
+  FrameRouter(
+      NodeId self, WireCodec codec, Map<String, Replica> replicas, @Nullable String damagedData) {
+    this.damagedData = damagedData;
     this.self = self;
     this.codec = codec;
     this.replicas = replicas;
@@ -38,6 +45,14 @@ final class FrameRouter implements TransportListener {
         warn(from, "it sends for log \"" + addressed.logId() + "\", which is not configured here");
       } else if (!envelope.from().equals(from) || !envelope.to().equals(self)) {
         warn(from, "it sends as " + envelope.from() + " to " + envelope.to());
+      } else if (damagedData != null && isOfFirstElection(envelope)) {
+        warn(
+            from,
+            "it lacks log \""
+                + addressed.logId()
+                + "\"; if that is a new log, delete "
+                + damagedData
+                + " and restart this node to form it");
       } else {
         replica.receive(envelope, frame.body());
       }
@@ -47,6 +62,11 @@ final class FrameRouter implements TransportListener {
       // No frame that a peer sends may harm the transport's thread.
       warn(from, e.toString());
     }
+  }
+
+  private static boolean isOfFirstElection(Envelope envelope) {
+    return envelope.formation().equals(Envelope.UNFORMED)
+        && envelope.message().kind() != RaftMessage.Kind.APPEND_RESPONSE;
   }
 
   @Override

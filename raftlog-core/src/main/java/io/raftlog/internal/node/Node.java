@@ -4,6 +4,7 @@ import io.raftlog.LogOptions;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
+import io.raftlog.NodeStartException;
 import io.raftlog.RaftLog;
 import io.raftlog.internal.core.state.CoreConfig;
 import io.raftlog.internal.entry.LogSettings;
@@ -15,12 +16,15 @@ import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.subscription.Subscriptions;
 import io.raftlog.internal.wire.WireCodec;
 import io.raftlog.spi.LogStorage;
+import io.raftlog.spi.NodeStorage;
+import io.raftlog.spi.StorageException;
 import io.raftlog.spi.TransportContext;
 import java.security.SecureRandom;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -123,6 +127,32 @@ public final class Node {
    *     closed again
    */
   public static Node start(NodeConfig config) {
+    try {
+      return startOnce(config);
+    } catch (NodeStartException e) {
+      NodeStorage empty = replacement(config, e).orElseThrow(() -> e);
+      LOG.error(
+          "node={} sets its damaged data aside, and fetches its logs from the other members; check its disk",
+          config.id(),
+          e);
+      return startOnce(config.with(empty));
+    }
+  }
+
+  /** With fewer than three members, the others are no majority that could re-admit this node. */
+  private static Optional<NodeStorage> replacement(NodeConfig config, NodeStartException failure) {
+    if (failure.reason() != NodeStartException.Reason.CORRUPTED || config.members().size() < 3) {
+      return Optional.empty();
+    }
+    try {
+      return config.storage().replaceDamaged();
+    } catch (StorageException e) {
+      failure.addSuppressed(e);
+      return Optional.empty();
+    }
+  }
+
+  private static Node startOnce(NodeConfig config) {
     Node node = new Node(config);
     try {
       node.open();
@@ -136,6 +166,13 @@ public final class Node {
   private void open() {
     UUID incarnation = config.storage().open(config.clusterId(), config.id());
     opened.add(config.storage());
+    String damagedData = config.storage().damagedData().orElse(null);
+    if (damagedData != null) {
+      LOG.warn(
+          "node={} keeps damaged data in {}: delete it when this node is ready",
+          config.id(),
+          damagedData);
+    }
     // Higher than that of an earlier start of this node, unless the clock was put back. Never
     // negative, however wrong the clock is.
     long session =
@@ -146,7 +183,7 @@ public final class Node {
         .transport()
         .start(
             new TransportContext(config.clusterId(), config.id(), incarnation, config.members()),
-            new FrameRouter(config.id(), codec, replicas));
+            new FrameRouter(config.id(), codec, replicas, damagedData));
     opened.add(config.transport());
     loop.start(List.copyOf(replicas.values()), config.transport().frameThread().orElse(null));
     LOG.info(

@@ -28,4 +28,8 @@ public record NodeConfig(
     @Nullable Executor callbacks) {
   /** Most members of a cluster. */
   public static final int MAX_MEMBERS = Membership.MAX_VOTERS;
+
+  NodeConfig with(NodeStorage other) {
+    return new NodeConfig(id, clusterId, members, transport, other, logs, callbacks);
+  }
 }

@@ -10,8 +10,13 @@ import java.util.function.Consumer;
  * @param always runs a task, even if the replica has stopped, so that it can fail its caller
  * @param isRunning whether the replica has not stopped; asked on the loop
  * @param stop stops the replica for good; called on the loop
+ * @param repairs handles a failed read; called on the loop
  */
-public record LoopTasks(Executor always, BooleanSupplier isRunning, Consumer<Throwable> stop) {
+public record LoopTasks(
+    Executor always,
+    BooleanSupplier isRunning,
+    Consumer<Throwable> stop,
+    Consumer<FailedRead> repairs) {
   /** Runs a task on the loop, unless the replica has stopped by then. */
   public void execute(Runnable task) {
     always.execute(() -> runIfRunning(task));
@@ -29,16 +34,13 @@ public record LoopTasks(Executor always, BooleanSupplier isRunning, Consumer<Thr
     execute(() -> stop.accept(cause));
   }
 
-  /**
-   * As {@link #fail}, unless the loop finds the failure harmless, such as a read of trimmed
-   * entries.
-   */
-  public void failUnless(BooleanSupplier isHarmless, Throwable cause) {
-    execute(
-        () -> {
-          if (!isHarmless.getAsBoolean()) {
-            stop.accept(cause);
-          }
-        });
+  /** Has a failed read repaired or given up. */
+  public void readFailed(FailedRead read) {
+    execute(() -> repairs.accept(read));
+  }
+
+  /** Has a failed read repaired, or else stops the replica. */
+  public void readFailed(long index, Throwable cause, Runnable retry) {
+    readFailed(new FailedRead(index, cause, retry, this::fail));
   }
 }

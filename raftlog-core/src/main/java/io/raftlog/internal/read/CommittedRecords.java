@@ -14,6 +14,7 @@ import io.raftlog.internal.log.CommittedRange;
 import io.raftlog.internal.log.LogApplier;
 import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.log.TailCache;
+import io.raftlog.internal.port.FailedRead;
 import io.raftlog.internal.port.LoopTasks;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.port.ReplicaPorts;
@@ -60,6 +61,19 @@ final class CommittedRecords {
   /** A read from the storage, with the caller's future. */
   private static final class StorageRead<T> {
     final CompletableFuture<T> future = new CompletableFuture<>();
+  }
+
+  /** Thrown for a damaged entry, if the storage can repair entries. */
+  private static final class DamagedEntryException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+    final long index;
+    final RuntimeException damage;
+
+    DamagedEntryException(long index, RuntimeException damage) {
+      super(damage);
+      this.index = index;
+      this.damage = damage;
+    }
   }
 
   CommittedRecords(
@@ -265,19 +279,44 @@ final class CommittedRecords {
     } catch (OffsetTrimmedException e) {
       outcome = () -> future.completeExceptionally(e);
       storageReads.remove(waiting);
+    } catch (DamagedEntryException e) {
+      loop.readFailed(
+          new FailedRead(
+              e.index,
+              e.damage,
+              () -> readAgain(waiting, what, read),
+              cause -> fail(waiting, what, cause)));
+      return;
     } catch (Throwable e) {
-      RaftLogException known = closed;
-      try {
-        RaftLogException cause = known == null ? unreadable(what, e) : known;
-        outcome = () -> future.completeExceptionally(cause);
-        storageReads.remove(waiting); // first, so that the caller gets this failure
-      } finally {
-        if (known == null) {
-          loop.fail(e);
-        }
-      }
+      fail(waiting, what, e);
+      return;
     }
     // User code must not run on a reading thread, which other reads need.
+    ports.callbacks().execute(outcome);
+  }
+
+  private <T> void readAgain(StorageRead<T> waiting, String what, Supplier<T> read) {
+    try {
+      ports.blockingReads().execute(() -> complete(waiting, what, read));
+    } catch (RejectedExecutionException e) {
+      storageReads.remove(waiting);
+      ports.callbacks().execute(() -> waiting.future.completeExceptionally(tooManyReads()));
+    }
+  }
+
+  /** Fails a read, and stops the replica. */
+  private void fail(StorageRead<?> waiting, String what, Throwable failure) {
+    RaftLogException known = closed;
+    Runnable outcome;
+    try {
+      RaftLogException cause = known == null ? unreadable(what, failure) : known;
+      outcome = () -> waiting.future.completeExceptionally(cause);
+      storageReads.remove(waiting); // first, so that the caller gets this failure
+    } finally {
+      if (known == null) {
+        loop.fail(failure);
+      }
+    }
     ports.callbacks().execute(outcome);
   }
 
@@ -289,7 +328,7 @@ final class CommittedRecords {
   private List<LogEntry> stored(long offset, int maxBytes) {
     try {
       return load(offset, maxBytes);
-    } catch (StorageException | MalformedEntryException e) {
+    } catch (StorageException | MalformedEntryException | DamagedEntryException e) {
       long start = applier.view().startOffset();
       throw offset < start ? new OffsetTrimmedException(offset, start) : e;
     }
@@ -299,11 +338,16 @@ final class CommittedRecords {
     long cachedFrom = cache.fromIndex();
     long index = ports.storage().indexOf(offset);
     List<LogEntry> entries = new ArrayList<>();
-    for (ByteBuffer bytes : ports.storage().read(index, maxBytes)) {
-      if (index < cachedFrom) {
-        entries.add(LogEntry.parse(bytes).mustBe(index).checkBody());
+    try {
+      for (ByteBuffer bytes : ports.storage().read(index, maxBytes)) {
+        if (index < cachedFrom) {
+          entries.add(LogEntry.parse(bytes).mustBe(index).checkBody());
+        }
+        index++;
       }
-      index++;
+    } catch (StorageException | MalformedEntryException e) {
+      boolean isRepairable = index > 0 && LogEntry.isDamage(e) && ports.storage().canRepair();
+      throw isRepairable ? new DamagedEntryException(index, e) : e;
     }
     if (entries.isEmpty() || !entries.get(0).holds(offset)) {
       throw StorageException.corrupted("the storage does not hold offset " + offset, null);
@@ -319,10 +363,7 @@ final class CommittedRecords {
             + what
             + " cannot be read on this node, whose replica stops; read it on another: "
             + AppendFailures.reason(cause);
-    boolean corrupted =
-        cause instanceof MalformedEntryException
-            || (cause instanceof StorageException failed && failed.isCorruption());
-    return corrupted
+    return LogEntry.isDamage(cause)
         ? new CorruptedLogException(message, cause)
         : new LogFailedException(RaftLogException.Fate.NOT_APPENDED, message, cause);
   }

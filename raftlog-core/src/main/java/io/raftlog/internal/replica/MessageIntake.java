@@ -30,6 +30,7 @@ final class MessageIntake {
   private final ReadRounds reads;
   private final DiskGuard disks;
   private final Trimming trimming;
+  private final EntryRepair repair;
   private final FeatureLevels levels;
 
   MessageIntake(
@@ -40,11 +41,13 @@ final class MessageIntake {
       AppendDispatcher dispatcher,
       ReadRounds reads,
       DiskGuard disks,
-      Trimming trimming) {
+      Trimming trimming,
+      EntryRepair repair) {
     this.core = parts.core();
     this.tail = parts.tail();
     this.levels = parts.levels();
     this.trimming = trimming;
+    this.repair = repair;
     this.pending = pending;
     this.leadership = leadership;
     this.forwarded = forwarded;
@@ -75,6 +78,11 @@ final class MessageIntake {
       case TRIM_REQUEST, SNAPSHOT_REQUEST, SNAPSHOT_RESPONSE -> {
         if (core.accepts(envelope) && envelope.message().term() == core.term()) {
           trimming.receive(envelope, received.body(), leadership.refresh(pending), nowNanos);
+        }
+      }
+      case REPAIR_REQUEST, REPAIR_RESPONSE -> {
+        if (core.accepts(envelope)) {
+          repair.receive(received);
         }
       }
       case FORWARD_REQUEST, FORWARD_RESPONSE, READ_INDEX_REQUEST, READ_INDEX_RESPONSE -> {

@@ -8,11 +8,12 @@ import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.message.AppendRequest;
 import io.raftlog.internal.message.Envelope;
 import io.raftlog.internal.message.RaftMessage;
+import io.raftlog.internal.message.RepairResponse;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A checked message, with an append request's entries, or the body of another request. */
+/** A checked message, with its entries, or with its body if that has no entries. */
 record Received(Envelope envelope, List<LogEntry> entries, ByteBuffer body) {
   private static final ByteBuffer NO_BODY = ByteBuffer.allocate(0);
 
@@ -20,7 +21,9 @@ record Received(Envelope envelope, List<LogEntry> entries, ByteBuffer body) {
     RaftMessage message = envelope.message();
     return switch (message.kind()) {
       case APPEND_REQUEST -> {
-        List<LogEntry> entries = parseEntries((AppendRequest) message, joined(body));
+        AppendRequest request = (AppendRequest) message;
+        List<LogEntry> entries =
+            parseEntries(request.prevIndex(), request.prevTerm(), request.term(), joined(body));
         yield new Received(withEntries(envelope, entries), entries, NO_BODY);
       }
       case FORWARD_REQUEST -> {
@@ -32,6 +35,11 @@ record Received(Envelope envelope, List<LogEntry> entries, ByteBuffer body) {
           run.checkBodies();
         }
         yield new Received(envelope, List.of(), draft);
+      }
+      case REPAIR_RESPONSE -> {
+        long prevIndex = ((RepairResponse) message).index() - 1;
+        yield new Received(
+            envelope, parseEntries(prevIndex, 0, message.term(), joined(body)), NO_BODY);
       }
       case SNAPSHOT_REQUEST -> new Received(envelope, List.of(), joined(body));
       default -> new Received(envelope, List.of(), NO_BODY);
@@ -51,14 +59,15 @@ record Received(Envelope envelope, List<LogEntry> entries, ByteBuffer body) {
     return joined.flip();
   }
 
-  private static List<LogEntry> parseEntries(AppendRequest request, ByteBuffer body) {
+  private static List<LogEntry> parseEntries(
+      long prevIndex, long prevTerm, long maxTerm, ByteBuffer body) {
     List<LogEntry> entries = new ArrayList<>();
-    long index = request.prevIndex();
-    long term = request.prevTerm();
+    long index = prevIndex;
+    long term = prevTerm;
     while (body.hasRemaining()) {
       LogEntry entry = LogEntry.parse(body).mustBe(++index).checkBody();
       EntryHeader header = entry.header();
-      if (header.term() < term || header.term() > request.term()) {
+      if (header.term() < term || header.term() > maxTerm) {
         throw new MalformedEntryException(
             "entry " + index + " has term " + header.term() + " after " + term);
       }

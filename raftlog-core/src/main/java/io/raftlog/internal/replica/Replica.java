@@ -24,6 +24,7 @@ import io.raftlog.internal.log.ShiftedStorage;
 import io.raftlog.internal.log.TailCache;
 import io.raftlog.internal.message.Envelope;
 import io.raftlog.internal.port.Completions;
+import io.raftlog.internal.port.FailedRead;
 import io.raftlog.internal.port.FeatureLevels;
 import io.raftlog.internal.port.LoopTasks;
 import io.raftlog.internal.port.ReadIds;
@@ -73,6 +74,7 @@ public final class Replica {
   private final Handover handover;
   private final DiskGuard disks;
   private final Trimming trimming;
+  private final EntryRepair repair;
 
   private State state = State.RUNNING;
 
@@ -116,7 +118,9 @@ public final class Replica {
         new TailCache(config.cacheBytes(), ports.memory().newest(), checkpoint.appliedIndex() + 1);
     this.tail = new EntryTail(config, cache, ports.wallMillis(), log, checkpoint);
     this.inbox = new Inbox(ports.wakeUp());
-    this.loop = new LoopTasks(inbox, () -> failure == null && state != State.CLOSED, this::fail);
+    this.loop =
+        new LoopTasks(
+            inbox, () -> failure == null && state != State.CLOSED, this::fail, this::repair);
     this.completions = new Completions(ports.callbacks());
     this.accumulator = new AppendAccumulator(config, ports.memory(), ports.wakeUp());
     this.failures = new AppendFailures(config.logId(), config.core().members());
@@ -140,9 +144,10 @@ public final class Replica {
         new ReplicaParts(
             config, core, tail, applier, journal, storage, levels, replicator, loop, log);
     this.trimming = new Trimming(parts, pending, completions, ports.catchUpReads(), nowNanos);
+    this.repair = new EntryRepair(parts, ports.catchUpReads());
     this.messages =
         new MessageIntake(
-            parts, pending, leadership, forwarded, dispatcher, readRounds, disks, trimming);
+            parts, pending, leadership, forwarded, dispatcher, readRounds, disks, trimming, repair);
     this.handover = new Handover(core, pending, accumulator);
 
     this.status = new StatusBoard(core, applier, journal, lags, disks, ports, nowNanos);
@@ -261,6 +266,7 @@ public final class Replica {
     reading.settle();
     makeRoom();
     trimming.work(nowNanos);
+    repair.work(nowNanos);
     if (state == State.CLOSING && handover.isOver(nowNanos)) {
       close();
     }
@@ -314,6 +320,10 @@ public final class Replica {
     } else if (confirmed.answer().complete()) {
       forwarded.respond(confirmed.origin(), confirmed.answer(), core.term());
     }
+  }
+
+  private void repair(FailedRead read) {
+    repair.add(read);
   }
 
   private void beginClose(long nowNanos) {

@@ -106,7 +106,7 @@ final class Replicator implements MessageSender {
       List<LogEntry> entries = LogEntry.read(ports.storage(), fromIndex, maxBytes);
       loop.execute(() -> sendCatchUp(new CatchUp(send, entries)));
     } catch (Throwable e) {
-      loop.failUnless(() -> core.baseIndex() >= fromIndex, e);
+      loop.readFailed(fromIndex, e, () -> {}); // the core sends the probe again
     }
   }
 

@@ -1,11 +1,11 @@
 package io.raftlog.internal.trim;
 
+import io.raftlog.internal.log.BackgroundRead;
 import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.log.Marks;
 import io.raftlog.internal.log.ReplicaParts;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -18,20 +18,20 @@ final class LogMeasurement {
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final ReplicaParts parts;
-  private final Executor reads;
+  private final BackgroundRead reads;
   private Marks measured = new Marks();
-  private boolean isReading;
+
   private long loggedNanos;
 
   LogMeasurement(ReplicaParts parts, Executor reads, long nowNanos) {
     this.parts = parts;
-    this.reads = reads;
+    this.reads = new BackgroundRead(parts, reads);
     this.loggedNanos = nowNanos - PROGRESS_NANOS;
   }
 
   void work(long nowNanos) {
     long toIndex = parts.applier().marks().unmeasuredIndex();
-    if (toIndex == 0 || isReading || !parts.applier().tables().trim().isUsed()) {
+    if (toIndex == 0 || !parts.applier().tables().trim().isUsed()) {
       return;
     }
     long fromIndex = measured.last().index() + 1;
@@ -39,26 +39,11 @@ final class LogMeasurement {
       loggedNanos = nowNanos;
       parts.log().info("reads its old entries to trim them: at " + fromIndex + " of " + toIndex);
     }
-    try {
-      reads.execute(() -> read(fromIndex));
-      isReading = true;
-    } catch (RejectedExecutionException e) {
-      // The next round tries again.
-    }
-  }
-
-  private void read(long fromIndex) {
-    try {
-      List<LogEntry> entries =
-          LogEntry.read(parts.storage(), fromIndex, parts.config().core().maxAppendBytes());
-      parts.loop().execute(() -> add(entries));
-    } catch (Throwable e) {
-      parts.loop().failUnless(() -> parts.core().baseIndex() >= fromIndex, e);
-    }
+    reads.tryRead(fromIndex, this::add);
   }
 
   private void add(List<LogEntry> entries) {
-    isReading = false;
+
     Marks marks = parts.applier().marks();
     long toIndex = marks.unmeasuredIndex();
     entries.stream()

@@ -16,6 +16,8 @@ import io.raftlog.internal.message.PreVoteResponse;
 import io.raftlog.internal.message.RaftMessage;
 import io.raftlog.internal.message.ReadIndexRequest;
 import io.raftlog.internal.message.ReadIndexResponse;
+import io.raftlog.internal.message.RepairRequest;
+import io.raftlog.internal.message.RepairResponse;
 import io.raftlog.internal.message.SnapshotRequest;
 import io.raftlog.internal.message.SnapshotResponse;
 import io.raftlog.internal.message.TimeoutNow;
@@ -27,6 +29,7 @@ import io.raftlog.internal.wire.proto.Header;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 
 /**
  * Converts protobuf to messages, one method per kind. Checks everything, since the bytes come from
@@ -55,6 +58,8 @@ final class MessageDecoder {
       case TRIM_REQUEST -> trimRequest(header.getTrimRequest());
       case SNAPSHOT_REQUEST -> snapshotRequest(header.getSnapshotRequest());
       case SNAPSHOT_RESPONSE -> snapshotResponse(header.getSnapshotResponse());
+      case REPAIR_REQUEST -> repair(header.getRepairRequest(), RepairRequest::new);
+      case REPAIR_RESPONSE -> repair(header.getRepairResponse(), RepairResponse::new);
       case MESSAGE_NOT_SET ->
           throw new MalformedFrameException("no message, or one of a kind unknown here");
     };
@@ -229,6 +234,10 @@ final class MessageDecoder {
         natural("term", wire.getTerm()),
         natural("request_id", wire.getRequestId()),
         (int) natural("received_bytes", wire.getReceivedBytes()));
+  }
+
+  private static RaftMessage repair(Header.Repair wire, BiFunction<Long, Long, RaftMessage> kind) {
+    return kind.apply(natural("term", wire.getTerm()), natural("index", wire.getIndex()));
   }
 
   /** Checks a term, index or id: the wire's unsigned 64 bits can hold more than a long. */

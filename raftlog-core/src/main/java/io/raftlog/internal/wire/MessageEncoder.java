@@ -13,6 +13,8 @@ import io.raftlog.internal.message.PreVoteResponse;
 import io.raftlog.internal.message.RaftMessage;
 import io.raftlog.internal.message.ReadIndexRequest;
 import io.raftlog.internal.message.ReadIndexResponse;
+import io.raftlog.internal.message.RepairRequest;
+import io.raftlog.internal.message.RepairResponse;
 import io.raftlog.internal.message.SnapshotRequest;
 import io.raftlog.internal.message.SnapshotResponse;
 import io.raftlog.internal.message.TimeoutNow;
@@ -44,6 +46,10 @@ final class MessageEncoder {
           header.setReadIndexRequest(readIndexRequest((ReadIndexRequest) message));
       case READ_INDEX_RESPONSE ->
           header.setReadIndexResponse(readIndexResponse((ReadIndexResponse) message));
+      case REPAIR_REQUEST ->
+          header.setRepairRequest(repair(message.term(), ((RepairRequest) message).index()));
+      case REPAIR_RESPONSE ->
+          header.setRepairResponse(repair(message.term(), ((RepairResponse) message).index()));
       case TRIM_REQUEST -> header.setTrimRequest(trimRequest((TrimRequest) message));
       case SNAPSHOT_REQUEST ->
           header.setSnapshotRequest(snapshotRequest((SnapshotRequest) message));
@@ -215,5 +221,9 @@ final class MessageEncoder {
         .setRequestId(message.requestId())
         .setReceivedBytes(message.receivedBytes())
         .build();
+  }
+
+  private static Header.Repair repair(long term, long index) {
+    return Header.Repair.newBuilder().setTerm(term).setIndex(index).build();
   }
 }

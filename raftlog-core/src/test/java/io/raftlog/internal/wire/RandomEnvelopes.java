@@ -17,6 +17,8 @@ import io.raftlog.internal.message.PreVoteResponse;
 import io.raftlog.internal.message.RaftMessage;
 import io.raftlog.internal.message.ReadIndexRequest;
 import io.raftlog.internal.message.ReadIndexResponse;
+import io.raftlog.internal.message.RepairRequest;
+import io.raftlog.internal.message.RepairResponse;
 import io.raftlog.internal.message.SnapshotRequest;
 import io.raftlog.internal.message.SnapshotResponse;
 import io.raftlog.internal.message.TimeoutNow;
@@ -93,6 +95,8 @@ final class RandomEnvelopes {
           new SnapshotRequest(
               natural(), natural(), natural(), random.nextInt(1 << 30), random.nextInt(1 << 30));
       case SNAPSHOT_RESPONSE -> new SnapshotResponse(natural(), natural(), random.nextInt(1 << 30));
+      case REPAIR_REQUEST -> new RepairRequest(natural(), natural());
+      case REPAIR_RESPONSE -> new RepairResponse(natural(), natural());
       case TIMEOUT_NOW -> new TimeoutNow(natural());
       case FORWARD_REQUEST -> new ForwardRequest(natural(), natural(), natural(), natural());
       case FORWARD_RESPONSE ->

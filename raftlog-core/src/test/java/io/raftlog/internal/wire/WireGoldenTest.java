@@ -17,6 +17,8 @@ import io.raftlog.internal.message.PreVoteResponse;
 import io.raftlog.internal.message.RaftMessage;
 import io.raftlog.internal.message.ReadIndexRequest;
 import io.raftlog.internal.message.ReadIndexResponse;
+import io.raftlog.internal.message.RepairRequest;
+import io.raftlog.internal.message.RepairResponse;
 import io.raftlog.internal.message.SnapshotRequest;
 import io.raftlog.internal.message.SnapshotResponse;
 import io.raftlog.internal.message.TimeoutNow;
@@ -96,6 +98,8 @@ class WireGoldenTest {
               new TrimRequest(7, new TrimState(500, 3, new Retention(Duration.ofNanos(4), 5, 6))));
       case SNAPSHOT_REQUEST -> ofLevelTwo(new SnapshotRequest(7, 12, 9, 100, 64));
       case SNAPSHOT_RESPONSE -> ofLevelTwo(new SnapshotResponse(7, 12, 100));
+      case REPAIR_REQUEST -> ofLevelTwo(new RepairRequest(7, 12));
+      case REPAIR_RESPONSE -> ofLevelTwo(new RepairResponse(7, 12));
       case TIMEOUT_NOW -> formed(new TimeoutNow(7));
       case FORWARD_REQUEST -> formed(new ForwardRequest(7, 1_700_000_000_000L, 12, 34));
       case FORWARD_RESPONSE ->

@@ -1,0 +1,42 @@
+package io.raftlog.rocksdb;
+
+import io.raftlog.rocksdb.index.Batch;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Makes the writer thread leave the current file of the write-ahead log. Its caller waits for it.
+ */
+record FileEnd(CompletableFuture<Void> done) implements Task {
+  @Override
+  public Object owner() {
+    return this;
+  }
+
+  @Override
+  public long bytes() {
+    return 0;
+  }
+
+  @Override
+  public boolean readsBeforeItWrites() {
+    return false;
+  }
+
+  @Override
+  public boolean needsOwnFile() {
+    return true;
+  }
+
+  @Override
+  public void addTo(Batch batch) {}
+
+  @Override
+  public void durable() {
+    done.complete(null);
+  }
+
+  @Override
+  public void failed(Throwable cause) {
+    done.completeExceptionally(cause);
+  }
+}

@@ -1,0 +1,186 @@
+package io.raftlog.rocksdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.raftlog.CorruptedLogException;
+import io.raftlog.NodeStartException;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
+import io.raftlog.memory.MemoryNetwork;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three nodes whose files are damaged. */
+@Timeout(120)
+class DamageTest {
+  private static final List<String> IDS = List.of("n1", "n2", "n3");
+  private static final int RECORDS = 40;
+  private static final Duration SOON = Duration.ofSeconds(60);
+
+  @TempDir Path directory;
+  private final MemoryNetwork network = new MemoryNetwork();
+  private final Map<String, RaftLogNode> nodes = new TreeMap<>();
+
+  @BeforeEach
+  void fill() {
+    IDS.forEach(this::start);
+    for (int i = 0; i < RECORDS; i++) {
+      log("n1").append("p", i, payload(i)).join();
+    }
+    IDS.forEach(this::awaitWhole);
+  }
+
+  @AfterEach
+  void stopAll() {
+    nodes.values().forEach(RaftLogNode::close);
+  }
+
+  @Test
+  void shouldRepairFromTheOnlyIntactCopyAndFindTheRestByItself() throws IOException {
+    restartAll();
+    for (String id : List.of("n1", "n2")) {
+      flip(id, 3);
+    }
+    flip("n1", RECORDS - 1);
+
+    assertThat(log("n1").read(3, 1).join().records().get(0).payloadBytes()).isEqualTo(payload(3));
+
+    await().atMost(SOON).until(() -> find("n1", RECORDS - 1) != null);
+    log("n1").append("q", 0, new byte[1]).join();
+    stopAll();
+    start("n1");
+    assertAllRecords("n1");
+    assertThat(directory.resolve("n1/damaged")).doesNotExist();
+  }
+
+  @Test
+  void shouldFetchAFileThatWasDeleted() throws IOException {
+    restartAll();
+    Files.delete(find("n2", 0).file());
+
+    assertAllRecords("n2");
+
+    assertThat(find("n2", 0)).isNotNull();
+  }
+
+  @Test
+  void shouldStopWhenNoMemberHasTheEntry() throws IOException {
+    restartAll();
+    for (String id : IDS) {
+      flip(id, 3);
+    }
+
+    assertThatThrownBy(() -> log("n1").read(3).join())
+        .hasCauseInstanceOf(CorruptedLogException.class);
+
+    await().atMost(SOON).until(() -> !nodes.get("n1").isAlive());
+  }
+
+  @Test
+  void shouldSetADirectoryAsideThatCannotBeOpenedButOnlyOnce() throws IOException {
+    nodes.get("n3").close();
+    Files.delete(find("n3", 0).file());
+
+    start("n3");
+
+    awaitWhole("n3");
+    assertAllRecords("n3");
+    assertThat(find("n3/damaged", RECORDS - 1)).isNotNull();
+    nodes.get("n3").close();
+    Files.delete(directory.resolve("n3/durable"));
+    assertThatThrownBy(() -> start("n3")).isInstanceOf(NodeStartException.class);
+  }
+
+  @Test
+  void shouldNotFormAnEmptyLogWhenAllDirectoriesWereSetAside() throws IOException {
+    stopAll();
+    for (String id : IDS) {
+      Files.delete(directory.resolve(id).resolve("durable"));
+    }
+
+    IDS.forEach(this::start);
+    restartAll();
+
+    await().during(Duration.ofMillis(1500)).atMost(SOON).until(() -> !log("n1").status().formed());
+  }
+
+  private void start(String id) {
+    RaftLogNode.Builder builder = RaftLogNode.builder(id).cluster("test");
+    IDS.forEach(member -> builder.member(member, member));
+    RocksDbStorage storage =
+        RocksDbStorage.builder(directory.resolve(id))
+            .logFileBytes(1 << 20)
+            .replaceIfDamaged(true)
+            .build();
+    nodes.put(id, builder.transport(network.transport()).storage(storage).log("log").start());
+  }
+
+  /** Afterwards no record is in memory. */
+  private void restartAll() {
+    stopAll();
+    IDS.forEach(this::start);
+  }
+
+  private RaftLog log(String id) {
+    return nodes.get(id).log("log");
+  }
+
+  private void awaitWhole(String id) {
+    await()
+        .atMost(SOON)
+        .until(() -> log(id).status().voting() && log(id).status().endOffset() == RECORDS);
+  }
+
+  private void assertAllRecords(String id) {
+    for (int i = 0; i < RECORDS; i++) {
+      assertThat(log(id).read(i, 1).join().records().get(0).payloadBytes()).isEqualTo(payload(i));
+    }
+  }
+
+  private static String label(int record) {
+    return "<record " + record + ">";
+  }
+
+  private static byte[] payload(int record) {
+    return Arrays.copyOf(label(record).getBytes(StandardCharsets.US_ASCII), 100_000);
+  }
+
+  private record Found(Path file, int position) {}
+
+  /** Where a record's label is on the disk; null if it is not there. */
+  private Found find(String folder, int record) throws IOException {
+    try (Stream<Path> files = Files.list(directory.resolve(folder).resolve("wal"))) {
+      for (Path file : files.filter(name -> name.toString().endsWith(".wal")).toList()) {
+        int position = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(label(record));
+        if (position >= 0) {
+          return new Found(file, position);
+        }
+      }
+    }
+    return null;
+  }
+
+  private void flip(String id, int record) throws IOException {
+    Found found = find(id, record);
+    try (RandomAccessFile file = new RandomAccessFile(found.file().toFile(), "rw")) {
+      file.seek(found.position());
+      file.write('!');
+    }
+  }
+}
