@@ -11,6 +11,7 @@ import io.raftlog.internal.producer.ProducerTable;
 import io.raftlog.internal.producer.ProducerTableCodec;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -59,12 +60,13 @@ public record Checkpoint(
 
   public ByteBuffer encode() {
     boolean trims = tables.trim().isUsed();
+    List<byte[]> producers = ProducerTableCodec.encode(tables.producers());
     int bytes =
         FIXED_BYTES
             + (membership == null ? 0 : membership.membership().encodedBytes())
             + (trims ? TrimState.BYTES + marks.encodedBytes() + timeSteps.encodedBytes() : 0)
             + PositionTableCodec.encodedBytes(tables.positions())
-            + ProducerTableCodec.encodedBytes(tables.producers());
+            + producers.stream().mapToInt(part -> part.length).sum();
     ByteBuffer to = ByteBuffer.allocate(bytes);
     to.putInt(0).put(trims ? VERSION : UNTRIMMED_VERSION);
     to.putLong(appliedIndex).putLong(endOffset).putLong(timestamp).putLong(logTimeNanos);
@@ -78,7 +80,7 @@ public record Checkpoint(
       timeSteps.encode(to);
     }
     PositionTableCodec.encode(tables.positions(), to);
-    ProducerTableCodec.encode(tables.producers(), to);
+    producers.forEach(to::put);
     to.flip();
     return to.putInt(0, crc(to));
   }

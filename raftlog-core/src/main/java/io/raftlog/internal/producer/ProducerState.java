@@ -26,8 +26,11 @@ final class ProducerState {
   /** Whether the table has forgotten this producer. */
   boolean evicted;
 
-  @Nullable ProducerState lessRecent;
-  @Nullable ProducerState moreRecent;
+  /** Its part of the last checkpoint; null when it has changed since. */
+  byte @Nullable [] encoded;
+
+  /** Its place in the {@link UseOrder}. */
+  int slot;
 
   ProducerState(ProducerId id) {
     this.id = id;

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,8 +44,7 @@ public final class ProducerTable {
   private long entryIndex;
 
   private final ForgottenProducers forgotten;
-  private @Nullable ProducerState leastRecent;
-  private @Nullable ProducerState mostRecent;
+  private final UseOrder order = new UseOrder();
 
   /**
    * The producer of each remembered run, in the order of the runs' offsets: the first is forgotten
@@ -81,9 +81,10 @@ public final class ProducerTable {
   public void advanceTo(long logTime, long index) {
     logTimeNanos = logTime;
     entryIndex = index;
-    while (leastRecent != null
-        && logTime - leastRecent.lastUsedNanos >= settings.producerExpiryNanos()) {
-      forget(leastRecent);
+    ProducerState idle = order.leastRecent();
+    while (idle != null && logTime - idle.lastUsedNanos >= settings.producerExpiryNanos()) {
+      forget(idle);
+      idle = order.leastRecent();
     }
   }
 
@@ -271,6 +272,7 @@ public final class ProducerTable {
         if (oldest.lastOffset() >= offset) {
           return;
         }
+        state.encoded = null;
         state.runs.removeOldest();
         state.orderedRuns--;
         if (state.runs.isEmpty()) {
@@ -283,51 +285,28 @@ public final class ProducerTable {
 
   /** Adds a producer. If the table is full, forgets the one that has not appended for longest. */
   private ProducerState added(ProducerId producer) {
-    while (producers.size() >= settings.maxProducers() && leastRecent != null) {
-      forget(leastRecent);
+    while (producers.size() >= settings.maxProducers()) {
+      forget(Objects.requireNonNull(order.leastRecent()));
     }
     ProducerState state = new ProducerState(producer);
     producers.put(producer, state);
-    linkMostRecent(state);
+    order.add(state);
     return state;
   }
 
   /** Makes a producer the most recently used one. */
   private void use(ProducerState state) {
-    unlink(state);
-    linkMostRecent(state);
+    order.remove(state);
+    order.add(state);
     state.lastUsedNanos = logTimeNanos;
+    state.encoded = null;
   }
 
   private void forget(ProducerState state) {
     state.evicted = true;
     forgotten.add(state.id, entryIndex);
-    unlink(state);
+    order.remove(state);
     producers.remove(state.id);
-  }
-
-  private void linkMostRecent(ProducerState state) {
-    state.lessRecent = mostRecent;
-    state.moreRecent = null;
-    if (mostRecent == null) {
-      leastRecent = state;
-    } else {
-      mostRecent.moreRecent = state;
-    }
-    mostRecent = state;
-  }
-
-  private void unlink(ProducerState state) {
-    if (state.lessRecent == null) {
-      leastRecent = state.moreRecent;
-    } else {
-      state.lessRecent.moreRecent = state.moreRecent;
-    }
-    if (state.moreRecent == null) {
-      mostRecent = state.lessRecent;
-    } else {
-      state.moreRecent.lessRecent = state.lessRecent;
-    }
   }
 
   /** A copy, which later changes of this table do not affect. */
@@ -351,7 +330,7 @@ public final class ProducerTable {
     List<Ordered> order = new ArrayList<>();
     for (ProducerState state : byLastUse) {
       table.producers.put(state.id, state);
-      table.linkMostRecent(state);
+      table.order.add(state);
       int unordered = state.runs.size() - state.orderedRuns;
       for (RememberedRun run : state.runs) {
         if (unordered-- <= 0) {
@@ -366,11 +345,7 @@ public final class ProducerTable {
 
   /** The producers, the least recently used first. */
   List<ProducerState> byLastUse() {
-    List<ProducerState> states = new ArrayList<>(producers.size());
-    for (ProducerState state = leastRecent; state != null; state = state.moreRecent) {
-      states.add(state);
-    }
-    return states;
+    return order.toList();
   }
 
   LogSettings settings() {

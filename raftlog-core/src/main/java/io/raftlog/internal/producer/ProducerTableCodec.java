@@ -20,37 +20,44 @@ public final class ProducerTableCodec {
 
   private ProducerTableCodec() {}
 
-  /** How long the encoded form is. */
-  public static int encodedBytes(ProducerTable table) {
-    long bytes = 1 + LogSettings.BYTES + 8 + 4;
+  /**
+   * The encoded form, in parts that must not be changed. The loop stands still meanwhile, so only
+   * producers that have changed since the last call are encoded again.
+   */
+  public static List<byte[]> encode(ProducerTable table) {
+    ByteBuffer head = ByteBuffer.allocate(1 + LogSettings.BYTES + 8 + 4);
+    head.put(VERSION);
+    table.settings().encode(head);
+    List<byte[]> parts = new ArrayList<>(1 + table.size());
+    head.putLong(table.logTimeNanos()).putInt(table.size());
+    parts.add(head.array());
     for (ProducerState state : table.byLastUse()) {
-      bytes += 2 + state.id.length() + 4 * 8 + 2 * 4;
-      for (RememberedRun run : state.runs) {
-        bytes += RUN_BYTES + 4L * run.crcs().length;
+      if (state.encoded == null) {
+        state.encoded = encode(state);
       }
+      parts.add(state.encoded);
     }
-    return Math.toIntExact(bytes);
+    return parts;
   }
 
-  /** Writes the encoded form at the buffer's position. */
-  public static void encode(ProducerTable table, ByteBuffer to) {
-    List<ProducerState> states = table.byLastUse();
-    to.put(VERSION);
-    table.settings().encode(to);
-    to.putLong(table.logTimeNanos()).putInt(states.size());
-    for (ProducerState state : states) {
-      to.putShort((short) state.id.length());
-      state.id.put(to);
-      to.putLong(state.lastSequence).putLong(state.registration).putLong(state.nonce);
-      to.putLong(state.lastUsedNanos).putInt(state.orderedRuns).putInt(state.runs.size());
-      for (RememberedRun run : state.runs) {
-        to.putLong(run.firstSequence()).putLong(run.firstOffset()).putLong(run.timestamp());
-        to.putInt(run.crcs().length);
-        for (int crc : run.crcs()) {
-          to.putInt(crc);
-        }
+  private static byte[] encode(ProducerState state) {
+    int bytes = 2 + state.id.length() + 4 * 8 + 2 * 4;
+    for (RememberedRun run : state.runs) {
+      bytes += RUN_BYTES + 4 * run.crcs().length;
+    }
+    ByteBuffer to = ByteBuffer.allocate(bytes);
+    to.putShort((short) state.id.length());
+    state.id.put(to);
+    to.putLong(state.lastSequence).putLong(state.registration).putLong(state.nonce);
+    to.putLong(state.lastUsedNanos).putInt(state.orderedRuns).putInt(state.runs.size());
+    for (RememberedRun run : state.runs) {
+      to.putLong(run.firstSequence()).putLong(run.firstOffset()).putLong(run.timestamp());
+      to.putInt(run.crcs().length);
+      for (int crc : run.crcs()) {
+        to.putInt(crc);
       }
     }
+    return to.array();
   }
 
   /**
