@@ -2,6 +2,8 @@ package io.raftlog.testkit;
 
 import io.raftlog.spi.StorageWrite;
 import io.raftlog.spi.StoredEntry;
+import io.raftlog.testkit.internal.BufferKind;
+import io.raftlog.testkit.internal.SeededBytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

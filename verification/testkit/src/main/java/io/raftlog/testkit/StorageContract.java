@@ -7,6 +7,8 @@ import io.raftlog.NodeStartException;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageException;
+import io.raftlog.testkit.internal.SeededBytes;
+import io.raftlog.testkit.internal.TestThreads;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.NodeId;
 import io.raftlog.spi.NodeStorage;
+import io.raftlog.testkit.internal.Patience;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

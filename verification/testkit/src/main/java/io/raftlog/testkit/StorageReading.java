@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.StorageException;
 import io.raftlog.spi.StoredEntry;
+import io.raftlog.testkit.internal.SeededBytes;
+import io.raftlog.testkit.internal.TestThreads;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

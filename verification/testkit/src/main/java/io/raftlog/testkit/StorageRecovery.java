@@ -9,6 +9,8 @@ import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageException;
 import io.raftlog.spi.StorageWrite;
 import io.raftlog.spi.StoredState;
+import io.raftlog.testkit.internal.SeededBytes;
+import io.raftlog.testkit.internal.TestThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.spi.StorageWrite;
 import io.raftlog.spi.StoredEntry;
+import io.raftlog.testkit.internal.BufferKind;
+import io.raftlog.testkit.internal.BufferWatch;
+import io.raftlog.testkit.internal.SeededBytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

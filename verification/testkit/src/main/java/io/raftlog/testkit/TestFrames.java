@@ -2,6 +2,7 @@ package io.raftlog.testkit;
 
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.Frame.Priority;
+import io.raftlog.testkit.internal.SeededBytes;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -7,6 +7,8 @@ import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageWrite;
 import io.raftlog.spi.StoredEntry;
 import io.raftlog.spi.StoredState;
+import io.raftlog.testkit.internal.Patience;
+import io.raftlog.testkit.internal.SeededBytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,6 +11,8 @@ import io.raftlog.NodeStartException.Reason;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.Transport;
 import io.raftlog.spi.TransportContext;
+import io.raftlog.testkit.internal.TestThreads;
+import io.raftlog.testkit.internal.ThreadCensus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.Frame.Priority;
+import io.raftlog.testkit.internal.BufferKind;
+import io.raftlog.testkit.internal.BufferWatch;
+import io.raftlog.testkit.internal.SeededBytes;
+import io.raftlog.testkit.internal.TestThreads;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.raftlog.NodeId;
 import io.raftlog.spi.Frame;
 import io.raftlog.testkit.TcpProxy.Mode;
+import io.raftlog.testkit.internal.SeededBytes;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;

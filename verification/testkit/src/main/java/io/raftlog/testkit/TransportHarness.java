@@ -6,6 +6,7 @@ import io.raftlog.NodeId;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.Transport;
 import io.raftlog.spi.TransportContext;
+import io.raftlog.testkit.internal.Patience;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -3,6 +3,7 @@ package io.raftlog.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.NodeId;
+import io.raftlog.testkit.internal.TestThreads;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

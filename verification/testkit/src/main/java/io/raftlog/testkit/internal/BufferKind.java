@@ -1,10 +1,10 @@
-package io.raftlog.testkit;
+package io.raftlog.testkit.internal;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /** The kinds of {@link ByteBuffer} that a caller may pass. */
-enum BufferKind {
+public enum BufferKind {
   /** On the heap; the array has exactly the remaining bytes. */
   HEAP,
   /** On the heap; the array has other bytes before and after the remaining ones. */
@@ -26,7 +26,7 @@ enum BufferKind {
   private static final int AFTER = 5;
 
   /** Returns a new buffer of this kind; its remaining bytes are a copy of {@code bytes}. */
-  ByteBuffer of(byte[] bytes) {
+  public ByteBuffer of(byte[] bytes) {
     return switch (this) {
       case HEAP -> ByteBuffer.wrap(bytes.clone());
       case OFFSET -> surrounded(ByteBuffer.allocate(BEFORE + bytes.length + AFTER), bytes);

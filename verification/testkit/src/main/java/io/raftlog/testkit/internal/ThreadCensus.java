@@ -1,4 +1,4 @@
-package io.raftlog.testkit;
+package io.raftlog.testkit.internal;
 
 import java.util.HashSet;
 import java.util.List;
@@ -6,14 +6,14 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /** Finds leaked threads: remembers which threads exist, and later lists the new ones. */
-final class ThreadCensus {
+public final class ThreadCensus {
   private final Set<Thread> known;
 
   private ThreadCensus(Set<Thread> known) {
     this.known = known;
   }
 
-  static ThreadCensus take() {
+  public static ThreadCensus take() {
     return new ThreadCensus(new HashSet<>(Thread.getAllStackTraces().keySet()));
   }
 
@@ -21,7 +21,7 @@ final class ThreadCensus {
    * The threads that run now and did not exist at the time of {@link #take}, except those that the
    * JVM shares.
    */
-  List<Thread> newcomers(Predicate<Thread> belongsToTheJvm) {
+  public List<Thread> newcomers(Predicate<Thread> belongsToTheJvm) {
     return Thread.getAllStackTraces().keySet().stream()
         .filter(thread -> !known.contains(thread))
         .filter(thread -> thread != Thread.currentThread())

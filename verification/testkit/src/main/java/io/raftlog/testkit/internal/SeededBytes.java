@@ -1,13 +1,13 @@
-package io.raftlog.testkit;
+package io.raftlog.testkit.internal;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /** Makes pseudorandom bytes. The same seed gives the same bytes on every machine. */
-final class SeededBytes {
+public final class SeededBytes {
   private SeededBytes() {}
 
-  static byte[] array(long seed, int length) {
+  public static byte[] array(long seed, int length) {
     ByteBuffer words = ByteBuffer.allocate((length + Long.BYTES - 1) & -Long.BYTES);
     long state = seed;
     while (words.hasRemaining()) {
@@ -17,7 +17,7 @@ final class SeededBytes {
     return words.capacity() == length ? words.array() : Arrays.copyOf(words.array(), length);
   }
 
-  static ByteBuffer buffer(long seed, int length) {
+  public static ByteBuffer buffer(long seed, int length) {
     return ByteBuffer.wrap(array(seed, length));
   }
 

@@ -1,4 +1,4 @@
-package io.raftlog.testkit;
+package io.raftlog.testkit.internal;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -9,11 +9,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * Runs threads of a test, and reports their exceptions in {@link #join}. Owned by the test's
  * thread.
  */
-final class TestThreads {
+public final class TestThreads {
   private final List<Thread> threads = new ArrayList<>();
   private final Queue<Throwable> thrown = new ConcurrentLinkedQueue<>();
 
-  void start(Runnable task) {
+  public void start(Runnable task) {
     Thread thread = new Thread(task, "testkit-" + threads.size());
     thread.setDaemon(true);
     thread.setUncaughtExceptionHandler((failed, e) -> thrown.add(e));
@@ -22,7 +22,7 @@ final class TestThreads {
   }
 
   /** Waits until all threads have ended. Fails if one of them threw an exception. */
-  void join() throws InterruptedException {
+  public void join() throws InterruptedException {
     for (Thread thread : threads) {
       thread.join();
     }

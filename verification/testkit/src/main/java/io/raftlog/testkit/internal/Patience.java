@@ -1,4 +1,4 @@
-package io.raftlog.testkit;
+package io.raftlog.testkit.internal;
 
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -9,14 +9,14 @@ import org.awaitility.Awaitility;
  *
  * @param limit the longest time to wait
  */
-record Patience(Duration limit) {
+public record Patience(Duration limit) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
   /**
    * Polls on the calling thread: a polling thread would be found by the tests that look for leaked
    * threads.
    */
-  void until(String what, Callable<Boolean> happened) {
+  public void until(String what, Callable<Boolean> happened) {
     Awaitility.await(what)
         .pollInSameThread()
         .pollDelay(Duration.ZERO)

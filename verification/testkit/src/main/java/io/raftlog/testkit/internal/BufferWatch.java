@@ -1,4 +1,4 @@
-package io.raftlog.testkit;
+package io.raftlog.testkit.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,13 +11,13 @@ import java.util.List;
  * Detects changes of buffers: it copies their bytes, positions, limits and byte orders, and
  * compares later.
  */
-final class BufferWatch {
+public final class BufferWatch {
   private record Seen(
       ByteBuffer buffer, int position, int limit, ByteOrder order, ByteBuffer all) {}
 
   private final List<Seen> seen = new ArrayList<>();
 
-  static BufferWatch over(Iterable<ByteBuffer> buffers) {
+  public static BufferWatch over(Iterable<ByteBuffer> buffers) {
     BufferWatch watch = new BufferWatch();
     for (ByteBuffer buffer : buffers) {
       watch.seen.add(
@@ -33,7 +33,7 @@ final class BufferWatch {
     return ByteBuffer.wrap(all);
   }
 
-  void assertUnchanged() {
+  public void assertUnchanged() {
     for (int i = 0; i < seen.size(); i++) {
       Seen before = seen.get(i);
       ByteBuffer buffer = before.buffer();
