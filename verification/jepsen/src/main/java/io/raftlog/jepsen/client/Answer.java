@@ -21,7 +21,7 @@ public record Answer(Kind kind, List<String> fields) {
   }
 
   /** Stands for a missing answer: the connection broke, or the answer took too long. */
-  static final Answer NONE = new Answer(Kind.INFO, List.of("NoAnswer", "-1"));
+  public static final Answer NONE = new Answer(Kind.INFO, List.of("NoAnswer", "-1"));
 
   static Answer parse(String[] line) {
     Kind kind =

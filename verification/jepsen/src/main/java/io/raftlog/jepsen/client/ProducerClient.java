@@ -106,7 +106,8 @@ abstract class ProducerClient extends Client {
     outstanding.remove(attempt);
     long first = attempt.first().sequence();
     if (answer.ok()) {
-      history.appended(name, attempt.op(), answer.number(0), answer.fields().get(1));
+      history.appended(
+          name, attempt.op(), answer.number(0), attempt.count(), answer.fields().get(1));
       prove(first + attempt.count());
       return;
     }

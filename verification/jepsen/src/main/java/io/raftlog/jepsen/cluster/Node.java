@@ -196,14 +196,16 @@ final class Node {
     Files.writeString(clock, (seconds < 0 ? "" : "+") + seconds + "\n");
   }
 
-  /**
-   * Sends a request to the node. Returns empty if the node does not answer, or if the request
-   * failed.
-   */
+  /** Sends a request to the node. Returns empty if the node does not answer or refuses. */
   Optional<Answer> ask(String request) throws InterruptedException {
+    return answerTo(request).filter(Answer::ok);
+  }
+
+  /** Sends a request to the node. Returns empty if the node does not answer. */
+  Optional<Answer> answerTo(String request) throws InterruptedException {
     try (NodeConnection connection = NodeConnection.open(control())) {
       Answer answer = connection.ask(request, ASK_MILLIS);
-      return answer.ok() ? Optional.of(answer) : Optional.empty();
+      return answer.equals(Answer.NONE) ? Optional.empty() : Optional.of(answer);
     } catch (IOException notThere) {
       return Optional.empty();
     }

@@ -1,7 +1,10 @@
 package io.raftlog.jepsen.cluster;
 
+import io.raftlog.jepsen.client.Answer;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.testcontainers.containers.Container;
 
 /**
@@ -18,7 +21,8 @@ final class NodeLinks {
    */
   private String rules = "";
 
-  private LinkShape shape = LinkShape.NONE;
+  /** Null if a proxy did not answer, so that the next shape is applied in any case. */
+  private @Nullable LinkShape shape = LinkShape.NONE;
 
   NodeLinks(Node node, Capabilities capabilities) {
     this.node = node;
@@ -50,8 +54,9 @@ final class NodeLinks {
     }
     if (newShape && hasNetem) {
       execute(wanted.netem());
-    } else if (newShape) {
-      tellProxies(addresses, wanted);
+    } else if (newShape && !tellProxies(addresses, wanted)) {
+      shape = null;
+      return;
     }
     shape = wanted;
   }
@@ -68,15 +73,27 @@ final class NodeLinks {
     }
   }
 
-  private void tellProxies(Map<String, String> addresses, LinkShape wanted) {
+  /**
+   * Returns false if the node does not answer. Throws if it refuses: the history would show a fault
+   * that was never injected.
+   */
+  private boolean tellProxies(Map<String, String> addresses, LinkShape wanted) {
+    boolean answered = true;
     try {
       for (String peer : addresses.keySet()) {
         if (!peer.equals(node.name())) {
-          node.ask(wanted.proxy(peer));
+          Optional<Answer> answer = node.answerTo(wanted.proxy(peer));
+          if (answer.isPresent() && !answer.get().ok()) {
+            throw new IllegalStateException(
+                wanted.proxy(peer) + " on " + node.name() + ": " + answer.get());
+          }
+          answered &= answer.isPresent();
         }
       }
+      return answered;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+      return false;
     }
   }
 }

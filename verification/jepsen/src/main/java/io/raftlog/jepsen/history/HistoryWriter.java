@@ -47,7 +47,7 @@ public final class HistoryWriter implements Closeable {
     return counter == null ? 0 : counter.sum();
   }
 
-  /** The offset after the highest one that an acknowledged append returned. */
+  /** The offset after the last record of all acknowledged appends. */
   public long acknowledgedEnd() {
     return acknowledgedEnd.get();
   }
@@ -71,12 +71,17 @@ public final class HistoryWriter implements Closeable {
     return invoke(process, Event.APPEND, details);
   }
 
-  /** Records that an append was acknowledged. */
-  public void appended(String process, long op, long offset, String outcome) {
+  /**
+   * Records that an append was acknowledged. The offset is that of its first record, or -1 for a
+   * duplicate whose offset is no longer known.
+   */
+  public void appended(String process, long op, long offset, int count, String outcome) {
     JsonObject details = new JsonObject();
     details.addProperty("offset", offset);
     details.addProperty("outcome", outcome);
-    acknowledgedEnd.accumulateAndGet(offset + 1, Math::max);
+    if (offset >= 0) {
+      acknowledgedEnd.accumulateAndGet(offset + count, Math::max);
+    }
     write(process, Event.Type.OK, Event.APPEND, op, details);
   }
 

@@ -19,7 +19,7 @@ class HistoryWriterTest {
     try (HistoryWriter writer = new HistoryWriter(file)) {
       long acknowledged = writer.append("p1", "n1/a", KEY, 2, 3);
       long refused = writer.append("p2", "n1/a", new RecordKey("p2", 0, 0), 1, 0);
-      writer.appended("p1", acknowledged, 17, "APPENDED");
+      writer.appended("p1", acknowledged, 17, 2, "APPENDED");
       writer.failed("p2", refused, Event.APPEND, true, "NoLeaderException", -1);
       long read = writer.read("r1", "n2/b", true, 17);
       writer.wasRead("r1", read, Event.READ, 17, List.of(new OffsetKey(17, KEY)), 19);
@@ -32,7 +32,7 @@ class HistoryWriterTest {
       writer.wasRead("s1", deliver, Event.DELIVER, 4, List.of(new OffsetKey(5, KEY)), 19);
       writer.committed("s1", writer.commit("s1", claim, 6));
 
-      assertThat(writer.acknowledgedEnd()).isEqualTo(18);
+      assertThat(writer.acknowledgedEnd()).isEqualTo(19);
       assertThat(writer.count(Event.APPEND, Event.Type.OK)).isEqualTo(1);
     }
 
