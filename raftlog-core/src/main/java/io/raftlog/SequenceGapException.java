@@ -26,7 +26,7 @@ public final class SequenceGapException extends RaftLogException {
             + "\" appended sequence "
             + sequence
             + (count == 1 ? "" : " to " + (sequence + count - 1))
-            + ", but expected is "
+            + ", but the log expects "
             + expectedSequence
             + "; nothing was stored, resend from "
             + expectedSequence,

@@ -26,9 +26,9 @@ public final class SequenceReusedException extends RaftLogException {
             + sequence
             + " for another payload; the record in the log is at offset "
             + offset
-            + ". Either two writers use this id, or one has begun its numbers again. Append through"
-            + " log.producer(id), which goes on after the last number and fences other writers, or"
-            + " use another id",
+            + ". Either two writers use this id, or one has restarted its sequences. Append through"
+            + " log.producer(id), which continues after the last sequence and fences other writers,"
+            + " or use another id",
         null);
     this.offset = offset;
   }

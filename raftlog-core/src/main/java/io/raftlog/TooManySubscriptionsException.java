@@ -17,9 +17,9 @@ public final class TooManySubscriptionsException extends RaftLogException {
     super(
         "subscription \""
             + name
-            + "\" was not made: the log has "
+            + "\" was not created: the log has "
             + limit
-            + " durable subscriptions already; remove one that nobody needs",
+            + " durable subscriptions already; remove an unused one",
         null);
   }
 

@@ -107,7 +107,8 @@ public final class MemoryNetwork {
     @Override
     public void start(TransportContext context, TransportListener listener) {
       if (own != null) {
-        throw new IllegalStateException("this transport is another node's; make one for each node");
+        throw new IllegalStateException(
+            "this transport belongs to another node; make one for each node");
       }
       Endpoint endpoint = new Endpoint(context, listener, new ReentrantReadWriteLock());
       if (endpoints.putIfAbsent(context.self(), endpoint) != null) {

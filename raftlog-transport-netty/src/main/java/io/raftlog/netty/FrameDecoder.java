@@ -97,7 +97,8 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     Assembly frame = assembly(header.priority());
     if (frame == null) {
       if (header.offset() != 0) {
-        throw new CorruptedFrameException("packet of a frame without beginning: " + header);
+        throw new CorruptedFrameException(
+            "packet of a frame whose first packet is missing: " + header);
       }
       frame = new Assembly(header);
       setAssembly(header.priority(), frame);

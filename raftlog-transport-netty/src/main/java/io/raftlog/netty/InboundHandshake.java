@@ -56,7 +56,7 @@ final class InboundHandshake extends HandshakeHandler {
     }
     PeerLink link = node().links().get(hello.from());
     return link == null
-        ? new Refusal(Kind.UNKNOWN_NODE, "node " + hello.from() + " is no member here")
+        ? new Refusal(Kind.UNKNOWN_NODE, "node " + hello.from() + " is not a member here")
         : claim(ctx, hello, link);
   }
 

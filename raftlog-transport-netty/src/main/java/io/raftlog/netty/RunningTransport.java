@@ -192,7 +192,7 @@ final class RunningTransport {
               + node.identity().node()
               + " cannot wait for its sockets: "
               + (e.getCause() == null ? e : e.getCause())
-              + "; see whether the process may open more files",
+              + "; check whether the process may open more files",
           e);
     }
   }
@@ -209,7 +209,7 @@ final class RunningTransport {
                 + node.identity().node()
                 + " needs "
                 + ((PAGE_BYTES << CHUNK_ORDER) >> 20)
-                + " MiB of direct memory for each of its event loops, and there is less: "
+                + " MiB of direct memory for each of its event loops, but less is free: "
                 + taken.cause()
                 + "; raise -XX:MaxDirectMemorySize",
             taken.cause());
@@ -391,7 +391,7 @@ final class RunningTransport {
   void send(NodeId to, Frame frame) {
     PeerDialer dialer = dialers.get(to);
     if (dialer == null) {
-      node.log().debug(() -> "dropping a frame to " + to + ", which is no other member");
+      node.log().debug(() -> "dropping a frame to " + to + ", which is not a peer");
       return;
     }
     dialer.send(frame);

@@ -55,11 +55,12 @@ record Tls(SslContext forDialing, SslContext forAccepting) {
   List<String> faults() {
     List<String> faults = new ArrayList<>();
     if (!forDialing.isClient()) {
-      faults.add("tls forDialing is a server's context, must be of SslContextBuilder.forClient()");
+      faults.add(
+          "tls forDialing is a server's context, must come from SslContextBuilder.forClient()");
     }
     if (forAccepting.isClient()) {
       faults.add(
-          "tls forAccepting is a client's context, must be of SslContextBuilder.forServer()");
+          "tls forAccepting is a client's context, must come from SslContextBuilder.forServer()");
     }
     return faults;
   }

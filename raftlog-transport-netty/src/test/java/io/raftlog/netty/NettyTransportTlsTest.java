@@ -284,8 +284,8 @@ final class NettyTransportTlsTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll(
             "eventLoopThreads 0",
-            "tls forDialing is a server's context, must be of SslContextBuilder.forClient()",
-            "tls forAccepting is a client's context, must be of SslContextBuilder.forServer()");
+            "tls forDialing is a server's context, must come from SslContextBuilder.forClient()",
+            "tls forAccepting is a client's context, must come from SslContextBuilder.forServer()");
     assertThatThrownBy(() -> NettyTransport.builder().tls(forDialing, forDialing).build())
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("tls forAccepting")

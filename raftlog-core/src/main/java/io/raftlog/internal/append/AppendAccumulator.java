@@ -151,7 +151,7 @@ public final class AppendAccumulator {
       return new BackpressureException(
           "log "
               + config.logId()
-              + ": all logs of this node together have as much in flight as they may, this one "
+              + ": all logs of this node together have reached the in-flight limit, this log has "
               + (allBytes - bytes)
               + " bytes; nothing was appended, retry when some appends have completed");
     }

@@ -39,7 +39,7 @@ public final class AppendFailures {
       case UNKNOWN_PRODUCER ->
           // An earlier attempt may have got it into the log before the producer was evicted.
           append.attempts > 1 ? unknown(append) : new UnknownProducerException(producer, sequence);
-      case DUPLICATE -> throw new IllegalArgumentException("a duplicate is no refusal");
+      case DUPLICATE -> throw new IllegalArgumentException("a duplicate is not a refusal");
     };
   }
 
@@ -59,7 +59,7 @@ public final class AppendFailures {
       return unknown(append);
     }
     String why =
-        formed ? "until the deadline no leader was reached that had room for it" : notFormed();
+        formed ? "no leader with room for the call was reached before the deadline" : notFormed();
     return new NoLeaderException(
         "log " + logId + ": " + what(append) + why + "; definitely not appended, " + again(append));
   }
@@ -68,7 +68,7 @@ public final class AppendFailures {
   public RaftLogException notConfirmed(boolean formed) {
     String why =
         formed
-            ? "until the deadline no leader confirmed what is committed, or this node did not catch"
+            ? "no leader confirmed the commit index before the deadline, or this node did not catch"
                 + " up with it"
             : notFormed();
     return new NoLeaderException(
@@ -79,7 +79,7 @@ public final class AppendFailures {
     return "as far as this node knows this log has not been formed yet, which takes all of its"
         + " members "
         + members
-        + ": see that each of them runs with this log and these members, and reaches the others";
+        + ": check that each of them runs with this log and these members, and reaches the others";
   }
 
   /** Names the subject of a control run as its caller knows it; empty for records. */
@@ -98,7 +98,7 @@ public final class AppendFailures {
         case CLAIM -> "ask for the subscription again";
         case POSITION -> "commit again";
         case REMOVAL -> "remove it again";
-        case RECORDS -> throw new IllegalArgumentException("records are no control run");
+        case RECORDS -> throw new IllegalArgumentException("records are not a control run");
       };
     }
     return "retry the same sequence, on any node";

@@ -19,7 +19,7 @@ public final class ForgottenEntriesException extends IllegalStateException {
             + state.term()
             + " and has entries up to "
             + state.log.lastIndex()
-            + ": it is an older copy, or what was durable was lost. Start this node with an empty"
+            + ": it is an older copy, or it has lost durable writes. Start this node with an empty"
             + " storage; the others bring it up to date");
     this.indexBeyondEnd = Math.max(acknowledgedIndex, state.log.lastIndex() + 1);
   }

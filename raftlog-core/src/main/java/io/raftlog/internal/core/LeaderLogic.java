@@ -222,7 +222,7 @@ final class LeaderLogic {
     if (response.success()) {
       Invariants.check(
           response.matchIndex() <= state.log.lastIndex(),
-          "a follower acknowledged more than there is",
+          "a follower acknowledged entries beyond the leader's log",
           response.matchIndex(),
           state.log.lastIndex());
       p.matched(response.matchIndex(), response.requestId(), state.log.sizes().fromIndex());

@@ -66,7 +66,7 @@ final class PendingWrites {
    */
   List<Send> persisted(long writeId) {
     Invariants.check(
-        writeId <= lastWriteId, "a write was reported durable that was never made", writeId);
+        writeId <= lastWriteId, "the storage reported an unknown write as durable", writeId);
     while (!writes.isEmpty() && writes.peek().writeId() <= writeId) {
       durableIndex = Math.max(durableIndex, writes.remove().lastIndex());
     }

@@ -47,7 +47,7 @@ final class RaftState {
     this.commitIndex = recovered.commitIndex();
     Invariants.check(
         commitIndex <= log.lastIndex(),
-        "the log ends before what was committed",
+        "the log ends before the commit index",
         log.lastIndex(),
         commitIndex);
     Invariants.check(

@@ -66,7 +66,7 @@ public record Recovery(
               NodeStartException.Reason.DIRECTORY_UNUSABLE,
               "log "
                   + logId
-                  + ": what is stored cannot be read: "
+                  + ": the stored data cannot be read: "
                   + e.getMessage()
                   + ". Nothing was changed. Check the disk, and start the node again",
               e);
@@ -104,10 +104,11 @@ public record Recovery(
         NodeStartException.Reason.CORRUPTED,
         "log "
             + logId
-            + ": what is stored cannot be trusted: "
+            + ": the stored data cannot be trusted: "
             + cause.getMessage()
-            + ". Nothing was changed. If the other nodes are well, move this node's data away and"
-            + " start it with an empty directory: it will be brought up to date and re-admitted",
+            + ". Nothing was changed. If the other nodes are healthy, move this node's data away"
+            + " and start it with an empty directory: it will be brought up to date and"
+            + " re-admitted",
         cause);
   }
 
@@ -150,7 +151,7 @@ public record Recovery(
             + stored.lastIndex()
             + ", but entries up to "
             + commit
-            + " were durable here, so the storage is an older copy, or has lost something");
+            + " were durable here, so the storage is an older copy, or has lost entries");
     List<LogEntry> committed = new ArrayList<>();
     List<LogEntry> uncommitted = new ArrayList<>();
     readAfter(checkpoint.appliedIndex(), commit, stored, storage, committed, uncommitted);

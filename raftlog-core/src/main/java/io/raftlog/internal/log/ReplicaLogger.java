@@ -53,7 +53,7 @@ public final class ReplicaLogger {
         recovery.committed().size() + recovery.uncommitted().size());
     if (recovery.core().lastIndex() == 0) {
       LOG.info(
-          "node={} log={} is empty: it is formed when all members are there, or brought up to date"
+          "node={} log={} is empty: it is formed when all members run, or brought up to date"
               + " by the others if they have it already members={}",
           node,
           logId,
@@ -145,8 +145,8 @@ public final class ReplicaLogger {
       case FOREIGN_FORMATION ->
           LOG.error(
               "node={} log={} peer={}: belongs to another formation of this cluster and is ignored;"
-                  + " one of the two has old or foreign data: stop that one, and start it with its own"
-                  + " directory or an empty one",
+                  + " one of the two has old or foreign data: stop that one, and start it with its"
+                  + " own directory or an empty one",
               node,
               logId,
               notice.peer());
@@ -163,8 +163,8 @@ public final class ReplicaLogger {
   /** Warns that this node leads while its clock is far behind the time of the last entry. */
   void behindLastEntry(long millis, boolean isClockSet) {
     LOG.warn(
-        "node={} log={} lastEntryIsAheadBy={}: the clock of the leader that made the log's last entry"
-            + " was ahead, or this node's clock is behind; check the clocks of all nodes. {}",
+        "node={} log={} lastEntryIsAheadBy={}: the clock of the leader that made the log's last"
+            + " entry was ahead, or this node's clock is behind; check the clocks of all nodes. {}",
         node,
         logId,
         Duration.ofMillis(millis),
@@ -176,8 +176,9 @@ public final class ReplicaLogger {
   /** Warns that the leader's clock is far ahead of that of this node, a follower. */
   void leaderIsAhead(NodeId leader, long millis) {
     LOG.warn(
-        "node={} log={} leader={} leaderIsAheadBy={}: the leader's clock is ahead, or this node's is"
-            + " behind; check the clocks of all nodes. New records get the time of the leader's clock",
+        "node={} log={} leader={} leaderIsAheadBy={}: the leader's clock is ahead, or this node's"
+            + " is behind; check the clocks of all nodes. New records get the time of the leader's"
+            + " clock",
         node,
         logId,
         leader,
@@ -192,8 +193,8 @@ public final class ReplicaLogger {
     try {
       LOG.error(
           "node={} log={} stopped for good: neither votes nor acknowledges any more; the other"
-              + " nodes go on. See the cause, as a rule this node's disk or its memory; unless it says"
-              + " otherwise, start the node again",
+              + " nodes go on. See the cause, usually this node's disk or its memory; unless it"
+              + " says otherwise, start the node again",
           node,
           logId,
           cause);

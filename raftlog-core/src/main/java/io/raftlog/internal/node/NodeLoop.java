@@ -201,8 +201,7 @@ final class NodeLoop implements Runnable {
     isPausing = true;
     try {
       if (isNews) {
-        LOG.error(
-            "thread={} cannot go on for the moment, will try again", thread.getName(), thrown);
+        LOG.error("thread={} a round of the loop failed, will try again", thread.getName(), thrown);
       }
     } catch (Throwable e) {
       // Out of memory for the log line too.

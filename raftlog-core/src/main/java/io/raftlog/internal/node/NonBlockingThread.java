@@ -29,7 +29,7 @@ public final class NonBlockingThread extends Thread {
       throw new IllegalStateException(
           "nothing was done: a blocking call on thread "
               + Thread.currentThread().getName()
-              + ", for which futures wait, may wait for itself; use the asynchronous method, or"
+              + ", which futures depend on, may deadlock; use the asynchronous method, or"
               + " another thread");
     }
   }

@@ -302,8 +302,7 @@ final class LogSubscription implements Flow.Subscription {
       fail(trimmed);
       return;
     }
-    LOG.warn(
-        "{} subscription={} leaves out what was trimmed: from={} to={}", name, number, from, to);
+    LOG.warn("{} subscription={} skips trimmed records: from={} to={}", name, number, from, to);
     nextOffset = to;
     call("the gap listener", () -> options.gapListener().skipped(from, to));
   }
@@ -327,7 +326,7 @@ final class LogSubscription implements Flow.Subscription {
       signal.run();
     } catch (Throwable e) {
       ending.compareAndSet(null, CANCELLED);
-      LOG.error("{} subscription={} is over: exception from {}", name, number, what, e);
+      LOG.error("{} subscription={} has ended: exception from {}", name, number, what, e);
     }
   }
 

@@ -61,7 +61,7 @@ final class MessageDecoder {
       case REPAIR_REQUEST -> repair(header.getRepairRequest(), RepairRequest::new);
       case REPAIR_RESPONSE -> repair(header.getRepairResponse(), RepairResponse::new);
       case MESSAGE_NOT_SET ->
-          throw new MalformedFrameException("no message, or one of a kind unknown here");
+          throw new MalformedFrameException("the message is missing or of an unknown kind");
     };
   }
 

@@ -34,7 +34,7 @@ class MalformedHeaderTest {
         malformed("from with 65 characters is not a node id", h -> h.setFrom("n".repeat(65))),
         malformed("to with 2 characters is not a node id", h -> h.setTo("n\n")),
         malformed("from_incarnation is missing", MalformedHeaderTest::clearFromIncarnation),
-        malformed("no message, or one of a kind unknown here", Header.Builder::clearMessage),
+        malformed("the message is missing or of an unknown kind", Header.Builder::clearMessage),
         malformed("term is over 2^63-1", h -> h.getTimeoutNowBuilder().setTerm(-1)),
         malformed("members has 32 node ids, limit 31", h -> addMembers(h, "n", 32)),
         malformed("members is missing", h -> addMembers(h, "", 1)),

@@ -17,10 +17,10 @@ public final class MembersDifferException extends IllegalStateException {
     super(
         "the log was formed with the members "
             + formedWith
-            + ", but configured are "
+            + ", but this node is configured with "
             + configured
-            + "; configure the same members. Members cannot be added or removed: for other ones"
-            + " start another log, and append what is read from this one");
+            + "; configure the same members. Members cannot be added or removed: to change them,"
+            + " start another log and copy the records");
   }
 
   /**
