@@ -108,6 +108,11 @@
       </dependency>
       <dependency>
         <groupId>io.raftlog</groupId>
+        <artifactId>raftlog-trials</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftlog</groupId>
         <artifactId>raftlog-outbox</artifactId>
         <version>${project.version}</version>
       </dependency>

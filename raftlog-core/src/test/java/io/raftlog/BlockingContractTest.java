@@ -10,14 +10,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
-import io.raftlog.spi.Transport;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -215,20 +213,20 @@ class BlockingContractTest {
     RaftLog log = cluster.log("n1");
     // when: futures complete on a thread of the node's, on the loop's own, or on one lent to it
     assertRefused(log);
-    assertRefusedOnLoop(transport -> transport);
+    assertRefusedOnLoop(null);
     ExecutorService lent =
         Executors.newSingleThreadExecutor(task -> new Thread(task, "raftlog-n1-lent"));
-    assertRefusedOnLoop(transport -> new LendingTransport(transport, lent));
+    assertRefusedOnLoop(lent);
     lent.shutdown();
   }
 
-  private static void assertRefusedOnLoop(UnaryOperator<Transport> transport) {
+  private static void assertRefusedOnLoop(ExecutorService lent) {
     try (TestCluster direct = TestCluster.of(1, TestCluster.FAST)) {
       direct.put(
           "n1",
           direct
               .builder("n1")
-              .transport(transport.apply(direct.network.transport()))
+              .transport(direct.network.transport(lent))
               .log(LOG)
               .callbackExecutor(Runnable::run)
               .start());

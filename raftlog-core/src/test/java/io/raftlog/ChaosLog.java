@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -22,7 +23,7 @@ import java.util.function.Supplier;
  * disk hangs or fails. The bytes are copied only when they are synced, and only synced entries are
  * ever read: both are allowed.
  */
-final class ChaosLog {
+public final class ChaosLog {
   private final TreeMap<Long, StoredEntry> entries = new TreeMap<>();
   private final ArrayDeque<StorageWrite> unsynced = new ArrayDeque<>();
   private ByteBuffer hardState;
@@ -35,6 +36,8 @@ final class ChaosLog {
   private Throwable readFailure;
   private CountDownLatch readGate = new CountDownLatch(0);
   private Runnable atReadGate = () -> {};
+  private Consumer<StorageWrite> onStore = write -> {};
+  private Consumer<ByteBuffer> onRead = entry -> {};
   private Opened opened;
   private volatile Optional<DiskSpace> space = Optional.empty();
 
@@ -43,7 +46,7 @@ final class ChaosLog {
     space = Optional.of(new DiskSpace(level, 1, 100));
   }
 
-  synchronized LogStorage open(StorageListener listener) {
+  public synchronized LogStorage open(StorageListener listener) {
     failure = null;
     opened = new Opened(listener);
     return opened;
@@ -95,6 +98,12 @@ final class ChaosLog {
   synchronized void gateReads(CountDownLatch gate, Runnable whenThere) {
     readGate = gate;
     atReadGate = whenThere;
+  }
+
+  /** Reports each write that becomes durable, and each entry that a read returns. */
+  public synchronized void watch(Consumer<StorageWrite> writes, Consumer<ByteBuffer> reads) {
+    onStore = writes;
+    onRead = reads;
   }
 
   /** How often this log was synced. */
@@ -179,6 +188,7 @@ final class ChaosLog {
       while (!unsynced.isEmpty()) {
         StorageWrite write = unsynced.remove();
         store(write);
+        onStore.accept(write);
         durable = write.writeId();
       }
       if (durable == 0) {
@@ -272,6 +282,7 @@ final class ChaosLog {
             read.add(copy(entry.bytes()));
           }
         }
+        read.forEach(onRead);
         return read;
       }
     }

@@ -9,9 +9,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -85,7 +87,12 @@ final class ChaosNetwork implements AutoCloseable {
   }
 
   Transport transport() {
-    return new ChaosTransport();
+    return transport(null);
+  }
+
+  /** A transport that lends a thread to its node, unless that is null. */
+  Transport transport(Executor lentThread) {
+    return new ChaosTransport(lentThread);
   }
 
   /** From now on this decides about every frame. */
@@ -315,7 +322,17 @@ final class ChaosNetwork implements AutoCloseable {
   }
 
   private final class ChaosTransport implements Transport {
+    private final Executor lentThread;
     private volatile Endpoint own;
+
+    ChaosTransport(Executor lentThread) {
+      this.lentThread = lentThread;
+    }
+
+    @Override
+    public Optional<Executor> frameThread() {
+      return Optional.ofNullable(lentThread);
+    }
 
     @Override
     public void start(TransportContext context, TransportListener listener) {

@@ -39,7 +39,7 @@ class FrameThreadContractTest {
   }
 
   private void start(String id, Executor thread) {
-    Transport transport = new LendingTransport(cluster.network.transport(), thread);
+    Transport transport = cluster.network.transport(thread);
     cluster.put(id, cluster.builder(id).transport(transport).log(LOG, TestCluster.CALM).start());
   }
 

@@ -4,16 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlog.AppendResult;
+import io.raftlog.ChaosLog;
 import io.raftlog.internal.entry.ProducerId;
 import io.raftlog.internal.entry.RecordBodies;
 import io.raftlog.internal.port.ReplicaConfig;
-import io.raftlog.memory.MemoryStorage;
-import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.StorageWrite;
 import io.raftlog.spi.StoredEntry;
-import io.raftlog.spi.StoredState;
 import java.lang.ref.WeakReference;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,62 +22,30 @@ class ReplicaRecoveryTest {
   private static final int RECORDS = 60;
   private static final int RECORD_BYTES = 10_000;
 
-  private WatchedLog watched;
+  private final ChaosLog stored = new ChaosLog();
+  private final List<WeakReference<byte[]>> read = new ArrayList<>();
+  private long entryBytes;
+  private long checkpointBytes;
+  private int checkpoints;
 
-  /** Knows which of the entries that were read from it are still in use, and what is written. */
-  private static final class WatchedLog implements LogStorage {
-    private final LogStorage log;
-    private final List<WeakReference<byte[]>> read = new ArrayList<>();
-    private long entryBytes;
-    private long checkpointBytes;
-    private int checkpoints;
+  /** Bytes of the entries that were read from the storage and are still referenced. */
+  private long bytesInUse() {
+    return read.stream()
+        .mapToLong(
+            reference -> {
+              byte[] bytes = reference.get();
+              return bytes == null ? 0 : bytes.length;
+            })
+        .sum();
+  }
 
-    WatchedLog(LogStorage log) {
-      this.log = log;
+  private void count(StorageWrite write) {
+    for (StoredEntry entry : write.entries()) {
+      entryBytes += entry.bytes().remaining();
     }
-
-    long bytesInUse() {
-      return read.stream()
-          .mapToLong(
-              reference -> {
-                byte[] bytes = reference.get();
-                return bytes == null ? 0 : bytes.length;
-              })
-          .sum();
-    }
-
-    @Override
-    public StoredState storedState() {
-      return log.storedState();
-    }
-
-    @Override
-    public void write(StorageWrite write) {
-      for (StoredEntry entry : write.entries()) {
-        entryBytes += entry.bytes().remaining();
-      }
-      if (write.checkpoint() != null) {
-        checkpointBytes += write.checkpoint().remaining();
-        checkpoints++;
-      }
-      log.write(write);
-    }
-
-    @Override
-    public List<ByteBuffer> read(long fromIndex, int maxBytes) {
-      List<ByteBuffer> entries = new ArrayList<>();
-      for (ByteBuffer entry : log.read(fromIndex, maxBytes)) {
-        byte[] bytes = new byte[entry.remaining()];
-        entry.duplicate().get(bytes);
-        read.add(new WeakReference<>(bytes));
-        entries.add(ByteBuffer.wrap(bytes));
-      }
-      return entries;
-    }
-
-    @Override
-    public long indexOf(long offset) {
-      return log.indexOf(offset);
+    if (write.checkpoint() != null) {
+      checkpointBytes += write.checkpoint().remaining();
+      checkpoints++;
     }
   }
 
@@ -92,26 +57,21 @@ class ReplicaRecoveryTest {
   void shouldKeepNoMoreOfWhatItReplaysThanTheCacheTakes() {
     // given: a log that was not closed, so that no checkpoint is near its end
     ReplicaConfig config = Configs.of(1, 1, 10, 2 * RECORD_BYTES);
-    MemoryStorage storage = new MemoryStorage();
-    storage.open("cluster", Configs.node(1));
-    Replica before =
-        Replicas.lonely(
-            config, new SplittableRandom(1), listener -> storage.openLog(config.logId(), listener));
+
+    Replica before = Replicas.lonely(config, new SplittableRandom(1), stored::open);
     appendAll(before);
-    storage.close();
+
     // when
-    MemoryStorage reopened = storage.reopened();
-    reopened.open("cluster", Configs.node(1));
-    final Replica recovered = openWatched(config, reopened);
+    final Replica recovered = openWatched(config);
     // then: the last entry may not be known to be committed
     assertThat(recovered.reader().endOffset()).isGreaterThanOrEqualTo(RECORDS - 1);
-    assertThat(watched.read).hasSizeGreaterThan(RECORDS);
+    assertThat(read).hasSizeGreaterThan(RECORDS);
     await()
         .atMost(Duration.ofSeconds(20))
         .until(
             () -> {
               System.gc();
-              return watched.bytesInUse() <= 4 * RECORD_BYTES;
+              return bytesInUse() <= 4 * RECORD_BYTES;
             });
     assertThat(recovered.isClosed()).isFalse(); // and so it is still in use
   }
@@ -122,9 +82,8 @@ class ReplicaRecoveryTest {
     // given: a table of producers as large as the entries between two checkpoints
     int producers = 10_000;
     ReplicaConfig config = Configs.of(1, 1, producers, 0);
-    MemoryStorage storage = new MemoryStorage();
-    storage.open("cluster", Configs.node(1));
-    final Replica replica = openWatched(config, storage);
+
+    final Replica replica = openWatched(config);
     long now = 0;
     for (int i = 0; i < producers; i++) {
       now = append(replica, now, "a producer with a long name, number " + i, 0, 1);
@@ -134,18 +93,14 @@ class ReplicaRecoveryTest {
       now = append(replica, now, "a producer with a long name, number 0", i + 1, 50_000);
     }
     // then
-    assertThat(watched.checkpoints).isGreaterThan(4);
-    assertThat(watched.checkpointBytes).isBetween(2_000_000L, watched.entryBytes * 6 / 10);
+    assertThat(checkpoints).isGreaterThan(4);
+    assertThat(checkpointBytes).isBetween(2_000_000L, entryBytes * 6 / 10);
   }
 
-  private Replica openWatched(ReplicaConfig config, MemoryStorage storage) {
-    return Replicas.lonely(
-        config,
-        new SplittableRandom(1),
-        listener -> {
-          watched = new WatchedLog(storage.openLog(config.logId(), listener));
-          return watched;
-        });
+  @SuppressWarnings("ByteBufferBackingArray") // ChaosLog allocates an array for each entry
+  private Replica openWatched(ReplicaConfig config) {
+    stored.watch(this::count, entry -> read.add(new WeakReference<>(entry.array())));
+    return Replicas.lonely(config, new SplittableRandom(1), stored::open);
   }
 
   private static void appendAll(Replica replica) {

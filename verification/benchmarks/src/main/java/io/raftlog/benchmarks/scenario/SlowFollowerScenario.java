@@ -4,6 +4,7 @@ import io.raftlog.benchmarks.contender.Contender;
 import io.raftlog.benchmarks.contender.Payloads;
 import io.raftlog.benchmarks.load.AppendRun;
 import io.raftlog.spi.NodeStorage;
+import io.raftlog.trials.cluster.FaultyStorage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,13 +21,15 @@ public final class SlowFollowerScenario implements Scenario {
 
   @Override
   public List<Observation> run(Setting setting) throws Exception {
-    List<SlowStorage> slow = new ArrayList<>();
+    List<FaultyStorage> slow = new ArrayList<>();
     List<UnaryOperator<NodeStorage>> storages = new ArrayList<>();
     for (int node = 0; node < Contender.REPLICAS; node++) {
       storages.add(
           storage -> {
-            slow.add(new SlowStorage(storage));
-            return slow.get(slow.size() - 1);
+            FaultyStorage faulty = new FaultyStorage(storage);
+            faulty.delay(Duration.ZERO); // writes take the same way in both measurements
+            slow.add(faulty);
+            return faulty;
           });
     }
     try (LocalCluster cluster = new LocalCluster(setting.directory(), 1, storages);

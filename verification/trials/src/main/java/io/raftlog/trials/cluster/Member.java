@@ -20,7 +20,7 @@ public final class Member implements AutoCloseable {
   private final Map<String, String> addresses;
   private volatile Life life;
 
-  private record Life(RaftLogNode node, KillableTransport transport, KillSwitch killSwitch) {}
+  private record Life(RaftLogNode node, FaultyTransport transport, KillSwitch killSwitch) {}
 
   private Member(String id, Path directory, Map<String, String> addresses) {
     this.id = id;
@@ -42,9 +42,8 @@ public final class Member implements AutoCloseable {
 
   private Life begin() {
     KillSwitch killSwitch = new KillSwitch();
-    KillableTransport transport =
-        new KillableTransport(NettyTransport.builder().build(), killSwitch);
-    KillableStorage storage = new KillableStorage(RocksDbStorage.at(directory), killSwitch);
+    FaultyTransport transport = new FaultyTransport(NettyTransport.builder().build(), killSwitch);
+    FaultyStorage storage = new FaultyStorage(RocksDbStorage.at(directory), killSwitch);
     RaftLogNode.Builder builder = RaftLogNode.builder(id).cluster(CLUSTER_ID);
     addresses.forEach(builder::member);
     RaftLogNode node = builder.transport(transport).storage(storage).log(LOG_ID).start();

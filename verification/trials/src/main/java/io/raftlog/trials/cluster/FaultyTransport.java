@@ -2,16 +2,20 @@ package io.raftlog.trials.cluster;
 
 import io.raftlog.NodeId;
 import io.raftlog.spi.Frame;
+import io.raftlog.spi.PeerConnection;
 import io.raftlog.spi.Transport;
 import io.raftlog.spi.TransportContext;
 import io.raftlog.spi.TransportListener;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /** A transport that sends and receives nothing after its switch was flipped. */
-final class KillableTransport implements Transport {
+final class FaultyTransport implements Transport {
   private final Transport transport;
   private final KillSwitch killSwitch;
 
-  KillableTransport(Transport transport, KillSwitch killSwitch) {
+  FaultyTransport(Transport transport, KillSwitch killSwitch) {
     this.transport = transport;
     this.killSwitch = killSwitch;
   }
@@ -26,6 +30,16 @@ final class KillableTransport implements Transport {
     if (!killSwitch.isFlipped()) {
       transport.send(to, frame);
     }
+  }
+
+  @Override
+  public Optional<Executor> frameThread() {
+    return transport.frameThread();
+  }
+
+  @Override
+  public Map<NodeId, PeerConnection> connections() {
+    return transport.connections();
   }
 
   @Override

@@ -1,4 +1,4 @@
-package io.raftlog.benchmarks.scenario;
+package io.raftlog.trials.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,14 +15,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class SlowStorageTest {
+class FaultyStorageTest {
   private static final Duration DELAY = Duration.ofMillis(30);
 
   private final BlockingQueue<Long> durable = new LinkedBlockingQueue<>();
 
   @Test
   void shouldTakeLongerForEveryWriteAndKeepTheirOrder() throws InterruptedException {
-    SlowStorage storage = new SlowStorage(new MemoryStorage());
+    FaultyStorage storage = new FaultyStorage(new MemoryStorage());
     storage.open("test", new NodeId("n1"));
     LogStorage log = storage.openLog("log", new Durable());
     log.storedState();
