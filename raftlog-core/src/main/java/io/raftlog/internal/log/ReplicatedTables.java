@@ -65,7 +65,7 @@ public final class ReplicatedTables {
    *
    * @param afterRun gets the subject of each run when the run has been applied
    */
-  void feed(LogEntry entry, Consumer<Subject> afterRun) {
+  public void feed(LogEntry entry, Consumer<Subject> afterRun) {
     control(entry);
     if (!entry.holdsRecords()) {
       return;

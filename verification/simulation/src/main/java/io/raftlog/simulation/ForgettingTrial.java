@@ -4,13 +4,24 @@ import io.raftlog.internal.entry.EntryKind;
 import io.raftlog.internal.entry.EntryLayout;
 import io.raftlog.internal.entry.LogSettings;
 import io.raftlog.internal.entry.RunCursor;
-import io.raftlog.simulation.Settings.DiskSettings;
-import io.raftlog.simulation.Settings.NetworkSettings;
-import io.raftlog.simulation.Settings.RateSettings;
-import io.raftlog.simulation.Settings.ReplicaSettings;
-import io.raftlog.simulation.Settings.WorkloadSettings;
 import io.raftlog.simulation.checkers.RecordKey;
 import io.raftlog.simulation.checkers.Violation;
+import io.raftlog.simulation.clients.LogClients;
+import io.raftlog.simulation.clients.RestlessProducer;
+import io.raftlog.simulation.cluster.Cluster;
+import io.raftlog.simulation.cluster.Faults;
+import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.SeededRandom;
+import io.raftlog.simulation.cluster.Settings;
+import io.raftlog.simulation.cluster.Settings.DiskSettings;
+import io.raftlog.simulation.cluster.Settings.NetworkSettings;
+import io.raftlog.simulation.cluster.Settings.RateSettings;
+import io.raftlog.simulation.cluster.Settings.ReplicaSettings;
+import io.raftlog.simulation.cluster.Settings.WorkloadSettings;
+import io.raftlog.simulation.cluster.SimulatedNode;
+import io.raftlog.simulation.cluster.Trace;
+import io.raftlog.simulation.cluster.TrimSettings;
+import io.raftlog.simulation.cluster.World;
 import io.raftlog.simulation.invariants.CommittedLog;
 import io.raftlog.spi.StoredEntry;
 import java.io.PrintStream;
@@ -103,7 +114,8 @@ public final class ForgettingTrial implements SeededRun {
             RateSettings.draw(random.aside(1))),
         new DiskSettings(false, MILLI / 5, MILLI / 5, MILLI / 5, random.chance(0.5)),
         100,
-        new WorkloadSettings(1, 1, 1, SECOND, 32, 1, 0, 0));
+        new WorkloadSettings(1, 1, 1, SECOND, 32, 1, 0, 0),
+        TrimSettings.draw(random.aside(2)));
   }
 
   @Override
@@ -113,6 +125,7 @@ public final class ForgettingTrial implements SeededRun {
       runFaultsAndRecover();
       Map<RecordKey, List<Long>> offsets = offsets(cluster.committed(LOG));
       producers.forEach(producer -> producer.check(offsets));
+      log.checkTrims();
       world.counters.add(Simulation.CHECKED);
     } catch (Violation e) {
       violation = e;
@@ -126,6 +139,7 @@ public final class ForgettingTrial implements SeededRun {
       world.watch(node::start);
     }
     producers.forEach(RestlessProducer::start);
+    log.startTrims();
     faults.start();
     while (world.now() < seconds * SECOND) {
       world.queue.runUntil(world.now() + SECOND / 100);

@@ -4,13 +4,25 @@ import io.raftlog.LogStatus;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.simulation.checkers.RecordKey;
 import io.raftlog.simulation.checkers.Violation;
+import io.raftlog.simulation.clients.LogClients;
+import io.raftlog.simulation.clients.Probe;
+import io.raftlog.simulation.clients.ReadBack;
+import io.raftlog.simulation.cluster.Cluster;
+import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.Links;
+import io.raftlog.simulation.cluster.SeededRandom;
+import io.raftlog.simulation.cluster.SimulatedNode;
+import io.raftlog.simulation.cluster.TrimSettings;
+import io.raftlog.simulation.cluster.World;
+import io.raftlog.simulation.invariants.Invariants;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Checks liveness: repairs a majority, and leaves the other nodes as they are. Within bounded time,
  * the majority must have a leader, accept an append on each of its nodes, agree on the log, and
- * complete all calls.
+ * complete all calls. In a run that trims, the other nodes are then repaired too, and must catch
+ * up.
  */
 final class Recuperation {
   private static final String RULE = "Liveness";
@@ -72,7 +84,28 @@ final class Recuperation {
     List<ReadBack> reads = readBack();
     waitFor("the whole log", CATCH_UP_NANOS, () -> reads.stream().allMatch(ReadBack::isDone));
     waitFor("subscribers at the end", CATCH_UP_NANOS, follow());
+    if (!world.settings.trims().equals(TrimSettings.NEVER)
+        && core.size() < cluster.nodes().size()) {
+      healTheRest();
+    }
+    cluster.invariants().values().forEach(Invariants::atEnd);
     world.counters.add("liveness.checked");
+  }
+
+  private void healTheRest() {
+    core = cluster.nodes();
+    world.trace("heal", "all", core.size(), () -> "");
+    for (SimulatedNode node : core) {
+      if (node.disk().isCorrupted()) {
+        node.crash();
+        node.wipe();
+      }
+    }
+    heal();
+    waitFor("agreement of all nodes", CATCH_UP_NANOS, this::agrees);
+    List<ReadBack> reads = readBack();
+    waitFor(
+        "the log on all nodes", CATCH_UP_NANOS, () -> reads.stream().allMatch(ReadBack::isDone));
   }
 
   private long bound() {

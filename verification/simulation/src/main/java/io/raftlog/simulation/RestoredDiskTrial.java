@@ -1,11 +1,21 @@
 package io.raftlog.simulation;
 
-import io.raftlog.simulation.Settings.DiskSettings;
-import io.raftlog.simulation.Settings.NetworkSettings;
-import io.raftlog.simulation.Settings.RateSettings;
-import io.raftlog.simulation.Settings.ReplicaSettings;
-import io.raftlog.simulation.Settings.WorkloadSettings;
 import io.raftlog.simulation.checkers.Violation;
+import io.raftlog.simulation.clients.LogClients;
+import io.raftlog.simulation.cluster.Cluster;
+import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.Links;
+import io.raftlog.simulation.cluster.SeededRandom;
+import io.raftlog.simulation.cluster.Settings;
+import io.raftlog.simulation.cluster.Settings.DiskSettings;
+import io.raftlog.simulation.cluster.Settings.NetworkSettings;
+import io.raftlog.simulation.cluster.Settings.RateSettings;
+import io.raftlog.simulation.cluster.Settings.ReplicaSettings;
+import io.raftlog.simulation.cluster.Settings.WorkloadSettings;
+import io.raftlog.simulation.cluster.SimulatedDisk;
+import io.raftlog.simulation.cluster.SimulatedNode;
+import io.raftlog.simulation.cluster.Trace;
+import io.raftlog.simulation.cluster.World;
 import java.io.PrintStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,7 @@
 package io.raftlog.simulation;
 
 import io.raftlog.simulation.checkers.Violation;
+import io.raftlog.simulation.cluster.Counters;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -134,7 +135,8 @@ public final class SimulateMain {
     out.printf(
         Locale.ROOT,
         "%,d elections won, %,d truncations, %,d crashes, %,d faults; %,d appends, of which %,d"
-            + " were acknowledged, %,d as duplicates; %,d reads of %,d records%n%n",
+            + " were acknowledged, %,d as duplicates; %,d reads of %,d records; %,d trims,"
+            + " %,d snapshots, %,d restarts while restoring%n%n",
         total.of("role.LEADER"),
         total.of("log.truncations"),
         total.of("node.crashes"),
@@ -143,7 +145,10 @@ public final class SimulateMain {
         total.of("client.acknowledged"),
         total.of("client.append.DUPLICATE"),
         total.of("client.reads.local") + total.of("client.reads.linearizable"),
-        total.of("client.reads.records"));
+        total.of("client.reads.records"),
+        total.sum("log.trims."),
+        total.of("snapshot.installed"),
+        total.of("snapshot.restartsWhileRestoring"));
     total.all().forEach((what, count) -> out.printf(Locale.ROOT, "%,16d  %s%n", count, what));
     double elapsed = (System.nanoTime() - began) / 1e9;
     out.printf(

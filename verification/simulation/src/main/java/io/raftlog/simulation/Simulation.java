@@ -1,6 +1,14 @@
 package io.raftlog.simulation;
 
 import io.raftlog.simulation.checkers.Violation;
+import io.raftlog.simulation.clients.LogClients;
+import io.raftlog.simulation.cluster.Cluster;
+import io.raftlog.simulation.cluster.Faults;
+import io.raftlog.simulation.cluster.SeededRandom;
+import io.raftlog.simulation.cluster.Settings;
+import io.raftlog.simulation.cluster.SimulatedNode;
+import io.raftlog.simulation.cluster.Trace;
+import io.raftlog.simulation.cluster.World;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.raftlog.simulation;
 
 import io.raftlog.simulation.checkers.Violation;
+import io.raftlog.simulation.cluster.Counters;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,14 @@ package io.raftlog.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.simulation.clients.LogClients;
+import io.raftlog.simulation.clients.ReadBack;
+import io.raftlog.simulation.cluster.Cluster;
+import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.SeededRandom;
+import io.raftlog.simulation.cluster.SimulatedNode;
+import io.raftlog.simulation.cluster.Trace;
+import io.raftlog.simulation.cluster.World;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;

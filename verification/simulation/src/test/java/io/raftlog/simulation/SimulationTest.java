@@ -2,6 +2,8 @@ package io.raftlog.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.simulation.cluster.Counters;
+import io.raftlog.simulation.cluster.Fault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorCompletionService;

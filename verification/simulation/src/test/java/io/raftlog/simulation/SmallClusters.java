@@ -1,9 +1,10 @@
 package io.raftlog.simulation;
 
-import io.raftlog.simulation.Settings.DiskSettings;
-import io.raftlog.simulation.Settings.NetworkSettings;
-import io.raftlog.simulation.Settings.ReplicaSettings;
-import io.raftlog.simulation.Settings.WorkloadSettings;
+import io.raftlog.simulation.cluster.Settings;
+import io.raftlog.simulation.cluster.Settings.DiskSettings;
+import io.raftlog.simulation.cluster.Settings.NetworkSettings;
+import io.raftlog.simulation.cluster.Settings.ReplicaSettings;
+import io.raftlog.simulation.cluster.Settings.WorkloadSettings;
 
 /** Settings of small calm clusters, for what is scripted. */
 final class SmallClusters {

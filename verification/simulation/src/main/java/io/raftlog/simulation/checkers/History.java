@@ -10,6 +10,7 @@ public final class History {
   private final List<Append> appends = new ArrayList<>();
   private final List<Read> reads = new ArrayList<>();
   private final List<Delivery> deliveries = new ArrayList<>();
+  private final List<Gap> gaps = new ArrayList<>();
   private long time;
 
   /** Creates an empty history. */
@@ -56,6 +57,15 @@ public final class History {
   /** Records the delivery of a record to a subscriber. */
   public void delivered(String subscriber, long offset, RecordKey key) {
     deliveries.add(new Delivery(subscriber, offset, key, tick()));
+  }
+
+  /** Records that a subscriber was told of a gap; {@code toOffset} is exclusive. */
+  public void skipped(String subscriber, long fromOffset, long toOffset) {
+    gaps.add(new Gap(subscriber, fromOffset, toOffset, tick()));
+  }
+
+  List<Gap> gaps() {
+    return Collections.unmodifiableList(gaps);
   }
 
   /** All appends, in the order of the calls. */

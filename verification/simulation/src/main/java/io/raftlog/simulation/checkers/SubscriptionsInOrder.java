@@ -6,13 +6,23 @@ import java.util.Map;
 
 /**
  * Checks that every subscriber receives each record of the log once and in order, starting with its
- * first one.
+ * first one. Only records in a reported gap may be missing.
  */
 final class SubscriptionsInOrder implements HistoryChecker {
   @Override
   public void check(History history, List<RecordKey> log) {
     Map<String, Long> next = new HashMap<>();
+    List<Gap> gaps = history.gaps();
+    int reported = 0;
     for (Delivery delivery : history.deliveries()) {
+      for (; reported < gaps.size() && gaps.get(reported).time() < delivery.time(); reported++) {
+        Gap gap = gaps.get(reported);
+        Long due = next.put(gap.subscriber(), gap.toOffset());
+        Violation.unless(
+            due == null || due == gap.fromOffset(),
+            name(),
+            () -> "offset " + due + " was due: " + gap);
+      }
       long expected = next.getOrDefault(delivery.subscriber(), delivery.offset());
       Violation.unless(
           delivery.offset() == expected,

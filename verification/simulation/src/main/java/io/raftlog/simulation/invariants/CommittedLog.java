@@ -1,8 +1,18 @@
 package io.raftlog.simulation.invariants;
 
+import io.raftlog.Retention;
+import io.raftlog.internal.entry.EntryKind;
+import io.raftlog.internal.entry.EntryLayout;
+import io.raftlog.internal.entry.TrimState;
 import io.raftlog.spi.StoredEntry;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 
 /** All entries that any replica has committed so far. They must never change. */
 public final class CommittedLog {
@@ -17,10 +27,21 @@ public final class CommittedLog {
 
   private final List<Committed> entries = new ArrayList<>();
 
+  /** The state of each trim entry, by its index. */
+  private final TreeMap<Long, TrimState> trims = new TreeMap<>(Map.of(0L, TrimState.NONE));
+
+  private final Set<Long> startOffsets = new HashSet<>(Set.of(0L));
+
   CommittedLog() {}
 
   void add(Committed entry) {
     entries.add(entry);
+    ByteBuffer bytes = entry.entry().bytes().slice();
+    if (entry.entry().recordCount() == 0 && EntryLayout.header(bytes).kind() == EntryKind.TRIM) {
+      TrimState trim = TrimState.decode(bytes.position(EntryLayout.HEADER_BYTES));
+      trims.put(lastIndex(), trim);
+      startOffsets.add(trim.startOffset());
+    }
   }
 
   /** The last committed index. */
@@ -31,5 +52,25 @@ public final class CommittedLog {
   /** The committed entry at an index, from 1. */
   public Committed at(long index) {
     return entries.get((int) index - 1);
+  }
+
+  /** The state of the last trim entry up to an index. */
+  public TrimState trimAt(long index) {
+    return Objects.requireNonNull(trims.floorEntry(index)).getValue();
+  }
+
+  /** Whether the log begins at an offset, or once did. */
+  public boolean hasBegunAt(long offset) {
+    return startOffsets.contains(offset);
+  }
+
+  /** Whether a trim entry has set a retention. */
+  public boolean hasRetained(Retention retention) {
+    return trims.values().stream().anyMatch(trim -> retention.equals(trim.retention()));
+  }
+
+  /** The offset after the records up to an index. */
+  public long endOffsetAt(long index) {
+    return index == 0 ? 0 : at(index).entry().firstOffset() + at(index).entry().recordCount();
   }
 }

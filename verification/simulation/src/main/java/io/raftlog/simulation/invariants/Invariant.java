@@ -17,6 +17,9 @@ interface Invariant {
   /** Called when a replica has handed a write to its storage. */
   default void onWrite(ReplicaState replica, StorageWrite write) {}
 
+  /** Called at the end of a run. */
+  default void atEnd() {}
+
   /** The invariant's name in a report. */
   default String name() {
     return getClass().getSimpleName();

@@ -7,7 +7,7 @@ import java.util.List;
 /** Runs all invariants of one log, and collects its committed entries. */
 public final class Invariants {
   private final CommittedLog committed = new CommittedLog();
-  private final CheckpointsAgree checkpoints = new CheckpointsAgree();
+  private final CheckpointsAgree checkpoints = new CheckpointsAgree(committed);
   private final List<Invariant> all;
 
   /**
@@ -31,6 +31,7 @@ public final class Invariants {
             new LeaderCompleteness(committed),
             new AcknowledgedIsDurable(),
             new OneMembershipChange(),
+            new BeginsAtCommittedTrim(committed),
             checkpoints);
   }
 
@@ -73,5 +74,10 @@ public final class Invariants {
     for (Invariant invariant : all) {
       invariant.onWrite(replica, write);
     }
+  }
+
+  /** Runs the checks that need the whole committed log. */
+  public void atEnd() {
+    all.forEach(Invariant::atEnd);
   }
 }

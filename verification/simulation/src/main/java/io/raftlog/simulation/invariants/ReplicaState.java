@@ -3,6 +3,7 @@ package io.raftlog.simulation.invariants;
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.Role;
+import io.raftlog.internal.log.LogApplier;
 import io.raftlog.spi.StoredEntry;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,9 @@ public interface ReplicaState {
 
   /** The state of the Raft algorithm. */
   RaftCore core();
+
+  /** The tables, and the range of readable records. */
+  LogApplier applier();
 
   /**
    * The index of the last entry that was handed to the storage. After each event this is the end of

@@ -405,7 +405,61 @@ public final class Mutants {
               .and(
                   "read/ReadDeadlines.java",
                   "nowNanos - first.deadlineNanos >= 0",
-                  "nowNanos == first.deadlineNanos"));
+                  "nowNanos == first.deadlineNanos"),
+          // Trims and snapshots
+          Mutant.of(
+              "records are trimmed before their age",
+              "retention deleted data too early",
+              "trim/TrimProposer.java",
+              "logTime - retention.age().toNanos());",
+              "logTime - retention.age().toNanos() / 2);"),
+          Mutant.of(
+              "records are trimmed that a durable subscription needs",
+              "retention overtook a consumer",
+              "trim/TrimProposer.java",
+              "tables.positions().lowestPosition()",
+              "Long.MAX_VALUE"),
+          Mutant.of(
+              "a snapshot's tables are used at an earlier index",
+              "a snapshot's state and index did not match",
+              "log/LogApplier.java",
+              "appliedIndex == awaited.appliedIndex()",
+              "appliedIndex >= awaited.appliedIndex() - 1"),
+          Mutant.of(
+                  "half of a snapshot is installed",
+                  "an incomplete snapshot was loaded",
+                  "trim/SnapshotReceiver.java",
+                  "|| bytes.hasRemaining() ||",
+                  "|| bytes.remaining() > bytes.position() ||")
+              .and(
+                  "trim/SnapshotReceiver.java",
+                  "bytes.duplicate().flip()",
+                  "bytes.duplicate().clear()")
+              .and(
+                  "log/Checkpoint.java",
+                  "if (from.getInt() != crc(from.duplicate().position(0))) {",
+                  "if (from.getInt() != crc(from.duplicate().position(0)) && from.getLong(from.limit() - 8) != 0) {")
+              .andIsSlow(),
+          Mutant.of(
+              "the positions of durable subscriptions are lost in a snapshot",
+              "a snapshot lacked part of the state",
+              "log/ReplicatedTables.java",
+              "positions = snapshot.positions;",
+              ""),
+          Mutant.of(
+              "the term before the log's beginning is forgotten",
+              "the last included term was lost in a compaction",
+              "log/Marks.java",
+              "baseTerm = term;",
+              "baseTerm = 1;"),
+          Mutant.of(
+                  "appends are sent again after skipped entries",
+                  "a proposal that a snapshot covered was retried",
+                  "trim/SnapshotReceiver.java",
+                  "pending.entriesSkipped();",
+                  "")
+              .andForgets()
+              .andIsSlow());
 
   private Mutants() {}
 }

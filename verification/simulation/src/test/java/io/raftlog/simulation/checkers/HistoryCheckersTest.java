@@ -122,6 +122,17 @@ class HistoryCheckersTest {
   }
 
   @Test
+  void shouldCatchAGapThatIsReportedTooShort() {
+    append("n1", A0, 0);
+    append("n1", B0, 1);
+    append("n1", A1, 2);
+    history.skipped("s", 0, 1);
+    history.delivered("s", 2, A1);
+
+    catches("SubscriptionsInOrder", List.of(A0, B0, A1));
+  }
+
+  @Test
   void shouldCatchTheDeliveryOfSomethingElse() {
     append("n1", A0, 0);
     history.delivered("s", 0, B0);

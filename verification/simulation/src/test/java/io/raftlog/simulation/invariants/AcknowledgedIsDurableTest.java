@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.log.LogApplier;
 import io.raftlog.internal.message.AppendResponse;
 import io.raftlog.internal.message.Envelope;
 import io.raftlog.simulation.checkers.Violation;
@@ -125,6 +126,11 @@ class AcknowledgedIsDurableTest {
     @Override
     public UUID incarnation() {
       return ID;
+    }
+
+    @Override
+    public LogApplier applier() {
+      throw new UnsupportedOperationException();
     }
 
     @Override

@@ -1,0 +1,203 @@
+package io.raftlog.simulation.cluster;
+
+import io.raftlog.NodeId;
+import io.raftlog.NodeStartException;
+import io.raftlog.internal.entry.Member;
+import io.raftlog.simulation.checkers.Violation;
+import io.raftlog.simulation.invariants.Invariants;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Simulates a machine: a disk, a clock, and a process that can be killed, paused and restarted. */
+public final class SimulatedNode {
+
+  private final World world;
+  private final int number;
+  private final NodeId id;
+  private final List<NodeId> members;
+  private final SimulatedClock clock;
+  private final SeededRandom random;
+  private final Map<String, Invariants> invariants;
+  private SimulatedDisk disk;
+  private final List<SimulatedDisk> replacedDisks = new ArrayList<>();
+  private @Nullable SimulatedNetwork network;
+  private @Nullable Life life;
+  private int lives;
+  private boolean paused;
+  private boolean refused;
+  private Consumer<Life> afterClose = closed -> {};
+
+  SimulatedNode(World world, int number, List<NodeId> members, Map<String, Invariants> invariants) {
+    this.world = world;
+    this.number = number;
+    this.members = members;
+    this.id = members.get(number);
+    this.invariants = invariants;
+    this.random = world.newRandom();
+    long drift = world.settings.clockDriftPpm();
+    this.clock =
+        new SimulatedClock(
+            world.queue,
+            random.chance(0.2)
+                ? Long.MAX_VALUE - random.nextLong(60_000_000_000L)
+                : random.nextLong(),
+            drift == 0 ? 0 : random.between(-drift, drift));
+    this.disk = new SimulatedDisk(world, id.value());
+  }
+
+  void connect(SimulatedNetwork to) {
+    network = to;
+  }
+
+  /** Sets the listener that is called after a process was closed regularly. */
+  public void afterClose(Consumer<Life> listener) {
+    afterClose = listener;
+  }
+
+  List<NodeId> members() {
+    return members;
+  }
+
+  public Map<String, Invariants> invariants() {
+    return invariants;
+  }
+
+  public @Nullable SimulatedNetwork network() {
+    return network;
+  }
+
+  World world() {
+    return world;
+  }
+
+  public int number() {
+    return number;
+  }
+
+  public NodeId id() {
+    return id;
+  }
+
+  public SimulatedDisk disk() {
+    return disk;
+  }
+
+  SimulatedClock clock() {
+    return clock;
+  }
+
+  /** The running process, or null. */
+  public @Nullable Life life() {
+    return life;
+  }
+
+  public boolean isPaused() {
+    return paused;
+  }
+
+  /**
+   * Starts the process if it is not running. It may refuse to start, because of the data on its
+   * disk.
+   */
+  public void start() {
+    if (life != null) {
+      return;
+    }
+    paused = false;
+    refused = false;
+    lives++;
+    Life started = new Life(world, this, lives);
+    life = started;
+    world.trace("start", id.value(), lives, () -> "life " + lives);
+    try {
+      started.open();
+      Violation.unless(
+          !disk.mustRefuse(), "RefusesCorruption", () -> id + " started from a corrupted disk");
+    } catch (NodeStartException e) {
+      life = null;
+      refused = true;
+      started.end();
+      disk.crash();
+      world.counters.add("node.refusedStart");
+      world.trace("refuses", id.value(), lives, () -> String.valueOf(e.getMessage()));
+      Violation.unless(disk.isDamaged(), "StartsAfterCrash", () -> id + ": " + e.getMessage());
+    }
+  }
+
+  /** Whether the last start was refused, because the data on the disk is corrupted. */
+  public boolean hasRefusedToStart() {
+    return refused;
+  }
+
+  /** Simulates a power failure. The other nodes do not notice that their connections broke. */
+  public void vanish() {
+    SimulatedNetwork connected = network;
+    network = null;
+    crash();
+    network = connected;
+  }
+
+  /** Simulates a power failure. The other nodes may notice that their connections broke. */
+  public void crash() {
+    if (life != null) {
+      life.end();
+      life = null;
+      world.counters.add("node.crashes");
+      world.trace("crash", id.value(), lives, () -> "");
+      if (network != null) {
+        network.disconnected(this);
+      }
+    }
+    disk.crash();
+  }
+
+  /** Replaces the disk by an empty one. The process must be down. */
+  public void wipe() {
+    world.trace("wipe", id.value(), lives, () -> "");
+    replacedDisks.add(disk);
+    disk = new SimulatedDisk(world, id.value());
+    refused = false;
+  }
+
+  /** Replaces the disk by an older snapshot of it. The process must be down. */
+  public void restore(SimulatedDisk snapshot) {
+    world.trace("restore", id.value(), lives, () -> "");
+    replacedDisks.add(disk);
+    disk = snapshot;
+  }
+
+  /** Pauses or resumes the process. Its clocks continue meanwhile. */
+  public void pause(boolean pauses) {
+    paused = pauses;
+    world.trace(pauses ? "pause" : "resume", id.value(), lives, () -> "");
+    if (!pauses && life != null) {
+      life.wakeUp();
+    }
+  }
+
+  /** Called by a process that was closed regularly. */
+  public void closed(Life closed) {
+    disk.close();
+    life = null;
+    world.trace("closed", id.value(), lives, () -> "");
+    afterClose.accept(closed);
+  }
+
+  /**
+   * Whether the disk with the member's incarnation durably holds an entry and all before it. For a
+   * disk that was replaced, its content at that time counts, because an acknowledgement sent before
+   * may still be in flight.
+   */
+  boolean durablyHolds(Member member, String logId, long index, long hash) {
+    return holds(disk, member, logId, index, hash)
+        || replacedDisks.stream().anyMatch(old -> holds(old, member, logId, index, hash));
+  }
+
+  private static boolean holds(
+      SimulatedDisk of, Member member, String logId, long index, long hash) {
+    return of.incarnation().equals(member.incarnation()) && of.durable(logId).holds(index, hash);
+  }
+}

@@ -1,0 +1,142 @@
+package io.raftlog.simulation.cluster;
+
+import io.raftlog.internal.message.Envelope;
+import io.raftlog.simulation.checkers.Violation;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * State that all parts of a run share: settings, event queue, counters, trace, and the first
+ * violation. Owned by the run's thread.
+ */
+public final class World {
+  public final Settings settings;
+  public final EventQueue queue = new EventQueue();
+  public final Counters counters = new Counters();
+  public final Trace trace;
+  private final SeededRandom seeds;
+  private @Nullable Violation violation;
+  private @Nullable Milestone milestone;
+  private Consumer<Envelope> snapshotListener = firstPart -> {};
+
+  /**
+   * The largest difference between two election timeouts; 0 to let the replicas draw them as usual.
+   */
+  private long electionSpreadNanos;
+
+  public World(Settings settings, SeededRandom seeds, Trace trace) {
+    this.settings = settings;
+    this.seeds = seeds;
+    this.trace = trace;
+  }
+
+  /**
+   * Creates a generator without changing what other parts draw. So a part can be added to the
+   * simulator, and old seeds still give the same runs.
+   */
+  public SeededRandom randomAside(long salt) {
+    return seeds.aside(salt);
+  }
+
+  /** Creates an independent generator for a part of the run. */
+  public SeededRandom newRandom() {
+    return seeds.fork();
+  }
+
+  /**
+   * Runs an action once, when the next vote becomes durable or the next leader is elected, on any
+   * node.
+   */
+  void atNextMilestone(Milestone action) {
+    milestone = action;
+  }
+
+  /** Called when a node's vote has become durable, or when the node was elected. */
+  void reachedMilestone(String node, boolean leads) {
+    Milestone action = milestone;
+    milestone = null;
+    if (action != null) {
+      action.reached(node, leads);
+    }
+  }
+
+  void onSnapshot(Consumer<Envelope> listener) {
+    snapshotListener = listener;
+  }
+
+  /** Called when the first part of a snapshot arrives. */
+  void snapshotBegins(Envelope firstPart) {
+    counters.add("snapshot.begun");
+    snapshotListener.accept(firstPart);
+  }
+
+  /** An action for when a node's vote has become durable, or when the node was elected. */
+  interface Milestone {
+    void reached(String node, boolean leads);
+  }
+
+  /**
+   * Limits how far election timeouts are above the shortest one. Only for the measurement of
+   * elections.
+   */
+  public void spreadElections(long nanos) {
+    electionSpreadNanos = nanos;
+  }
+
+  /** Creates the generator from which a replica draws its timeouts. */
+  RandomGenerator newReplicaRandom() {
+    SeededRandom random = newRandom();
+    return electionSpreadNanos == 0 ? random : new NarrowRandom(random, electionSpreadNanos);
+  }
+
+  private record NarrowRandom(SeededRandom random, long spread) implements RandomGenerator {
+    @Override
+    public long nextLong() {
+      return random.nextLong();
+    }
+
+    @Override
+    public long nextLong(long bound) {
+      return random.nextLong(Math.min(bound, spread));
+    }
+  }
+
+  /**
+   * Runs an action, and records a violation or an exception that it throws. If it were thrown on,
+   * the calling production code could catch it.
+   */
+  public void watch(Runnable action) {
+    try {
+      action.run();
+    } catch (Violation e) {
+      report(e);
+    } catch (RuntimeException e) {
+      Violation wrapped = new Violation("Unexpected", e.toString());
+      wrapped.initCause(e);
+      report(wrapped);
+    }
+  }
+
+  public void report(Violation seen) {
+    if (violation == null) {
+      violation = seen;
+    }
+  }
+
+  /** Throws the first violation, if there was one, to end the run. */
+  public void check() {
+    if (violation != null) {
+      throw violation;
+    }
+  }
+
+  public long now() {
+    return queue.nowNanos();
+  }
+
+  public void trace(
+      String what, String where, long number, java.util.function.Supplier<String> detail) {
+    trace.add(queue.nowNanos(), what, where, number, detail);
+  }
+}
