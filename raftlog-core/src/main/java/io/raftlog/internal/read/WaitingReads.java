@@ -123,7 +123,8 @@ public final class WaitingReads {
    */
   public void settle() {
     CommittedRange view = applier.view();
-    int told = rounds.settle(applier.appliedIndex(), view);
+    // Callers use the tables after a confirmation, and those are outdated during a restore.
+    int told = applier.isRestoring() ? 0 : rounds.settle(applier.appliedIndex(), view);
     while (!byAwaitedEnd.isEmpty() && byAwaitedEnd.firstKey() <= view.endOffset()) {
       Map.Entry<Long, ReadGroup> reached = byAwaitedEnd.pollFirstEntry();
       told += reached.getValue().size();

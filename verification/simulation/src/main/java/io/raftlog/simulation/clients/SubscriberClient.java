@@ -1,5 +1,6 @@
 package io.raftlog.simulation.clients;
 
+import io.raftlog.Subscription;
 import io.raftlog.CorruptedLogException;
 import io.raftlog.LogFailedException;
 import io.raftlog.LogRecord;

@@ -26,7 +26,7 @@ public final class Links {
   }
 
   /** Ends {@link #starve} for all nodes. */
-  void feedAll() {
+  public void feedAll() {
     java.util.Arrays.fill(starved, false);
   }
 
