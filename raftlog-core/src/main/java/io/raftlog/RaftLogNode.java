@@ -4,7 +4,9 @@ import io.raftlog.internal.node.Node;
 import io.raftlog.internal.node.NodeConfig;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.Transport;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,6 +63,10 @@ public final class RaftLogNode implements AutoCloseable {
           "log \"" + logId + "\" is not configured on node " + node.id());
     }
     return log;
+  }
+
+  LogBackup export(String logId, Path file) throws IOException {
+    return node.export(log(logId).id(), file);
   }
 
   /**
@@ -322,21 +328,8 @@ public final class RaftLogNode implements AutoCloseable {
                 + NodeConfig.MAX_MEMBERS
                 + " are possible; three or five are usual");
       }
-      for (String logId : logs.keySet()) {
-        if (!LOG_ID.matcher(logId).matches()) {
-          found.add(
-              "log id must be 1 to 64 letters, digits, '.', '_' or '-', but is \"" + logId + "\"");
-        }
-      }
       String cluster = clusterId == null ? "" : clusterId;
-      if (cluster.isBlank()
-          || cluster.length() > MAX_CLUSTER_ID_LENGTH
-          || !StandardCharsets.UTF_8.newEncoder().canEncode(cluster)) {
-        found.add(
-            "cluster(...) must name the cluster with 1 to 64 Unicode characters, is \""
-                + cluster
-                + "\"");
-      }
+      findBadNames(cluster, logs.keySet(), found);
       if (logs.isEmpty()) {
         found.add("log(...) must name at least one log");
       }
@@ -353,6 +346,32 @@ public final class RaftLogNode implements AutoCloseable {
       }
       return new NodeConfig(
           id, cluster, checkedMembers, givenTransport, givenStorage, logs, callbacks);
+    }
+
+    /** Checks names that reach a storage without a builder. */
+    static void checkNames(String cluster, String logId) {
+      List<String> found = new ArrayList<>();
+      findBadNames(cluster, List.of(logId), found);
+      if (!found.isEmpty()) {
+        throw new IllegalArgumentException(String.join("; ", found));
+      }
+    }
+
+    private static void findBadNames(String cluster, Iterable<String> logIds, List<String> found) {
+      for (String logId : logIds) {
+        if (!LOG_ID.matcher(logId).matches()) {
+          found.add(
+              "log id must be 1 to 64 letters, digits, '.', '_' or '-', but is \"" + logId + "\"");
+        }
+      }
+      if (cluster.isBlank()
+          || cluster.length() > MAX_CLUSTER_ID_LENGTH
+          || !StandardCharsets.UTF_8.newEncoder().canEncode(cluster)) {
+        found.add(
+            "cluster(...) must name the cluster with 1 to 64 Unicode characters, is \""
+                + cluster
+                + "\"");
+      }
     }
 
     private static @Nullable NodeId nodeId(String value, List<String> faults) {

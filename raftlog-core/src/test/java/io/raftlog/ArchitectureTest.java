@@ -50,6 +50,7 @@ class ArchitectureTest {
   private static final String MEMORY = API + ".memory";
   private static final String INTERNAL = API + ".internal.";
   private static final String APPEND = INTERNAL + "append";
+  private static final String BACKUP = INTERNAL + "backup";
   private static final String CORE = INTERNAL + "core";
   private static final String CORE_STATE = CORE + ".state";
   private static final String ENTRY = INTERNAL + "entry";
@@ -71,7 +72,7 @@ class ArchitectureTest {
   /** As the package-info files say: for each package the others, or single classes of others. */
   private static final Map<String, Set<String>> ALLOWED =
       Map.ofEntries(
-          Map.entry(API, Set.of(SPI, NODE)),
+          Map.entry(API, Set.of(SPI, NODE, BACKUP)),
           Map.entry(SPI, Set.of(API)),
           Map.entry(MEMORY, Set.of(API, SPI)),
           // What an application appends is encoded in one place.
@@ -109,6 +110,7 @@ class ArchitectureTest {
           Map.entry(
               TRIM,
               Set.of(API, SPI, ENTRY, MESSAGE, POSITION, CORE_STATE, CORE, PORT, LOG, APPEND)),
+          Map.entry(BACKUP, Set.of(API, SPI, ENTRY, LOG, TRIM)),
           Map.entry(SUBSCRIPTION, Set.of(API)),
           Map.entry(
               NODE,
@@ -126,6 +128,7 @@ class ArchitectureTest {
                   READ,
                   TRIM,
                   REPLICA,
+                  BACKUP,
                   SUBSCRIPTION)));
 
   private static final String[] EXPORTED = {API, SPI, MEMORY};

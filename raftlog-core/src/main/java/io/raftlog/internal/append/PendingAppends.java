@@ -392,11 +392,11 @@ public final class PendingAppends implements CommitListener {
   }
 
   /** Fails the appends whose deadline has passed. */
-  public void expire(long nowNanos) {
+  public void expire(long nowNanos, boolean isFormed) {
     for (PendingAppend expired = order.first();
         expired != null && nowNanos - expired.deadlineNanos >= 0;
         expired = order.first()) {
-      endWithout(expired, failures.expired(expired, appliedIndex > 0));
+      endWithout(expired, failures.expired(expired, isFormed));
       settle(expired.subject);
     }
   }

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Runs elections: pre-votes and votes (§5.2, §5.4.1, thesis §9.6). Owned by the loop thread.
  *
  * <p>A log is formed by its first election. That one needs the votes of all configured members,
- * each with an empty storage. Later elections need a majority of the voters.
+ * each with an empty storage, or each with the same imported file. Later elections need a majority
+ * of the voters.
  */
 final class Elections {
   private final RaftState state;

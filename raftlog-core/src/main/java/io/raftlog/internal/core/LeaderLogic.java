@@ -123,7 +123,8 @@ final class LeaderLogic {
    * refuse every other one for ever.
    */
   private boolean isForming() {
-    return formation != null && state.writes.durableIndex() < Math.max(1, leader.firstIndex);
+    long first = leader.firstIndex;
+    return formation != null && (first == 0 || state.writes.durableIndex() < first);
   }
 
   private boolean sendEntries(FollowerProgress p, long nowNanos) {

@@ -46,11 +46,20 @@ final class PeerRecognition {
     return state.hardState().isFormed() ? Standing.AWAITING_READMISSION : Standing.UNFORMED;
   }
 
-  /** Whether the sender belongs to another formation of the log. */
+  /**
+   * Whether the sender belongs to another formation of the log, or has imported another file. An
+   * empty replica may join any formed log, but does not help to form an imported one.
+   */
   boolean isForeign(Envelope envelope) {
-    return isFormed(envelope)
-        && state.hardState().isFormed()
-        && !envelope.formation().equals(state.hardState().formation());
+    UUID own = state.hardState().formation();
+    UUID other = envelope.formation();
+    if (Envelope.isFormed(own) && Envelope.isFormed(other)) {
+      return !own.equals(other);
+    }
+    boolean emptyJoins =
+        (own.equals(Envelope.UNFORMED) && Envelope.isFormed(other))
+            || (other.equals(Envelope.UNFORMED) && Envelope.isFormed(own));
+    return !emptyJoins && own.getMostSignificantBits() != other.getMostSignificantBits();
   }
 
   /**
@@ -73,7 +82,7 @@ final class PeerRecognition {
   }
 
   static boolean isFormed(Envelope envelope) {
-    return !envelope.formation().equals(Envelope.UNFORMED);
+    return Envelope.isFormed(envelope.formation());
   }
 
   /**

@@ -6,7 +6,6 @@ import io.raftlog.internal.core.state.EntryLog;
 import io.raftlog.internal.core.state.HardState;
 import io.raftlog.internal.core.state.Invariants;
 import io.raftlog.internal.core.state.Recovered;
-import java.util.UUID;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -87,7 +86,7 @@ final class RaftState {
 
   void becomeLeader(VoteTally tally, long nowNanos) {
     if (log.membership() == null) {
-      setHardState(hardState.formedAs(new UUID(random.nextLong(), random.nextLong())));
+      setHardState(hardState.formedAnew(random.nextLong(), random.nextLong()));
     }
     setRole(new Leader(this, tally, nowNanos));
   }

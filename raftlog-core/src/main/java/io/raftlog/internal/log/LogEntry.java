@@ -102,7 +102,7 @@ public final class LogEntry {
     return bytes;
   }
 
-  StoredEntry stored() {
+  public StoredEntry stored() {
     return new StoredEntry(
         header.index(), header.term(), header.firstOffset(), header.recordCount(), bytes);
   }

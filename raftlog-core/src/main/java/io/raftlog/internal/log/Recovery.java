@@ -51,6 +51,7 @@ public record Recovery(
     String logId = config.logId();
     try {
       StoredState stored = storage.storedState();
+      ImportState.checkComplete(logId, stored);
       Recovery recovery = read(stored, storage);
       if (stored.firstIndex() < recovery.core().firstIndex()) {
         log.warn("has a storage that ignores StorageWrite.trimBefore: trimming frees no space");

@@ -146,7 +146,8 @@ public final class ReplicaLogger {
           LOG.error(
               "node={} log={} peer={}: belongs to another formation of this cluster and is ignored;"
                   + " one of the two has old or foreign data: stop that one, and start it with its"
-                  + " own directory or an empty one",
+                  + " own directory or an empty one. To form an imported log, import the same file"
+                  + " for every member",
               node,
               logId,
               notice.peer());

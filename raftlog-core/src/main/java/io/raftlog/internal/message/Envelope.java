@@ -10,7 +10,7 @@ import java.util.UUID;
  *
  * @param from the sender
  * @param to the receiver
- * @param formation the formation that the sender belongs to, {@link #UNFORMED} if none yet
+ * @param formation the formation that the sender belongs to, see {@link #isFormed(UUID)}
  * @param fromIncarnation the sender's incarnation
  * @param toIncarnation the receiver's incarnation. In a response to a vote or pre-vote request, it
  *     is the one that sent the request. In an append request, it is the one that the leader last
@@ -59,5 +59,13 @@ public record Envelope(
   public Envelope with(DiskReport report) {
     return new Envelope(
         from, to, formation, fromIncarnation, toIncarnation, message, featureLevel, report);
+  }
+
+  /**
+   * Whether the id is that of a formed log. Until then its lower half is 0. Its upper half is then
+   * the origin of an imported log, which identifies the file, and otherwise 0 too.
+   */
+  public static boolean isFormed(UUID formation) {
+    return formation.getLeastSignificantBits() != 0;
   }
 }

@@ -1,11 +1,13 @@
 package io.raftlog.internal.node;
 
+import io.raftlog.LogBackup;
 import io.raftlog.LogOptions;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.NodeStartException;
 import io.raftlog.RaftLog;
+import io.raftlog.internal.backup.LogExport;
 import io.raftlog.internal.core.state.CoreConfig;
 import io.raftlog.internal.entry.LogSettings;
 import io.raftlog.internal.log.Journal;
@@ -19,11 +21,14 @@ import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageException;
 import io.raftlog.spi.TransportContext;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -264,6 +269,17 @@ public final class Node {
   /** One of the node's logs, or null if no such log was configured. */
   public @Nullable RaftLog log(String logId) {
     return logs.get(logId);
+  }
+
+  /** Exports a configured log on the calling thread; see {@link LogBackup#export}. */
+  public LogBackup export(String logId, Path file) throws IOException {
+    NonBlockingThread.checkMayWait();
+    Replica replica = Objects.requireNonNull(replicas.get(logId));
+    return LogExport.ofRunning(
+        replica.trims().holds(),
+        () -> !closed.get() && replica.status().failure().isEmpty(),
+        logId,
+        file);
   }
 
   public Stream<LogStatus> statuses() {

@@ -109,7 +109,7 @@ public final class WaitingReads {
     for (WaitingRead read = due.pollDue(nowNanos); read != null; read = due.pollDue(nowNanos)) {
       leave(read);
       if (read.needsConfirmation()) {
-        completions.fail(read.future, failures.notConfirmed(applier.appliedIndex() > 0));
+        completions.fail(read.future, failures.notConfirmed(applier.membership() != null));
       } else {
         completions.complete(read.future, applier.view());
       }

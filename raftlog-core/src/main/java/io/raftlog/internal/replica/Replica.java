@@ -256,7 +256,7 @@ public final class Replica {
     core.tick(nowNanos);
     applier.applyTo(core.commitIndex(), pending);
     Admission admission = leadership.refresh(pending);
-    pending.expire(nowNanos);
+    pending.expire(nowNanos, applier.membership() != null);
     trimming.propose(admission, nowNanos);
     dispatcher.dispatch(admission, nowNanos);
     disks.work(admission, nowNanos);

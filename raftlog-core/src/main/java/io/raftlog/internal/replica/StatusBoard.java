@@ -122,7 +122,7 @@ final class StatusBoard {
    */
   private LogStatus snapshot(long nowNanos) {
     CommittedRange view = applier.view();
-    boolean formed = applier.appliedIndex() > 0;
+    boolean formed = applier.membership() != null;
     Role role = core.role();
     LogStatus.Role shown =
         switch (role.kind()) {

@@ -27,6 +27,7 @@ final class Checkpoints {
   private final ReplicaParts parts;
   private final RaftCore core;
   private final LogApplier applier;
+  private final Holds holds;
 
   /** {@link LogApplier#appliedBytes} at the last checkpoint. */
   private long writtenBytes;
@@ -34,7 +35,8 @@ final class Checkpoints {
   private long writtenNanos;
   private long checkedNanos;
 
-  Checkpoints(ReplicaParts parts, long nowNanos) {
+  Checkpoints(ReplicaParts parts, Holds holds, long nowNanos) {
+    this.holds = holds;
     this.parts = parts;
     this.core = parts.core();
     this.applier = parts.applier();
@@ -90,6 +92,7 @@ final class Checkpoints {
    */
   private Mark nextBase(long nowNanos) {
     Marks marks = applier.marks();
+    Mark exported = marks.floor(Mark::index, holds.deletableIndex(nowNanos));
     long startOffset = applier.tables().trim().startOffset();
     if (startOffset == 0) {
       return marks.base();
@@ -105,6 +108,6 @@ final class Checkpoints {
         }
       }
     }
-    return base;
+    return exported.index() < base.index() ? exported : base;
   }
 }

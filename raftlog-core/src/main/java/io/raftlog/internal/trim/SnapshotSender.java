@@ -51,7 +51,8 @@ final class SnapshotSender {
   }
 
   void work(long nowNanos) {
-    if (core.baseIndex() == 0) {
+    // An imported log has no membership for a snapshot until its formation is committed.
+    if (core.baseIndex() == 0 || parts.applier().membership() == null) {
       return;
     }
     for (NodeId member : core.config().members()) {

@@ -40,6 +40,7 @@ public final class TrimCalls {
   }
 
   private final ReplicaParts parts;
+  private final Holds holds;
   private final TrimProposer proposer;
   private final Completions completions;
   private final Queue<Call> calls = new LinkedBlockingQueue<>(MAX_CALLS);
@@ -54,6 +55,12 @@ public final class TrimCalls {
     this.parts = parts;
     this.proposer = proposer;
     this.completions = completions;
+    this.holds = new Holds(parts);
+  }
+
+  /** Accepts calls that delay the deletion of trimmed entries; any thread. */
+  public Holds holds() {
+    return holds;
   }
 
   /** Trims before a committed offset; the result is the start offset. */

@@ -30,7 +30,7 @@ public final class Trimming {
       long nowNanos) {
     proposer = new TrimProposer(parts, nowNanos);
     calls = new TrimCalls(parts, proposer, completions);
-    checkpoints = new Checkpoints(parts, nowNanos);
+    checkpoints = new Checkpoints(parts, calls.holds(), nowNanos);
     measurement = new LogMeasurement(parts, catchUpReads, nowNanos);
     sender = new SnapshotSender(parts);
     receiver = new SnapshotReceiver(parts, pending);

@@ -310,7 +310,7 @@ class PendingAppendsTest {
     CompletableFuture<AppendResult> never = append(P, 1, "z", 30);
     CompletableFuture<AppendResult> later = append(P, 2, "z", 31);
     // when
-    pending.expire(30);
+    pending.expire(30, true);
     // then
     assertThat(failure(handed)).isInstanceOf(AppendOutcomeUnknownException.class);
     assertThat(outcomes(found)).containsExactly(Outcome.APPENDED);
@@ -323,7 +323,7 @@ class PendingAppendsTest {
   void shouldCallADuplicateWhatOthersCommittedBeforeItWasSent() {
     CompletableFuture<AppendResult> append = append(P, 0, "x", 10);
     commit(P, 0, "x");
-    pending.expire(10);
+    pending.expire(10, true);
     assertThat(outcomes(append)).containsExactly(Outcome.DUPLICATE);
   }
 

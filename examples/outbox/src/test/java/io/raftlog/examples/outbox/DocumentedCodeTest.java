@@ -2,6 +2,7 @@ package io.raftlog.examples.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.LogBackup;
 import io.raftlog.Message;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
@@ -50,7 +51,8 @@ class DocumentedCodeTest {
 
   /** Of these, what one begins with and what makes another one of one. */
   private static final List<Class<?>> VALUES =
-      List.of(ReadOptions.class, SubscribeOptions.class, StartAt.class, Message.class);
+      List.of(
+          LogBackup.class, ReadOptions.class, SubscribeOptions.class, StartAt.class, Message.class);
 
   @Test
   void shouldRunTheProgramInTheReadmeTwice(@TempDir Path directory) throws Exception {

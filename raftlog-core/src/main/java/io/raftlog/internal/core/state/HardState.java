@@ -11,14 +11,27 @@ import org.jspecify.annotations.Nullable;
  * @param term the latest term that the replica has seen
  * @param votedFor the candidate that got the replica's vote in that term, or null
  * @param formation the random id that the log got in its first election, {@link Envelope#UNFORMED}
- *     if the replica does not know of one yet
+ *     if the replica does not know of one yet; but see {@link #imported}
  */
 public record HardState(long term, @Nullable NodeId votedFor, UUID formation) {
   /** The hard state of a replica whose storage is empty. */
   public static final HardState EMPTY = new HardState(0, null, Envelope.UNFORMED);
 
+  /** The hard state of an imported log, which is not formed yet. The origin identifies the file. */
+  public static HardState imported(long term, long origin) {
+    return new HardState(term, null, new UUID(origin == 0 ? 1 : origin, 0));
+  }
+
   public boolean isFormed() {
-    return !formation.equals(Envelope.UNFORMED);
+    return Envelope.isFormed(formation);
+  }
+
+  /**
+   * Forms the log under an id of two random halves. An imported log keeps its origin as the upper.
+   */
+  public HardState formedAnew(long upper, long lower) {
+    long origin = formation.getMostSignificantBits();
+    return formedAs(new UUID(origin == 0 ? upper : origin, lower == 0 ? 1 : lower));
   }
 
   public HardState inTerm(long newTerm) {

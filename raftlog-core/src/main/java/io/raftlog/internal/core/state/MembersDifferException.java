@@ -20,7 +20,7 @@ public final class MembersDifferException extends IllegalStateException {
             + ", but this node is configured with "
             + configured
             + "; configure the same members. Members cannot be added or removed: to change them,"
-            + " start another log and copy the records");
+            + " export the log with LogBackup, and import it into a new cluster");
   }
 
   /**

@@ -70,7 +70,7 @@ public final class Mutants {
                   "a formation is sent before it is durable",
                   "messages before the log was open",
                   "core/LeaderLogic.java",
-                  "return formation != null && state.writes.durableIndex() < Math.max(1, leader.firstIndex);",
+                  "return formation != null && (first == 0 || state.writes.durableIndex() < first);",
                   "return false;")
               .andIsSlow(),
           Mutant.of(

@@ -1,0 +1,111 @@
+package io.raftlog;
+
+import io.raftlog.internal.backup.LogExport;
+import io.raftlog.internal.backup.LogImport;
+import io.raftlog.spi.NodeStorage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+
+/**
+ * Describes a file that holds one log: records with their offsets and timestamps, producers,
+ * positions of subscriptions, the start offset and the stored retention. The static methods write,
+ * check and import such a file. They block the calling thread, log their progress, and fail with an
+ * {@link IOException} when the thread is interrupted.
+ *
+ * @param logId the log's name
+ * @param startOffset the first retained record
+ * @param committedOffset the records before this offset are known to have been committed
+ * @param endOffset the offset after the last record; later records of the log are not in the file
+ * @param lastTerm the Raft term of the last entry. Of two files of one cluster's log, the one with
+ *     the higher term is newer
+ * @param lastIndex the Raft index of the last entry; decides between files with equal terms
+ * @param lastTimestamp the leader's clock at the last entry
+ * @param checksum identifies the file: SHA-256 of all bytes but the last 32, in hexadecimal
+ */
+public record LogBackup(
+    String logId,
+    long startOffset,
+    long committedOffset,
+    long endOffset,
+    long lastTerm,
+    long lastIndex,
+    Instant lastTimestamp,
+    String checksum) {
+
+  /**
+   * Exports what a running node knows to be committed at the time of the call. Needs no leader.
+   * Appends and trims continue, but this node deletes no entry that the export still needs.
+   *
+   * @param node any member
+   * @param logId one of its logs
+   * @param file must not exist; appears only when it is complete and durable
+   * @return what the file holds
+   * @throws IOException when the file cannot be written, or the node cannot provide the whole log
+   * @throws IllegalArgumentException when the node has no such log
+   * @throws IllegalStateException on a thread that must not block, such as the callback thread
+   */
+  public static LogBackup export(RaftLogNode node, String logId, Path file) throws IOException {
+    return node.export(logId, file);
+  }
+
+  /**
+   * Exports all that a stopped node has stored of a log. That includes records that the node does
+   * not know to be committed, since they may have been acknowledged. The stored log is not changed.
+   *
+   * @param storage the node's storage, not yet opened; this method opens and closes it
+   * @param clusterId the cluster that the storage belongs to
+   * @param nodeId the node that the storage belongs to
+   * @param logId the log
+   * @param file must not exist; appears only when it is complete and durable
+   * @return what the file holds
+   * @throws IOException when the file cannot be written, or the stored log is missing or damaged
+   * @throws NodeStartException when the storage refuses to open, as while its node runs
+   */
+  public static LogBackup exportStopped(
+      NodeStorage storage, String clusterId, String nodeId, String logId, Path file)
+      throws IOException {
+    RaftLogNode.Builder.checkNames(clusterId, logId);
+    storage.open(clusterId, new NodeId(nodeId));
+    try (storage) {
+      return LogExport.ofStopped(storage, logId, file);
+    }
+  }
+
+  /**
+   * Reads and checks a whole file.
+   *
+   * @param file an exported log
+   * @return what the file holds
+   * @throws IOException when the file is unreadable, cut off, damaged, or of a newer format
+   */
+  public static LogBackup verify(Path file) throws IOException {
+    return LogImport.verify(file);
+  }
+
+  /**
+   * Stores a file's log durably for one member of a new cluster, whose name, node ids and size may
+   * differ from the old ones. Import the same file for every member, then start them all. All
+   * records of the file are committed in the new cluster. An interrupted import can be repeated;
+   * until then the node refuses to start with this log.
+   *
+   * @param storage the member's storage, not yet opened; this method opens and closes it. It may
+   *     hold other logs
+   * @param clusterId the new cluster
+   * @param nodeId the member
+   * @param file an exported log; it is verified before the storage is opened
+   * @return what the file holds
+   * @throws IOException as {@link #verify}, or when the storage fails
+   * @throws IllegalStateException when the storage already has this log; nothing was changed
+   * @throws NodeStartException when the storage refuses to open
+   */
+  public static LogBackup importInto(
+      NodeStorage storage, String clusterId, String nodeId, Path file) throws IOException {
+    NodeId node = new NodeId(nodeId);
+    RaftLogNode.Builder.checkNames(clusterId, verify(file).logId());
+    storage.open(clusterId, node);
+    try (storage) {
+      return LogImport.into(storage, file);
+    }
+  }
+}

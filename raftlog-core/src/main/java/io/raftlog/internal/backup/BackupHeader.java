@@ -1,0 +1,12 @@
+package io.raftlog.internal.backup;
+
+import java.nio.ByteBuffer;
+
+/**
+ * What a file has before its entries.
+ *
+ * @param commitIndex the last entry that is known to be committed
+ * @param lastIndex the file's last entry
+ * @param checkpoint encoded, at any index up to the last; empty for none
+ */
+record BackupHeader(String logId, long commitIndex, long lastIndex, ByteBuffer checkpoint) {}

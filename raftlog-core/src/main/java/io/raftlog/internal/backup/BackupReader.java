@@ -1,0 +1,92 @@
+package io.raftlog.internal.backup;
+
+import io.raftlog.LogBackup;
+import io.raftlog.internal.entry.MalformedEntryException;
+import io.raftlog.internal.log.LogEntry;
+import io.raftlog.spi.StorageWrite;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UTFDataFormatException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.util.Arrays;
+
+/** Reads the format of {@link BackupWriter}. Owned by one thread. */
+final class BackupReader {
+  /** Reads the entries and the checksum. */
+  interface Pass {
+    LogBackup run(BackupReader reader) throws IOException;
+  }
+
+  private static final String REMEDY = "; copy the file again, or use another export";
+
+  final BackupScan scan;
+  private final MessageDigest digest = BackupWriter.newDigest();
+  private final DataInputStream in;
+
+  private BackupReader(String activity, Path file, InputStream bytes) throws IOException {
+    in =
+        new DataInputStream(
+            new DigestInputStream(
+                new BufferedInputStream(bytes, BackupWriter.BUFFER_BYTES), digest));
+    if (in.readLong() != BackupWriter.MAGIC) {
+      throw new IOException(file + " is not an exported log; use a file written by LogBackup");
+    }
+    int version = in.readUnsignedByte();
+    if (version != BackupWriter.VERSION) {
+      throw new IOException(
+          file
+              + " has the unknown format version "
+              + version
+              + "; use the version of raftlog that exported it");
+    }
+    BackupHeader header =
+        new BackupHeader(in.readUTF(), in.readLong(), in.readLong(), readBlock(in));
+    scan = new BackupScan(activity, file, header);
+  }
+
+  static LogBackup read(String activity, Path file, Pass pass) throws IOException {
+    try (InputStream bytes = Files.newInputStream(file)) {
+      return pass.run(new BackupReader(activity, file, bytes));
+    } catch (EOFException e) {
+      throw new IOException(file + " is cut off" + REMEDY, e);
+    } catch (MalformedEntryException | UTFDataFormatException e) {
+      throw new IOException(file + " is damaged: " + e.getMessage() + REMEDY, e);
+    }
+  }
+
+  LogEntry readEntry() throws IOException {
+    LogEntry entry = LogEntry.parse(readBlock(in));
+    scan.add(entry);
+    return entry;
+  }
+
+  private static ByteBuffer readBlock(DataInputStream in) throws IOException {
+    int length = in.readInt();
+    if (length < 0 || length > StorageWrite.MAX_CHECKPOINT_BYTES) {
+      throw new MalformedEntryException("a block of " + length + " bytes");
+    }
+    byte[] bytes = in.readNBytes(length);
+    if (bytes.length < length) {
+      throw new EOFException();
+    }
+    return ByteBuffer.wrap(bytes);
+  }
+
+  /** Checks the checksum, which follows the last entry. */
+  LogBackup finish() throws IOException {
+    byte[] computed = digest.digest();
+    byte[] stored = new byte[computed.length];
+    in.readFully(stored);
+    if (!Arrays.equals(computed, stored) || in.read() >= 0) {
+      throw new MalformedEntryException("the file does not end with its checksum");
+    }
+    return scan.summary(computed);
+  }
+}

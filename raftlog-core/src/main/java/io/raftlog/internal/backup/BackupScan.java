@@ -1,0 +1,75 @@
+package io.raftlog.internal.backup;
+
+import io.raftlog.LogBackup;
+import io.raftlog.internal.log.Checkpoint;
+import io.raftlog.internal.log.LogEntry;
+import io.raftlog.internal.log.LogReplay;
+import java.io.InterruptedIOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One pass over a file's entries: replays them, and logs the progress. Owned by one thread. */
+final class BackupScan {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupScan.class);
+  private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  final BackupHeader header;
+  final LogReplay replay;
+  private final String subject;
+  private long committedOffset;
+  private long bytes;
+  private long loggedNanos = System.nanoTime();
+
+  BackupScan(String activity, Path file, BackupHeader header) {
+    this.header = header;
+    this.replay = new LogReplay(header.checkpoint());
+    this.subject = "log=" + header.logId() + " file=" + file + " " + activity;
+    this.committedOffset = replay.last().endOffset();
+    LOG.info("{} begins: entries={}", subject, header.lastIndex() - replay.last().index());
+  }
+
+  boolean hasNext() {
+    return nextIndex() <= header.lastIndex();
+  }
+
+  long nextIndex() {
+    return replay.last().index() + 1;
+  }
+
+  void add(LogEntry entry) throws InterruptedIOException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new InterruptedIOException(subject + " was interrupted");
+    }
+    replay.add(entry);
+    bytes += entry.length();
+    if (entry.index() <= header.commitIndex()) {
+      committedOffset = entry.header().endOffset();
+    }
+    long nowNanos = System.nanoTime();
+    if (nowNanos - loggedNanos >= PROGRESS_NANOS) {
+      loggedNanos = nowNanos;
+      LOG.info(
+          "{} continues: bytes={} entriesLeft={}",
+          subject,
+          bytes,
+          header.lastIndex() - entry.index());
+    }
+  }
+
+  LogBackup summary(byte[] checksum) {
+    Checkpoint end = replay.finish();
+    return new LogBackup(
+        header.logId(),
+        end.tables().trim().startOffset(),
+        committedOffset,
+        end.endOffset(),
+        replay.lastTerm(),
+        end.appliedIndex(),
+        Instant.ofEpochMilli(end.timestamp()),
+        HexFormat.of().formatHex(checksum));
+  }
+}

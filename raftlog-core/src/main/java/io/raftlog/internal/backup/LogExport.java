@@ -1,0 +1,115 @@
+package io.raftlog.internal.backup;
+
+import io.raftlog.LogBackup;
+import io.raftlog.internal.entry.MalformedEntryException;
+import io.raftlog.internal.log.ImportState;
+import io.raftlog.internal.log.LogEntry;
+import io.raftlog.internal.log.ShiftedStorage;
+import io.raftlog.internal.trim.HeldLog;
+import io.raftlog.internal.trim.Holds;
+import io.raftlog.spi.LogStorage;
+import io.raftlog.spi.NodeStorage;
+import io.raftlog.spi.StorageException;
+import io.raftlog.spi.StoredState;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes a checkpoint and the retained entries to a file, both as they are stored. */
+public final class LogExport {
+  private static final Logger LOG = LoggerFactory.getLogger(LogExport.class);
+  private static final int READ_BYTES = 1 << 20;
+  private static final long POLL_MILLIS = 100;
+
+  private interface Entries {
+    List<LogEntry> from(long index);
+  }
+
+  private LogExport() {}
+
+  /** See {@link LogBackup#export}. */
+  public static LogBackup ofRunning(Holds holds, BooleanSupplier isRunning, String logId, Path file)
+      throws IOException {
+    try (HeldLog log = await(holds.hold(), isRunning, logId)) {
+      BackupHeader header =
+          new BackupHeader(logId, log.lastIndex(), log.lastIndex(), log.checkpoint());
+      return write(header, index -> log.read(index, READ_BYTES), file);
+    } catch (StorageException | MalformedEntryException e) {
+      throw failure(logId, e.getMessage() + "; export again, or on another node", e);
+    }
+  }
+
+  private static HeldLog await(
+      CompletableFuture<HeldLog> hold, BooleanSupplier isRunning, String logId) throws IOException {
+    while (isRunning.getAsBoolean()) {
+      try {
+        return hold.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+      } catch (TimeoutException e) {
+        // The replica may have stopped, and then never answers.
+      } catch (ExecutionException e) {
+        Throwable cause = Objects.requireNonNull(e.getCause());
+        throw failure(logId, cause.getMessage() + "; export later, or on another node", cause);
+      } catch (InterruptedException e) {
+        var unused = hold.thenAccept(HeldLog::close);
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("the export of log " + logId + " was interrupted");
+      }
+    }
+    throw failure(
+        logId, "it has stopped on this node; close the node, and use exportStopped", null);
+  }
+
+  /** See {@link LogBackup#exportStopped}. The storage is open. */
+  public static LogBackup ofStopped(NodeStorage storage, String logId, Path file)
+      throws IOException {
+    try {
+      LogStorage log = new ShiftedStorage(storage.openLog(logId, new WriteWaiter()));
+      StoredState stored = log.storedState();
+      ImportState.checkComplete(logId, stored);
+      if (stored.lastIndex() == 0) {
+        throw failure(
+            logId, "the storage does not have it; check the directory and the name", null);
+      }
+      ByteBuffer checkpoint =
+          Objects.requireNonNullElse(stored.checkpoint(), ByteBuffer.allocate(0));
+      BackupHeader header =
+          new BackupHeader(logId, ImportState.commitIndex(stored), stored.lastIndex(), checkpoint);
+      return write(header, index -> LogEntry.read(log, index, READ_BYTES), file);
+    } catch (StorageException | MalformedEntryException e) {
+      throw failure(logId, e.getMessage() + "; use another node's storage", e);
+    }
+  }
+
+  private static LogBackup write(BackupHeader header, Entries entries, Path file)
+      throws IOException {
+    try (BackupWriter writer = new BackupWriter(file)) {
+      BackupScan scan = new BackupScan("export", file, header);
+      writer.writeHeader(header);
+      while (scan.hasNext()) {
+        for (LogEntry entry : entries.from(scan.nextIndex())) {
+          scan.add(entry);
+          writer.writeBlock(entry.bytes());
+        }
+      }
+      LogBackup backup = scan.summary(writer.writeChecksum());
+      writer.publish();
+      LOG.info("log={} file={} exported: {}", header.logId(), file, backup);
+      return backup;
+    }
+  }
+
+  private static IOException failure(String logId, String problem, @Nullable Throwable cause) {
+    return new IOException("log " + logId + " was not exported: " + problem, cause);
+  }
+}

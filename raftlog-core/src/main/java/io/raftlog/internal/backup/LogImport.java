@@ -1,0 +1,138 @@
+package io.raftlog.internal.backup;
+
+import io.raftlog.LogBackup;
+import io.raftlog.internal.entry.EntryHeader;
+import io.raftlog.internal.entry.EntryKind;
+import io.raftlog.internal.entry.EntryLayout;
+import io.raftlog.internal.log.Checkpoint;
+import io.raftlog.internal.log.ImportState;
+import io.raftlog.internal.log.LogEntry;
+import io.raftlog.internal.log.ShiftedStorage;
+import io.raftlog.spi.LogStorage;
+import io.raftlog.spi.NodeStorage;
+import io.raftlog.spi.StorageException;
+import io.raftlog.spi.StorageWrite;
+import io.raftlog.spi.StoredEntry;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores a file as a log that has committed entries, but is not formed. Entries keep their indexes,
+ * which identify registrations and claims. Owned by one thread.
+ */
+public final class LogImport {
+  private static final Logger LOG = LoggerFactory.getLogger(LogImport.class);
+
+  /** The entries of one write. One write is in progress while the next is read. */
+  private static final int WRITE_BYTES = 4 << 20;
+
+  private final WriteWaiter waiter = new WriteWaiter();
+  private final BackupReader reader;
+  private final BackupScan scan;
+  private final LogStorage storage;
+  private long writeId;
+
+  private LogImport(NodeStorage node, BackupReader reader) {
+    this.reader = reader;
+    this.scan = reader.scan;
+    this.storage = node.openLog(scan.header.logId(), waiter);
+  }
+
+  /** See {@link LogBackup#verify}. */
+  public static LogBackup verify(Path file) throws IOException {
+    return BackupReader.read(
+        "verification",
+        file,
+        reader -> {
+          while (reader.scan.hasNext()) {
+            reader.readEntry();
+          }
+          return reader.finish();
+        });
+  }
+
+  /** See {@link LogBackup#importInto}. The storage is open. */
+  public static LogBackup into(NodeStorage storage, Path file) throws IOException {
+    LogBackup backup;
+    try {
+      backup = BackupReader.read("import", file, reader -> new LogImport(storage, reader).run());
+    } catch (StorageException e) {
+      throw new IOException("the storage failed: " + e.getMessage() + "; check the disk", e);
+    }
+    LOG.warn(
+        "log={} file={} imported: any records of the old cluster from offset {} on are missing, as are"
+            + " its changes of producers and positions after {}. Import the same file for every member,"
+            + " then start them all. unconfirmedRecords={} checksum={}",
+        backup.logId(),
+        file,
+        backup.endOffset(),
+        backup.lastTimestamp(),
+        backup.endOffset() - backup.committedOffset(),
+        backup.checksum());
+    return backup;
+  }
+
+  private LogBackup run() throws IOException {
+    if (!ImportState.isVacant(storage.storedState())) {
+      throw new IllegalStateException(
+          "the storage already has log "
+              + scan.header.logId()
+              + ", and nothing was changed; start the node to use that log, or import into an empty directory");
+    }
+    storage.write(new StorageWrite(++writeId, ImportState.incomplete(), 1, List.of(), null, 0));
+    if (scan.nextIndex() == 1) {
+      reader.readEntry(); // becomes the base: see LogReplay
+    }
+    ShiftedStorage shifted = new ShiftedStorage(storage);
+    shifted.jump(scan.replay.base().index(), scan.replay.base().endOffset());
+    while (scan.hasNext()) {
+      List<StoredEntry> entries = readBatch();
+      waiter.awaitDurable(writeId);
+      shifted.write(new StorageWrite(++writeId, null, 0, entries, null, 0));
+    }
+    LogBackup backup = reader.finish();
+    Checkpoint end = scan.replay.finish();
+    long origin = HexFormat.fromHexDigitsToLong(backup.checksum(), 0, 16);
+    ByteBuffer hardState = ImportState.complete(end, backup.lastTerm(), origin);
+    waiter.awaitDurable(writeId);
+    shifted.write(new StorageWrite(++writeId, hardState, 0, List.of(), end.encode(), 0));
+    waiter.awaitDurable(writeId);
+    return backup;
+  }
+
+  private List<StoredEntry> readBatch() throws IOException {
+    List<StoredEntry> entries = new ArrayList<>();
+    long bytes = 0;
+    while (scan.hasNext() && bytes < WRITE_BYTES) {
+      LogEntry entry = withoutMembership(reader.readEntry());
+      entries.add(entry.stored());
+      bytes += entry.length();
+    }
+    return entries;
+  }
+
+  /** Replaces a membership of the old cluster, which a new follower would refuse, by a no-op. */
+  private static LogEntry withoutMembership(LogEntry entry) {
+    EntryHeader old = entry.header();
+    if (old.kind() != EntryKind.MEMBERSHIP) {
+      return entry;
+    }
+    return LogEntry.seal(
+        new EntryHeader(
+            EntryKind.NO_OP,
+            EntryLayout.HEADER_BYTES,
+            0,
+            old.index(),
+            old.term(),
+            old.firstOffset(),
+            old.timestamp(),
+            old.logTimeNanos()),
+        ByteBuffer.allocate(EntryLayout.HEADER_BYTES));
+  }
+}
