@@ -48,6 +48,9 @@ final class DiskGuard {
 
   private List<NodeId> blockingIds = List.of();
 
+  /** The committed end offset; it stands still while this leader takes no records. */
+  private long committedEnd;
+
   /** When a handover was last tried, or there was no reason for one. */
   private long handoverNanos;
 
@@ -110,6 +113,7 @@ final class DiskGuard {
     if (admission != null) {
       lead(admission, nowNanos);
     } else {
+      committedEnd = tail.appliedEndOffset();
       handoverNanos = nowNanos;
       refuseFor((core.role().leader() == null ? 0 : namedByLeader) | (isExhausted ? 1 << self : 0));
     }
@@ -128,7 +132,11 @@ final class DiskGuard {
       }
     }
     refuseFor(isAnyNeeded(full, present) ? full : 0);
-    admission.takeRecords(!isAnyNeeded(exhausted, present));
+    boolean takesRecords = !isAnyNeeded(exhausted, present);
+    admission.takeRecords(takesRecords);
+    if (takesRecords) {
+      committedEnd = tail.appliedEndOffset();
+    }
     pauseExhaustedFollowers();
     int roomy = present & ~full;
     if (blocking == 0 || !isMajority(roomy)) {
@@ -155,14 +163,14 @@ final class DiskGuard {
 
   /**
    * An exhausted follower gets entries only while it lacks no record. When the log refuses records,
-   * it gets the uncommitted ones too: a trim could not be committed behind them otherwise.
+   * it gets the uncommitted ones too: a trim could not be committed behind them otherwise. It still
+   * gets them after a faster follower has committed them, or it would miss that trim.
    */
   private void pauseExhaustedFollowers() {
     for (int i = 0; i < reports.length; i++) {
       boolean isPaused =
           reports[i].isExhausted()
-              && reports[i].endOffset()
-                  < (blocking == 0 ? tail.endOffset() : tail.appliedEndOffset());
+              && reports[i].endOffset() < (blocking == 0 ? tail.endOffset() : committedEnd);
       core.role().setPaused(members.get(i), isPaused);
     }
   }
