@@ -1,5 +1,6 @@
 package io.raftlog.trials.cluster;
 
+import io.raftlog.DiskSpace;
 import io.raftlog.NodeId;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
@@ -9,6 +10,7 @@ import io.raftlog.spi.StoredState;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -59,6 +61,16 @@ public final class FaultyStorage implements NodeStorage {
   public LogStorage openLog(String logId, StorageListener listener) {
     LogStorage log = storage.openLog(logId, new KillableListener(listener, killSwitch));
     return new FaultyLog(log);
+  }
+
+  @Override
+  public Optional<NodeStorage> replaceDamaged() {
+    return storage.replaceDamaged().map(empty -> new FaultyStorage(empty, killSwitch));
+  }
+
+  @Override
+  public Optional<String> damagedData() {
+    return storage.damagedData();
   }
 
   @Override
@@ -116,6 +128,23 @@ public final class FaultyStorage implements NodeStorage {
     @Override
     public long indexOf(long offset) {
       return log.indexOf(offset);
+    }
+
+    @Override
+    public Optional<DiskSpace> space() {
+      return log.space();
+    }
+
+    @Override
+    public boolean canRepair() {
+      return log.canRepair();
+    }
+
+    @Override
+    public void repair(long fromIndex, List<ByteBuffer> entries) {
+      if (!killSwitch.isFlipped()) {
+        log.repair(fromIndex, entries);
+      }
     }
   }
 

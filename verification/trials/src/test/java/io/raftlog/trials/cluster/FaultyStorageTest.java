@@ -7,6 +7,7 @@ import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.StorageListener;
 import io.raftlog.spi.StorageWrite;
+import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -41,6 +42,17 @@ class FaultyStorageTest {
     assertThat(System.nanoTime() - startNanos)
         .isGreaterThanOrEqualTo(DELAY.multipliedBy(2).toNanos());
     storage.close();
+  }
+
+  @Test
+  void shouldOverrideEveryDefaultMethod() {
+    try (FaultyStorage storage = new FaultyStorage(new MemoryStorage())) {
+      storage.open("test", new NodeId("n1"));
+      LogStorage log = storage.openLog("log", new Durable());
+
+      assertThat(storage.getClass().getMethods()).noneMatch(Method::isDefault);
+      assertThat(log.getClass().getMethods()).noneMatch(Method::isDefault);
+    }
   }
 
   private static StorageWrite hardState(long writeId) {
