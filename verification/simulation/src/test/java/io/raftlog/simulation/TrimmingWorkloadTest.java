@@ -1,0 +1,46 @@
+package io.raftlog.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.junit.jupiter.api.Test;
+
+/** The runs exercise trims and snapshots. */
+class TrimmingWorkloadTest {
+  /** Any seed will do; from this one, few runs are needed. */
+  private static final long FIRST_SEED = 29;
+
+  private static final long MAX_SEEDS = 100;
+  private static final long SECONDS = 20;
+
+  @Test
+  void shouldTrimTransferAndRestartWhileRestoring() {
+    runUntilCounted(
+        seed -> new Simulation(seed, SECONDS, null),
+        "log.trims.byRetention",
+        "log.trims.byHand",
+        "log.retentionChanges",
+        "disk.deletedEntries",
+        "client.reads.trimmed",
+        "client.subscriptions.gaps",
+        "snapshot.installed",
+        "snapshot.restartsWhileRestoring");
+  }
+
+  @Test
+  void shouldTransferWhileProducersAreForgotten() {
+    runUntilCounted(seed -> new ForgettingTrial(seed, SECONDS, null), "snapshot.installed");
+  }
+
+  private static void runUntilCounted(LongFunction<SeededRun> runs, String... events) {
+    List<String> missing = new ArrayList<>(List.of(events));
+    for (long seed = FIRST_SEED; seed < FIRST_SEED + MAX_SEEDS && !missing.isEmpty(); seed++) {
+      SimulationResult result = runs.apply(seed).run();
+      assertThat(result.violation()).as(result::report).isNull();
+      missing.removeIf(event -> result.counters().of(event) > 0);
+    }
+    assertThat(missing).isEmpty();
+  }
+}
