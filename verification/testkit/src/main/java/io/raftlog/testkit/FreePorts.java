@@ -18,11 +18,32 @@ public final class FreePorts {
   private static final int FIRST = 20_000;
   private static final int COUNT = 12_000;
 
-  /** Starts at a random port, because another JVM may search at the same time. */
-  private static final AtomicInteger NEXT =
-      new AtomicInteger(ThreadLocalRandom.current().nextInt(COUNT));
+  private static final int BLOCK = 1_000;
+
+  /**
+   * Occupies the first port of the block in which this JVM starts its search, until the JVM ends.
+   * JVMs that run tests at the same time so start in different blocks.
+   */
+  private static final ServerSocket CLAIM = claimBlock();
+
+  private static final AtomicInteger NEXT = new AtomicInteger(CLAIM.getLocalPort() - FIRST);
 
   private FreePorts() {}
+
+  private static ServerSocket claimBlock() {
+    int blocks = COUNT / BLOCK;
+    int start = ThreadLocalRandom.current().nextInt(blocks);
+    for (int attempt = 0; attempt < COUNT; attempt++) {
+      // When all blocks are claimed, JVMs share them.
+      int port = FIRST + (start + attempt) % blocks * BLOCK + attempt / blocks;
+      try {
+        return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+      } catch (IOException taken) {
+        // Try the next block.
+      }
+    }
+    throw noFreePort();
+  }
 
   /**
    * Finds a free port.
@@ -38,7 +59,11 @@ public final class FreePorts {
         // Try the next port.
       }
     }
-    throw new IllegalStateException(
+    throw noFreePort();
+  }
+
+  private static IllegalStateException noFreePort() {
+    return new IllegalStateException(
         "no free TCP port between " + FIRST + " and " + (FIRST + COUNT - 1));
   }
 }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,9 @@ abstract class StorageRecovery extends StorageReading {
   private static final int KILLS = 3;
   private static final int POWER_FAILURES = 8;
   private static final int FLIPS = 40;
+
+  /** Without a limit, a slow machine writes faster than it copies and checks the files. */
+  private static final int WRITES_DURING_FAILURE = 200;
 
   @Test
   void shouldHaveStoredWhatTheModelSays() {
@@ -116,16 +120,19 @@ abstract class StorageRecovery extends StorageReading {
     TestLog log = open(storage, LOG);
     AtomicBoolean stop = new AtomicBoolean();
     TestThreads writer = new TestThreads();
-    writer.start(() -> writeUntil(stop, log));
+    Semaphore allowed = new Semaphore(0);
+    writer.start(() -> writeUntil(stop, allowed, log));
     try {
       for (int failure = 1; failure <= POWER_FAILURES; failure++) {
         // given
         long more = log.recorder().lastDurable() + 5L * failure;
+        allowed.release(5 * failure + WRITES_DURING_FAILURE);
         patient().until("more is durable", () -> log.recorder().lastDurable() > more);
         final long durable = log.recorder().lastDurable();
 
         // when
         Optional<NodeStorage> survivor = afterPowerFailure(place);
+        allowed.drainPermits();
         assumeTrue(survivor.isPresent(), "the author provides no power failure");
 
         // then
@@ -136,13 +143,15 @@ abstract class StorageRecovery extends StorageReading {
       }
     } finally {
       stop.set(true);
+      allowed.release();
       writer.join();
     }
   }
 
-  private static void writeUntil(AtomicBoolean stop, TestLog log) {
+  private static void writeUntil(AtomicBoolean stop, Semaphore allowed, TestLog log) {
     NumberedWrites writes = new NumberedWrites();
     while (!stop.get()) {
+      allowed.acquireUninterruptibly();
       log.write(writes.next(log.nextWriteId()));
       if (log.lastWriteId() - log.recorder().lastDurable() > 50) {
         log.awaitDurable();
