@@ -22,6 +22,7 @@
     <module>raftlog-core</module>
     <module>raftlog-transport-netty</module>
     <module>raftlog-storage-rocksdb</module>
+    <module>verification/lint</module>
     <module>verification/testkit</module>
     <module>verification/packaging</module>
     <module>verification/simulation</module>
@@ -34,6 +35,7 @@
     <module>verification/trials</module>
     <module>examples/spring-boot</module>
     <module>examples/deploy</module>
+    <module>verification/summary</module>
   </modules>
 
   <properties>
@@ -49,7 +51,14 @@
       unless told that it is wanted; older ones do not know these options, hence the first.
     -->
     <jvm.flags>-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
-    <test.jvm.flags>-Xmx1g -Djava.awt.headless=true ${jvm.flags}</test.jvm.flags>
+    <test.jvm.flags>-Xmx1g -Djava.awt.headless=true ${jvm.flags} -XX:+UseSerialGC -XX:+UseTransparentHugePages ${test.jit.flags}</test.jvm.flags>
+    <!-- Most tests end before the optimizing compiler pays off. -->
+    <test.jit.flags>-XX:TieredStopAtLevel=1</test.jit.flags>
+
+    <!-- A test that fails runs once more. If it passes then, verification/summary names it as flaky. -->
+    <test.reruns>1</test.reruns>
+    <!-- Modules and test classes run in parallel, so each class writes its output to a file beside its report. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 
     <!--
       The profiles that run a program set these to "none", so that nothing is fetched or compiled for a module which that
@@ -75,6 +84,8 @@
     <junit.version>5.14.4</junit.version>
     <netty-4.1.version>4.1.137.Final</netty-4.1.version>
     <reactive-streams.version>1.0.4</reactive-streams.version>
+    <!-- Not in dependencyManagement, where it would replace the version that Spring brings to its examples. -->
+    <snakeyaml.version>2.5</snakeyaml.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
     <testcontainers.version>2.0.5</testcontainers.version>
@@ -89,7 +100,6 @@
 
     <!-- What we check with. Error Prone and google-java-format: the last that run on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
-    <errorprone.flags>-Xplugin:ErrorProne -XepOpt:NullAway:AnnotatedPackages=io.raftlog</errorprone.flags>
     <google-java-format.version>1.28.0</google-java-format.version>
     <nullaway.version>0.14.3</nullaway.version>
   </properties>
@@ -319,6 +329,8 @@
             <useModulePath>false</useModulePath>
             <argLine>${test.jvm.flags}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <runOrder>alphabetical</runOrder>
+            <rerunFailingTestsCount>${test.reruns}</rerunFailingTestsCount>
             <!-- A test that hangs fails, with the name of its class, rather than holding the build for ever. -->
             <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
           </configuration>
@@ -351,6 +363,8 @@
             <useModulePath>false</useModulePath>
             <argLine>${test.jvm.flags}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <runOrder>alphabetical</runOrder>
+            <rerunFailingTestsCount>${test.reruns}</rerunFailingTestsCount>
             <!-- A test that hangs fails, with the name of its class, rather than holding the build for ever. -->
             <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
           </configuration>
@@ -421,6 +435,7 @@
         <executions>
           <execution>
             <id>check-format</id>
+            <inherited>false</inherited>
             <phase>verify</phase>
             <goals>
               <goal>check</goal>
@@ -445,57 +460,6 @@
   </build>
 
   <profiles>
-    <profile>
-      <!-- Error Prone reaches into javac: these are the JDKs on which the chosen version has been seen to work. -->
-      <id>error-prone</id>
-      <activation>
-        <jdk>[17,26)</jdk>
-      </activation>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs>
-                  <arg>-Xlint:all</arg>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>${errorprone.flags} -Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR</arg>
-                </compilerArgs>
-                <annotationProcessorPaths>
-                  <path>
-                    <groupId>com.google.errorprone</groupId>
-                    <artifactId>error_prone_core</artifactId>
-                    <version>${errorprone.version}</version>
-                  </path>
-                  <path>
-                    <groupId>com.uber.nullaway</groupId>
-                    <artifactId>nullaway</artifactId>
-                    <version>${nullaway.version}</version>
-                  </path>
-                </annotationProcessorPaths>
-              </configuration>
-              <executions>
-                <execution>
-                  <id>default-testCompile</id>
-                  <configuration>
-                    <compilerArgs combine.self="override">
-                      <arg>-Xlint:all</arg>
-                      <arg>-XDcompilePolicy=simple</arg>
-                      <arg>--should-stop=ifError=FLOW</arg>
-                      <arg>${errorprone.flags} -Xep:NullAway:OFF</arg>
-                    </compilerArgs>
-                  </configuration>
-                </execution>
-              </executions>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
-    </profile>
-
     <profile>
       <!-- JDK 17 decides what is a warning: each newer one invents some. -->
       <id>newer-jdk</id>
@@ -528,18 +492,6 @@
       </properties>
       <build>
         <defaultGoal>process-classes</defaultGoal>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.self="override"/>
-                <annotationProcessorPaths combine.self="override"/>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
       </build>
     </profile>
 
@@ -553,18 +505,6 @@
       </properties>
       <build>
         <defaultGoal>process-classes</defaultGoal>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.self="override"/>
-                <annotationProcessorPaths combine.self="override"/>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
       </build>
     </profile>
 
@@ -578,18 +518,6 @@
       </properties>
       <build>
         <defaultGoal>process-classes</defaultGoal>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.self="override"/>
-                <annotationProcessorPaths combine.self="override"/>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
       </build>
     </profile>
 
@@ -603,18 +531,6 @@
       </properties>
       <build>
         <defaultGoal>process-classes</defaultGoal>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.self="override"/>
-                <annotationProcessorPaths combine.self="override"/>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
       </build>
     </profile>
 
@@ -628,18 +544,6 @@
       </properties>
       <build>
         <defaultGoal>process-classes</defaultGoal>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.self="override"/>
-                <annotationProcessorPaths combine.self="override"/>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
       </build>
     </profile>
 
@@ -653,18 +557,6 @@
       </properties>
       <build>
         <defaultGoal>process-classes</defaultGoal>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.self="override"/>
-                <annotationProcessorPaths combine.self="override"/>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
       </build>
     </profile>
 
@@ -678,18 +570,6 @@
       </properties>
       <build>
         <defaultGoal>process-classes</defaultGoal>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.self="override"/>
-                <annotationProcessorPaths combine.self="override"/>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
       </build>
     </profile>
   </profiles>

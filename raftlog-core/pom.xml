@@ -19,7 +19,7 @@
     <generated.sources>${project.build.directory}/generated-sources/protobuf</generated.sources>
     <module.classes>${project.build.directory}/module-classes</module.classes>
     <!-- Surefire's: most of what the tests of the contract do is wait, for elections and expiries. -->
-    <forkCount>2</forkCount>
+    <forkCount>6</forkCount>
   </properties>
 
   <dependencies>
@@ -109,7 +109,6 @@
               </compileSourceRoots>
               <failOnWarning>false</failOnWarning>
               <compilerArgs combine.self="override"/>
-              <annotationProcessorPaths combine.self="override"/>
             </configuration>
           </execution>
           <execution>
@@ -132,7 +131,6 @@
                 <arg>--patch-module</arg>
                 <arg>io.raftlog.core=${project.build.outputDirectory}</arg>
               </compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
             </configuration>
           </execution>
         </executions>

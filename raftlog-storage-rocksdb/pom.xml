@@ -16,6 +16,8 @@
   <description>One RocksDB per node, all of the node's logs in it.</description>
 
   <properties>
+    <!-- Surefire's: many modules wait for these tests. -->
+    <forkCount>2</forkCount>
     <module.classes>${project.build.directory}/module-classes</module.classes>
   </properties>
 
@@ -90,7 +92,6 @@
                 <arg>--patch-module</arg>
                 <arg>io.raftlog.storage.rocksdb=${project.build.outputDirectory}</arg>
               </compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
             </configuration>
           </execution>
         </executions>

@@ -17,6 +17,13 @@
 
   <properties>
     <module.classes>${project.build.directory}/module-classes</module.classes>
+    <!--
+      Only the optimizing compiler uses the processor's instructions for AES-GCM and CRC32C. The directives in jit.json
+      (JEP 165) limit it to such methods: for the others it costs more time than the tests gain.
+    -->
+    <test.jit.flags>-XX:+UnlockDiagnosticVMOptions -XX:-DisplayVMOutput -XX:CompilerDirectivesFile=src/test/jit.json -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.02</test.jit.flags>
+    <!-- The tests of what differs in Netty 4.1: event loops, buffers, TLS. -->
+    <netty-4.1.tests>NettyVersionTest,Frame*Test,*ExchangeTest,*LifecycleTest,*TlsTest</netty-4.1.tests>
   </properties>
 
   <dependencies>
@@ -127,7 +134,6 @@
                 <arg>--patch-module</arg>
                 <arg>io.raftlog.transport.netty=${project.build.outputDirectory}</arg>
               </compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
             </configuration>
           </execution>
         </executions>
@@ -172,7 +178,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The same tests with the Netty that Spring Boot 3 brings. -->
+            <!-- Tests with the Netty that Spring Boot 3 brings. -->
             <id>netty-4.1</id>
             <goals>
               <goal>test</goal>
@@ -182,6 +188,9 @@
                 <raftlog.test.netty>${netty-4.1.version}</raftlog.test.netty>
               </systemPropertyVariables>
               <reportsDirectory>${project.build.directory}/surefire-reports-netty-4.1</reportsDirectory>
+              <includes>
+                <include>${netty-4.1.tests}</include>
+              </includes>
               <!-- Their subclasses run the same tests, and with TLS. -->
               <excludes>
                 <exclude>**/NettyTransportBoundsTest.java</exclude>
@@ -217,6 +226,30 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- The gate runs the contract without TLS, and the other tests of TLS. -->
+      <id>gate</id>
+      <activation>
+        <property>
+          <name>!effort</name>
+        </property>
+      </activation>
+      <properties>
+        <surefire.excludes>**/*$*,**/NettyTransportTlsContractTest.java</surefire.excludes>
+      </properties>
+    </profile>
+    <profile>
+      <!-- All tests that use Netty. -->
+      <id>more-effort</id>
+      <activation>
+        <property>
+          <name>effort</name>
+        </property>
+      </activation>
+      <properties>
+        <netty-4.1.tests>Netty*Test,Frame*Test,PeerDialerTest</netty-4.1.tests>
+      </properties>
+    </profile>
     <profile>
       <id>quickstart</id>
       <properties>

@@ -18,8 +18,6 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
 
-    <!-- Not managed by the parent, where it would replace the version that Spring brings to its examples. -->
-    <snakeyaml.version>2.5</snakeyaml.version>
   </properties>
 
   <dependencies>

@@ -175,6 +175,33 @@
       <properties>
         <compile.phase>compile</compile.phase>
       </properties>
+      <!-- For the order of a parallel build: these modules write class paths that the program reads. -->
+      <dependencies>
+        <dependency>
+          <groupId>io.raftlog</groupId>
+          <artifactId>raftlog-benchmarks-dledger</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.raftlog</groupId>
+          <artifactId>raftlog-benchmarks-jraft</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>

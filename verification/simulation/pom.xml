@@ -54,11 +54,6 @@
     </dependency>
 
     <dependency>
-      <groupId>io.raftlog</groupId>
-      <artifactId>raftlog-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -71,6 +66,20 @@
   </dependencies>
 
   <profiles>
+    <profile>
+      <!-- Runs of minutes gain from the optimizing compiler. -->
+      <id>full-effort</id>
+      <activation>
+        <property>
+          <name>effort</name>
+          <value>full</value>
+        </property>
+      </activation>
+      <properties>
+        <test.jit.flags/>
+      </properties>
+    </profile>
+
     <profile>
       <id>simulate</id>
       <properties>

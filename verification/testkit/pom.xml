@@ -16,6 +16,8 @@
   <description>Contract suites for authors of transports and storages.</description>
 
   <properties>
+    <!-- Surefire's: many modules wait for these tests. -->
+    <forkCount>3</forkCount>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
@@ -76,9 +78,15 @@
 
   <profiles>
     <profile>
-      <id>simulate</id>
+      <!-- The gate runs the suites with the implementations that we ship, and with broken ones. -->
+      <id>gate</id>
+      <activation>
+        <property>
+          <name>!effort</name>
+        </property>
+      </activation>
       <properties>
-        <compile.phase>compile</compile.phase>
+        <surefire.excludes>**/*$*,**/Plain*ContractTest.java</surefire.excludes>
       </properties>
     </profile>
   </profiles>

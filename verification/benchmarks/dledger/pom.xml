@@ -22,7 +22,7 @@
     <netty.version>4.1.130.Final</netty.version>
 
     <!-- Conflicts among them are not ours to solve. -->
-    <enforcer.skip>true</enforcer.skip>
+    <enforce.phase>none</enforce.phase>
   </properties>
 
   <dependencies>
@@ -46,6 +46,22 @@
       <scope>runtime</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <!-- Failsafe would resolve the dependencies, although there is no test. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>integration-tests</id>
+            <phase>none</phase>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 
   <profiles>
     <profile>

@@ -24,7 +24,7 @@
     <rocksdb.version>8.8.1</rocksdb.version>
 
     <!-- Conflicts among them are not ours to solve. -->
-    <enforcer.skip>true</enforcer.skip>
+    <enforce.phase>none</enforce.phase>
   </properties>
 
   <repositories>
@@ -56,6 +56,22 @@
       <scope>runtime</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <!-- Failsafe would resolve the dependencies, although there is no test. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>integration-tests</id>
+            <phase>none</phase>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 
   <profiles>
     <profile>

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -33,9 +34,16 @@ final class NettyTransportDirectMemoryTest {
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-XX:MaxDirectMemorySize=10M",
             "-Xmx256m",
-            "-XX:TieredStopAtLevel=1",
             NettyTransportDirectMemoryTest.class.getName(),
             wire);
+    // The same compiler options as this JVM has.
+    child
+        .command()
+        .addAll(
+            1,
+            ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> option.startsWith("-XX:"))
+                .toList());
     child.environment().put("CLASSPATH", System.getProperty("java.class.path"));
     child.redirectErrorStream(true);
 

@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /**
- * Thousands of random schedules on request: {@code -Draftlog.core.seeds=20000}, from {@code
+ * Covers what the simulator lacks: two running copies of one node, and an earlier disk that comes
+ * back after a wipe.
+ *
+ * <p>Thousands of random schedules on request: {@code -Draftlog.core.seeds=20000}, from {@code
  * -Draftlog.core.firstSeed=1}. A failure says its seed.
  */
 final class RandomScheduleTest {
   private static final long FIRST_SEED = Long.getLong("raftlog.core.firstSeed", 1);
-  private static final long SEEDS = Long.getLong("raftlog.core.seeds", 400);
+  private static final long SEEDS =
+      Long.getLong("raftlog.core.seeds", "full".equals(System.getProperty("effort")) ? 400 : 100);
 
   @Test
   void shouldStaySafeAndRecoverWhateverHappens() {

@@ -30,6 +30,7 @@ final class JdkTools {
   static String run(Path temp, Stream<String> toolAndArguments)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(toolAndArguments.toList());
+    command.add(1, (command.get(0).equals("java") ? "" : "-J") + "-XX:TieredStopAtLevel=1");
     command.set(0, Path.of(System.getProperty("java.home"), "bin", command.get(0)).toString());
     Path output = Files.createTempFile(temp, "output", ".txt");
     Process process =

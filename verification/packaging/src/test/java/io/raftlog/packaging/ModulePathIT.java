@@ -40,7 +40,6 @@ class ModulePathIT {
             temp,
             Stream.of(
                 "java",
-                "-XX:TieredStopAtLevel=1",
                 // The options that docs/install.md names are enough where nothing else is allowed.
                 "-XX:+IgnoreUnrecognizedVMOptions",
                 "--illegal-native-access=deny",

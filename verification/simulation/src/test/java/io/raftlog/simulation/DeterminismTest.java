@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 class DeterminismTest {
-  private static final long SECONDS = 20;
+  private static final long SECONDS = Effort.choose(5, 10, 20);
 
   /** Older JDKs cannot load these classes. */
   private static final int OLDEST_FEATURE = 17;
@@ -36,7 +36,7 @@ class DeterminismTest {
 
   @Test
   void shouldDoTheSameForTheSameSeed() {
-    for (long seed = 70; seed < 75; seed++) {
+    for (long seed = 70; seed < 70 + Effort.choose(2, 2, 5); seed++) {
       assertThat(fingerprint(seed)).isEqualTo(fingerprint(seed));
     }
   }
@@ -58,7 +58,7 @@ class DeterminismTest {
                 DynamicTest.dynamicTest(
                     jdk.getFileName().toString(),
                     () -> {
-                      for (long seed = 70; seed < 73; seed++) {
+                      for (long seed = 70; seed < 70 + Effort.choose(1, 1, 3); seed++) {
                         assertThat(fingerprintOn(jdk, seed)).isEqualTo(fingerprint(seed));
                       }
                     }));
@@ -96,6 +96,7 @@ class DeterminismTest {
     Process process =
         new ProcessBuilder(
                 jdk.resolve("bin/java").toString(),
+                "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),
                 Child.class.getName(),

@@ -13,7 +13,10 @@ class ElectionReportTest {
   private static final int TRIALS = 200;
 
   @SuppressWarnings("unused") // by its name, below
-  private static final Iterable<Published> TIMEOUTS = ElectionReport.PUBLISHED;
+  private static final Iterable<Published> TIMEOUTS =
+      ElectionReport.PUBLISHED.stream()
+          .skip(Effort.choose(ElectionReport.PUBLISHED.size() - 1, 0, 0))
+          .toList();
 
   @ParameterizedTest
   @FieldSource("TIMEOUTS")

@@ -29,13 +29,19 @@ class ExhaustiveCorruptionTest {
   /** All three intact, or one of three with any of 15 kinds of damage. */
   private static final int WITH_TWO_INTACT_NODES = 1 + 3 * 15;
 
+  /** Of the combinations that cannot go on, the gate tries every eleventh. */
+  private static final int STRIDE = Effort.choose(11, 1, 1);
+
   @Test
   void shouldNeverServeACorruptedEntryNorLoseOneSilently() {
     int everyEntryIntactSomewhere = 0;
     int recovered = 0;
     for (int damage = 0; damage < 1 << (ENTRIES * NODES); damage++) {
-      boolean recovers = recovers(damage);
       everyEntryIntactSomewhere += isIntactSomewhere(damage) ? 1 : 0;
+      if (intact(damage) < 2 && damage % STRIDE != 0) {
+        continue;
+      }
+      boolean recovers = recovers(damage);
       recovered += recovers ? 1 : 0;
       assertThat(recovers).as("%s", Integer.toBinaryString(damage)).isEqualTo(intact(damage) >= 2);
     }

@@ -32,6 +32,9 @@ class ExhaustiveCrashTest {
   private static final long END_NANOS = 550 * MILLI;
   private static final long SEED = 11;
 
+  /** The gate tries every fifth operation. */
+  private static final int STRIDE = Effort.choose(5, 1, 1);
+
   /** Who goes down, and whether what was sent in the same round of the loop still goes out. */
   private enum Mode {
     NODE_AFTER_ITS_SENDS,
@@ -57,7 +60,7 @@ class ExhaustiveCrashTest {
     assertThat(world.counters.of("disk.checkpoints")).isPositive();
 
     AtomicInteger crashes = new AtomicInteger();
-    for (long at = 1; at <= operations; at++) {
+    for (long at = 1; at <= operations; at += STRIDE) {
       for (Mode mode : Mode.values()) {
         unsyncedAtCrash = 0;
         for (int kept = 0; kept <= unsyncedAtCrash; kept++) {
@@ -68,7 +71,7 @@ class ExhaustiveCrashTest {
     }
 
     System.out.println(crashes + " crashes at " + operations + " storage operations");
-    assertThat(crashes.get()).isGreaterThan(2 * 3 * (int) operations);
+    assertThat(crashes.get()).isGreaterThan(2 * 3 * (int) operations / STRIDE);
   }
 
   private static World newWorld() {

@@ -2,13 +2,18 @@ package io.raftlog.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Producers are forgotten by the log alone, on all nodes alike. */
 class ExpiryTrialTest {
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, Effort.choose(1, 1, 3));
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @MethodSource("seeds")
   void shouldForgetProducersByTheRuleAloneOnAllNodesAlike(long seed) {
     ExpiryTrial trial = new ExpiryTrial(seed);
 

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nothing is appended twice although the log forgets who has appended it. */
 class ForgettingTrialTest {
-  private static final int SEEDS = 40;
+  private static final int SEEDS = Effort.choose(4, 10, 40);
   private static final long SECONDS = 60;
 
   @Test

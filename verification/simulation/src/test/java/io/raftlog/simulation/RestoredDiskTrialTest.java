@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nothing acknowledged is lost although disks are replaced by older snapshots of themselves. */
 class RestoredDiskTrialTest {
-  private static final int SEEDS = 20;
+  private static final int SEEDS = Effort.choose(2, 4, 20);
   private static final long SECONDS = 60;
 
   @Test

@@ -6,45 +6,39 @@ import io.raftlog.simulation.cluster.Counters;
 import io.raftlog.simulation.cluster.Fault;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutorCompletionService;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SimulationTest {
-  private static final int THREADS = 2;
-  private static final long SECONDS = 60;
-  private static final long FIRST_SEED = 1;
-  private static final int SEEDS = 300;
+  private static final long SECONDS = Effort.choose(20, 20, 60);
+  private static final int MAX_SEEDS = 300;
+  private static final int SEEDS = Effort.choose(25, 100, MAX_SEEDS);
 
   @Test
-  void shouldViolateNothingInAnySeed() throws Exception {
+  void shouldViolateNothingInAnySeed() {
     List<String> failures = new ArrayList<>();
     Counters total = new Counters();
-    ExecutorService pool = Executors.newFixedThreadPool(THREADS);
-    try {
-      ExecutorCompletionService<SimulationResult> runs = new ExecutorCompletionService<>(pool);
-      for (int i = 0; i < SEEDS; i++) {
-        long seed = FIRST_SEED + i;
-        runs.submit(() -> new Simulation(seed, SECONDS, null).run());
+    int seed = 0;
+    // A short run goes on until every kind of fault has struck.
+    while (seed < SEEDS || (seed < MAX_SEEDS && !missing(total).isEmpty())) {
+      SimulationResult result = new Simulation(++seed, SECONDS, null).run();
+      total.addAll(result.counters());
+      if (result.violation() != null) {
+        failures.add(result.report());
       }
-      for (int i = 0; i < SEEDS; i++) {
-        SimulationResult result = runs.take().get();
-        total.addAll(result.counters());
-        if (result.violation() != null) {
-          failures.add(result.report());
-        }
-      }
-    } finally {
-      pool.shutdownNow();
     }
     total.all().forEach((what, count) -> System.out.println(count + " " + what));
 
     assertThat(failures).isEmpty();
-    assertThat(total.of(Simulation.CHECKED)).isEqualTo(SEEDS);
-    for (Fault kind : Fault.values()) {
-      assertThat(total.of("fault." + kind)).as(kind.name()).isPositive();
-    }
-    assertThat(total.of("log.truncations")).isPositive();
+    assertThat(total.of(Simulation.CHECKED)).isEqualTo(seed);
+    assertThat(missing(total)).isEmpty();
+  }
+
+  /** The events that must happen in some seed, and have not. */
+  private static List<String> missing(Counters total) {
+    return Stream.concat(
+            Stream.of(Fault.values()).map(kind -> "fault." + kind), Stream.of("log.truncations"))
+        .filter(event -> total.of(event) == 0)
+        .toList();
   }
 }

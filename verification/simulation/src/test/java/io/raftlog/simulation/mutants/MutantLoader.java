@@ -9,8 +9,7 @@ import java.util.Map;
  * Loads the whole of raftlog once more, with a mutant's classes in the place of the original ones.
  */
 final class MutantLoader extends ClassLoader {
-  private static final Path SOURCES =
-      Path.of("../../raftlog-core/src/main/java/io/raftlog/internal");
+  static final Path SOURCES = Path.of("../../raftlog-core/src/main/java/io/raftlog/internal");
 
   private final Map<String, byte[]> mutated;
 

@@ -2,13 +2,16 @@ package io.raftlog.simulation.mutants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.simulation.Effort;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.reflect.Constructor;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -18,9 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * The simulator kills every mutant. What takes a few seeds is done always; all of it takes minutes,
- * and is done on request: {@code -Dmutants=true}, which also writes docs/mutants.md. A seed does
- * the same on every JDK, so that one of them is enough: {@code -DexcludedGroups=mutants}.
+ * The simulator kills every mutant. Every build checks that all mutants fit the sources, and runs a
+ * share of the quick ones. {@code -Dmutants=true} runs all of them, and writes docs/mutants.md.
  */
 @Tag("mutants")
 class MutantsTest {
@@ -34,15 +36,35 @@ class MutantsTest {
   /** Far more than those take that are not said to be slow, so that nobody's change trips it. */
   private static final int MAX_SEEDS_OF_QUICK = 60;
 
+  /** Every n-th quick mutant is run. */
+  private static final int STRIDE = Effort.choose(12, 4, 1);
+
   private record Killed(Mutant mutant, int seeds, String by) {}
 
   private interface Work<T> {
     T on(Mutant mutant) throws Exception;
   }
 
-  /** Compiling one shows that it still fits the sources. */
   @Test
-  void shouldApplyEveryMutant() throws Exception {
+  void shouldFindEveryPatternOnceInTheSources() throws IOException {
+    for (Mutant mutant : Mutants.ALL) {
+      Map<String, String> edited = new HashMap<>();
+      for (Mutant.Edit edit : mutant.edits()) {
+        String source =
+            edited.getOrDefault(
+                edit.file(), Files.readString(MutantLoader.SOURCES.resolve(edit.file())));
+        assertThat(source)
+            .withFailMessage(
+                "mutant \"%s\": must stand once in %s: %s", mutant, edit.file(), edit.original())
+            .containsOnlyOnce(edit.original());
+        edited.put(edit.file(), source.replace(edit.original(), edit.replacement()));
+      }
+    }
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "effort", matches = ".+", disabledReason = "needs -Deffort")
+  void shouldCompileEveryMutant() throws Exception {
     List<String> misfits = each(Mutants.ALL, MutantsTest::misfit);
 
     assertThat(misfits)
@@ -53,14 +75,19 @@ class MutantsTest {
   @Test
   void shouldKillQuickMutants() throws Exception {
     List<Mutant> quick = Mutants.ALL.stream().filter(mutant -> !mutant.slow()).toList();
+    List<Mutant> share =
+        quick.stream().filter(mutant -> quick.indexOf(mutant) % STRIDE == 0).toList();
 
-    List<Killed> killed = each(quick, mutant -> kill(mutant, MAX_SEEDS_OF_QUICK));
+    List<Killed> killed = each(share, mutant -> kill(mutant, MAX_SEEDS_OF_QUICK));
 
     assertThat(survivors(killed)).isEmpty();
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "mutants", matches = "true")
+  @EnabledIfSystemProperty(
+      named = "mutants",
+      matches = "true",
+      disabledReason = "needs -Dmutants=true")
   void shouldKillEveryMutant() throws Exception {
     List<Mutant> chosen =
         Mutants.ALL.stream().filter(mutant -> ONLY.matcher(mutant.name()).find()).toList();
@@ -153,10 +180,10 @@ class MutantsTest {
             from the present sources, in tests only.
 
             *seeds* is how many runs of %d virtual seconds it took, beginning with seed 1, until a check
-            failed; the last column names that check. Every `mvn verify` compiles all mutants and runs
-            those that are found within a few seeds. This page is written by a run of all:
+            failed; the last column names that check. `mvn verify` checks that every mutant fits the sources,
+            and runs a [share](../CONTRIBUTING.md#long-runs) of them. This page is written by a run of all:
 
-                mvn -pl verification/simulation -am verify -Dmutants=true -Dtest=MutantsTest -Dsurefire.failIfNoSpecifiedTests=false
+                mvn -pl verification/simulation -am verify -Deffort=full -Dmutants=true -Dtest=MutantsTest -Dsurefire.failIfNoSpecifiedTests=false
 
             | what is broken | the bug that others shipped | seeds | caught by |
             | --- | --- | --- | --- |

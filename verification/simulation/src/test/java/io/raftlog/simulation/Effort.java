@@ -1,0 +1,20 @@
+package io.raftlog.simulation;
+
+/**
+ * Chooses the size of a long run by {@code -Deffort}: none for the gate, {@code ci} or {@code
+ * full}.
+ */
+public final class Effort {
+  private Effort() {}
+
+  /** Returns the value for the effort of this build. */
+  public static int choose(int gate, int ci, int full) {
+    String effort = System.getProperty("effort", "");
+    return switch (effort) {
+      case "" -> gate;
+      case "ci" -> ci;
+      case "full" -> full;
+      default -> throw new IllegalArgumentException("effort must be ci or full, not " + effort);
+    };
+  }
+}

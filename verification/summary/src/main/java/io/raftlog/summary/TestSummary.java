@@ -1,0 +1,87 @@
+package io.raftlog.summary;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilder;
+import javax.xml.parsers.DocumentBuilderFactory;
+import org.w3c.dom.Element;
+import org.w3c.dom.NodeList;
+
+/**
+ * Prints the skipped and the flaky tests of a build, from the reports of Surefire and Failsafe. A
+ * test is flaky if it failed and then passed. The launcher runs this file from source.
+ */
+public final class TestSummary {
+  private static final int MAX_DEPTH = 6;
+
+  private TestSummary() {}
+
+  /** Takes the project's directory, and the instant at which the build began. */
+  public static void main(String[] args) throws Exception {
+    Path project = Path.of(args[0]);
+    DocumentBuilder parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
+    Set<String> skippedLines = new TreeSet<>();
+    Set<String> flakyLines = new TreeSet<>();
+    int passed = 0;
+    int failed = 0;
+    int skipped = 0;
+    for (Path report : reports(project, Instant.parse(args[1]))) {
+      for (Element test : find(parser.parse(report.toFile()).getDocumentElement(), "testcase")) {
+        String name = test.getAttribute("classname") + "#" + test.getAttribute("name");
+        List<Element> skips = find(test, "skipped");
+        if (!skips.isEmpty()) {
+          skipped++;
+          skippedLines.add("SKIPPED: " + name + " (" + reason(skips.get(0)) + ")");
+        } else if (find(test, "failure", "error").isEmpty()) {
+          passed++;
+        } else {
+          failed++;
+        }
+        for (Element flake : find(test, "flakyFailure", "flakyError")) {
+          flakyLines.add(
+              "FLAKY: " + name + " (" + reason(flake) + "), see " + project.relativize(report));
+        }
+      }
+    }
+    skippedLines.forEach(System.out::println);
+    flakyLines.forEach(System.out::println);
+    System.out.println("Flaky tests: " + flakyLines.size());
+    System.out.println(passed + " passed, " + failed + " failed, " + skipped + " skipped");
+  }
+
+  /** Leaves out the reports of earlier builds. */
+  private static List<Path> reports(Path project, Instant since) throws IOException {
+    try (Stream<Path> found =
+        Files.find(
+            project,
+            MAX_DEPTH,
+            (path, file) ->
+                String.valueOf(path.getFileName()).matches("TEST-.*\\.xml")
+                    && !file.lastModifiedTime().toInstant().isBefore(since))) {
+      return found.toList();
+    }
+  }
+
+  private static List<Element> find(Element parent, String... tags) {
+    return Stream.of(tags)
+        .map(parent::getElementsByTagName)
+        .flatMap(TestSummary::elements)
+        .toList();
+  }
+
+  private static Stream<Element> elements(NodeList nodes) {
+    return IntStream.range(0, nodes.getLength()).mapToObj(i -> (Element) nodes.item(i));
+  }
+
+  private static String reason(Element outcome) {
+    String text = outcome.getAttribute("message") + "\n" + outcome.getTextContent();
+    return text.strip().lines().findFirst().orElse("no reason given");
+  }
+}
