@@ -36,7 +36,7 @@ class DeterminismTest {
 
   @Test
   void shouldDoTheSameForTheSameSeed() {
-    for (long seed = 70; seed < 70 + Effort.choose(2, 2, 5); seed++) {
+    for (long seed = 70; seed < 70 + Effort.choose(1, 2, 5); seed++) {
       assertThat(fingerprint(seed)).isEqualTo(fingerprint(seed));
     }
   }

@@ -52,7 +52,7 @@ class DocumentLinksTest {
 
   /** Named on those pages, and not ours. */
   private static final Set<String> FOREIGN =
-      Set.of("CodedOutputStream", "Error", "RandomAccessFile");
+      Set.of("CodedOutputStream", "Error", "OutOfMemoryError", "RandomAccessFile");
 
   @Test
   void shouldHaveNoBrokenLinks() throws IOException {
