@@ -1,6 +1,5 @@
 package io.raftlog.simulation.clients;
 
-import io.raftlog.Subscription;
 import io.raftlog.CorruptedLogException;
 import io.raftlog.LogFailedException;
 import io.raftlog.LogRecord;
