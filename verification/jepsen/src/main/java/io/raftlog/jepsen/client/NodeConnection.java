@@ -1,5 +1,6 @@
 package io.raftlog.jepsen.client;
 
+import io.raftlog.jepsen.node.Lines;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
@@ -47,7 +48,7 @@ public final class NodeConnection implements Closeable {
     this.in =
         new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
     this.out = new OutputStreamWriter(socket.getOutputStream(), StandardCharsets.UTF_8);
-    String greeting = in.readLine();
+    String greeting = Lines.next(in);
     if (greeting == null || !greeting.startsWith("hello ")) {
       throw new IOException("greeted with " + greeting);
     }
@@ -147,7 +148,7 @@ public final class NodeConnection implements Closeable {
 
   private void readAnswers() {
     try {
-      for (@Nullable String line = in.readLine(); line != null; line = in.readLine()) {
+      for (@Nullable String line = Lines.next(in); line != null; line = Lines.next(in)) {
         String[] fields = line.split(" ", -1);
         Request request = take(Long.parseLong(fields[0]));
         if (request != null) {

@@ -66,7 +66,7 @@ final class ControlServer {
           new BufferedReader(
               new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))) {
         @Nullable String line;
-        while ((line = lines.readLine()) != null) {
+        while ((line = Lines.next(lines)) != null) {
           commands.execute(line, this::answer);
         }
       } catch (IOException gone) {

@@ -44,14 +44,24 @@ final class Plots {
   private static final Map<String, Color> SHADES =
       new TreeMap<>(
           Map.of(
-              "clock", new Color(0xe6e0f5),
-              "disk", new Color(0xe3d3c0),
-              "kill", new Color(0xf6c9c6),
-              "link", new Color(0xfbeeb4),
-              "partition", new Color(0xc9dff2),
-              "pause", new Color(0xd9d9d9),
-              "power", new Color(0xf3b9dd),
-              "rolling-restart", new Color(0xcfead0)));
+              "clock",
+              new Color(0xe6e0f5),
+              "disk",
+              new Color(0xe3d3c0),
+              "kill",
+              new Color(0xf6c9c6),
+              "link",
+              new Color(0xfbeeb4),
+              "partition",
+              new Color(0xc9dff2),
+              "pause",
+              new Color(0xd9d9d9),
+              "power",
+              new Color(0xf3b9dd),
+              "rolling-restart",
+              new Color(0xcfead0),
+              "wipe",
+              new Color(0xa8e4e0)));
 
   private final RecordedRun run;
   private final List<Window> windows;
