@@ -179,4 +179,18 @@ class FullDiskContractTest {
     fill(nodes.running(), Level.OK);
     assertThat(get(append).offset()).isZero();
   }
+
+  @Test
+  void shouldHandOverToAFollowerThatMayReachMoreMembers() {
+    String leader = nodes.awaitLeader();
+    List<String> others = nodes.others(leader);
+    cluster.append(cluster.leader(), 1);
+    nodes.network.cutBoth(leader, others.get(0));
+
+    fill(List.of(leader), Level.FULL);
+
+    nodes.awaitLeader(others);
+    until(() -> nodes.log(others.get(1)).status().fullDisks().isEmpty());
+    cluster.append(nodes.log(others.get(1)), 1);
+  }
 }

@@ -139,7 +139,9 @@ final class DiskGuard {
     }
     pauseExhaustedFollowers();
     int roomy = present & ~full;
-    if (blocking == 0 || !isMajority(roomy)) {
+    // Members that this leader does not hear count as roomy: the next leader may reach them.
+    int notFull = ((1 << members.size()) - 1) & ~full;
+    if ((full & (1 << self)) == 0 || !isMajority(notFull)) {
       handoverNanos = nowNanos;
     } else if (nowNanos - handoverNanos >= HANDOVER_TIMEOUTS * timeout) {
       handoverNanos = nowNanos;
