@@ -28,6 +28,9 @@ final class FollowerProgress {
   /** At this slowness a probe may take eight election timeouts, and carries a 64th of the bytes. */
   private static final int MAX_SLOWNESS = 3;
 
+  /** Requests for a follower that catches up grow to this many times the normal size. */
+  private static final int MAX_GROWTH = 8;
+
   private record InFlight(long lastIndex, int bytes) {}
 
   private Member member;
@@ -52,6 +55,9 @@ final class FollowerProgress {
    * How slow the link is. Each step doubles the time that a probe may take, and quarters its size.
    */
   private int slowness;
+
+  /** The size of the last request from the storage, as a multiple of the normal size. */
+  private int growth = 1;
 
   /** The first entry of the outstanding probe. */
   private long probeFirstIndex;
@@ -150,6 +156,27 @@ final class FollowerProgress {
     inFlight.add(new InFlight(lastIndex, bytes));
     inFlightBytes += bytes;
     nextIndex = lastIndex + 1;
+  }
+
+  /**
+   * The size of the next request whose entries are read from the storage. It doubles while such
+   * requests are answered quickly. At the normal size, a follower gets less for each sync than a
+   * busy log appends, and never catches up.
+   */
+  int nextCatchUpBytes(CoreConfig config, long nowNanos) {
+    boolean continues =
+        !probeOutstanding
+            && slowness == 0
+            && probeLastIndex == 0
+            && probeFirstIndex > 0
+            && matchIndex >= probeFirstIndex;
+    if (!continues) {
+      growth = 1;
+    } else if (nowNanos - probeSentNanos < config.electionTimeoutNanos() / 2) {
+      growth = Math.min(2 * growth, MAX_GROWTH);
+    }
+    long grown = Math.min((long) growth * config.maxAppendBytes(), config.maxInflightBytes());
+    return (int) Math.max(config.maxAppendBytes(), grown);
   }
 
   /**

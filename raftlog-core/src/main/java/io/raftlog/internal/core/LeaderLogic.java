@@ -158,8 +158,11 @@ final class LeaderLogic {
     if (from > state.log.lastIndex() || p.awaitsProbe(nowNanos, patience)) {
       return false;
     }
-    int maxBytes = p.beginProbe(state.config.maxAppendBytes(), leader.lastRequestId + 1, nowNanos);
-    if (from >= state.log.sizes().fromIndex()) {
+    boolean isInMemory = from >= state.log.sizes().fromIndex();
+    int fullBytes =
+        isInMemory ? state.config.maxAppendBytes() : p.nextCatchUpBytes(state.config, nowNanos);
+    int maxBytes = p.beginProbe(fullBytes, leader.lastRequestId + 1, nowNanos);
+    if (isInMemory) {
       long to = lastFitting(from, maxBytes);
       p.probeCarries(to, state.log.sizes().between(from, to));
       send(p, requestAfter(p, from - 1, false), to, 0, nowNanos);

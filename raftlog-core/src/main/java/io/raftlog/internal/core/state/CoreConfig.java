@@ -15,7 +15,8 @@ import java.util.UUID;
  * @param electionTimeoutNanos a follower starts an election after one to two of these without a
  *     message from its leader
  * @param heartbeatNanos the interval between an idle leader's heartbeats
- * @param maxAppendBytes most bytes of entries in one append request, but one entry at least
+ * @param maxAppendBytes most bytes of entries in one append request, but one entry at least;
+ *     requests for a follower that catches up may grow beyond it
  * @param maxInflightBytes most bytes sent to one follower and not yet acknowledged
  * @param maxInflightRequests most requests sent to one follower and not yet acknowledged
  * @param maxUncommittedBytes most bytes of entries proposed and not yet committed
