@@ -461,6 +461,19 @@
 
   <profiles>
     <profile>
+      <!-- The gate leaves the tests with the tag "long" to CI. -->
+      <id>gate</id>
+      <activation>
+        <property>
+          <name>!effort</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups>long</excludedGroups>
+      </properties>
+    </profile>
+
+    <profile>
       <!-- JDK 17 decides what is a warning: each newer one invents some. -->
       <id>newer-jdk</id>
       <activation>

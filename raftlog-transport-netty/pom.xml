@@ -227,18 +227,6 @@
 
   <profiles>
     <profile>
-      <!-- The gate runs the contract without TLS, and the other tests of TLS. -->
-      <id>gate</id>
-      <activation>
-        <property>
-          <name>!effort</name>
-        </property>
-      </activation>
-      <properties>
-        <surefire.excludes>**/*$*,**/NettyTransportTlsContractTest.java</surefire.excludes>
-      </properties>
-    </profile>
-    <profile>
       <!-- All tests that use Netty. -->
       <id>more-effort</id>
       <activation>

@@ -75,19 +75,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- The gate runs the suites with the implementations that we ship, and with broken ones. -->
-      <id>gate</id>
-      <activation>
-        <property>
-          <name>!effort</name>
-        </property>
-      </activation>
-      <properties>
-        <surefire.excludes>**/*$*,**/Plain*ContractTest.java</surefire.excludes>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -109,19 +109,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- The gate builds this service, and starts only that of Spring Boot 3. With -Deffort it starts both. -->
-      <id>gate</id>
-      <activation>
-        <property>
-          <name>!effort</name>
-        </property>
-      </activation>
-      <properties>
-        <skipITs>true</skipITs>
-      </properties>
-    </profile>
-  </profiles>
 </project>

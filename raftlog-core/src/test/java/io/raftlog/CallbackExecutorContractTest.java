@@ -14,9 +14,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Futures complete on an executor of the application's, whose callbacks may wait. */
+@Tag("jdk")
 class CallbackExecutorContractTest {
   private static final ReadOptions PATIENT =
       ReadOptions.DEFAULT.withWaitFor(Duration.ofSeconds(60));

@@ -13,10 +13,12 @@ import java.net.URLClassLoader;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 
 /** An application that is deployed again in the same JVM, as in a servlet container. */
+@Tag("jdk")
 class ClassUnloadingTest {
 
   /** Seen: a thread that the JDK starts once for all had the first deployment's class loader. */

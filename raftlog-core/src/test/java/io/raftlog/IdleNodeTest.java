@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The processor time of a node whose subscribers, readers and producers wait for records. */
+@Tag("jdk")
 class IdleNodeTest {
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
   private static final ReadOptions PATIENT = ReadOptions.DEFAULT.withWaitFor(SOON.multipliedBy(3));

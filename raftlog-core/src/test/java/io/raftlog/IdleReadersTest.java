@@ -13,9 +13,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What thousands of readers cost that wait for a record. */
+@Tag("jdk")
 class IdleReadersTest {
   private static final int READERS = 10_000;
 

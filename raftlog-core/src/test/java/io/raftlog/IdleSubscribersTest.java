@@ -9,9 +9,11 @@ import static org.awaitility.Awaitility.await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What many subscribers cost that have seen all there is. */
+@Tag("jdk")
 class IdleSubscribersTest {
   private static final int SUBSCRIBERS = 1_000;
 

@@ -10,12 +10,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The process may have little direct memory, as buildpacks for containers set it. */
 @Timeout(120)
+@Tag("jdk")
 class DirectMemoryTest {
   private static final int RECORDS = 10;
 

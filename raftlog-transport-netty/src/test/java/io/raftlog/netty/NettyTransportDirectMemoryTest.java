@@ -12,10 +12,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** In a process that may have 10 MiB of direct memory, as common buildpacks configure a service. */
+@Tag("long")
 final class NettyTransportDirectMemoryTest {
   private static final int FRAMES = 10;
 

@@ -2,8 +2,10 @@ package io.raftlog.netty;
 
 import io.raftlog.spi.Transport;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 
 /** The published suite for transports, with TLS. */
+@Tag("long")
 class NettyTransportTlsContractTest extends NettyTransportContractTest {
   private static final UnaryOperator<NettyTransport.Builder> MEMBER =
       TestAuthority.named("authority").member();

@@ -14,9 +14,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A callback that blocks, in virtual time. */
+@Tag("jdk")
 class CallbackQueueTest {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final long TICK = CallbackQueue.WATCH_NANOS;

@@ -14,9 +14,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How many threads subscribers get. */
+@Tag("jdk")
 class PooledDeliveriesTest {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final int MAX = 3;

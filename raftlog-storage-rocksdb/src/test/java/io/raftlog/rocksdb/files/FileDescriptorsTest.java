@@ -21,12 +21,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The process has no file descriptor left for some time. */
 @Timeout(120)
+@Tag("jdk")
 class FileDescriptorsTest {
   private static final List<String> FEW_FILES =
       List.of("sh", "-c", "ulimit -n 200 && exec \"$@\"", "sh");

@@ -12,10 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a process leaves in the directory for temporary files, and what its JVM must allow. */
+@Tag("jdk")
 class NativeLibraryTest {
   @TempDir Path temp;
 

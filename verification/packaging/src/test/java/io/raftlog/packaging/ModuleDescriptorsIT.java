@@ -9,6 +9,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The descriptors are written by hand, and the classes are compiled without them: the compiler does
  * not notice what is missing.
  */
+@Tag("jdk")
 class ModuleDescriptorsIT {
   private static final Pattern REQUIRES =
       Pattern.compile("requires (?:mandated |static )*((?:transitive )?[\\w.]+)");

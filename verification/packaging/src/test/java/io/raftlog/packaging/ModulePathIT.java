@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles and runs a program that is a module, with the jars on the module path. */
+@Tag("jdk")
 class ModulePathIT {
   private static final Path SOURCES = Path.of("src", "program", "java");
   private static final String MAIN =

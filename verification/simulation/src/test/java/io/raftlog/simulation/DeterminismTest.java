@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -50,6 +51,7 @@ class DeterminismTest {
    * Every JDK beside this one that can run this is asked, each in a process of its own, this one
    * included.
    */
+  @Tag("long")
   @TestFactory
   Stream<DynamicTest> shouldDoTheSameOnOtherJdks() throws IOException {
     return jdks().stream()

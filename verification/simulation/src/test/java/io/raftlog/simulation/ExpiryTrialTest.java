@@ -3,10 +3,12 @@ package io.raftlog.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Producers are forgotten by the log alone, on all nodes alike. */
+@Tag("long")
 class ExpiryTrialTest {
   static LongStream seeds() {
     return LongStream.rangeClosed(1, Effort.choose(1, 1, 3));

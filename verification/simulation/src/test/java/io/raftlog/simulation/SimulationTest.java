@@ -7,8 +7,10 @@ import io.raftlog.simulation.cluster.Fault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("scaled")
 class SimulationTest {
   private static final long SECONDS = Effort.choose(20, 20, 60);
   private static final int MAX_SEEDS = 300;

@@ -10,8 +10,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 
 /** The suite over a storage that was written after the SPI's Javadoc alone. */
+@Tag("long")
 class PlainStorageContractTest extends StorageContract {
   private final Map<Path, PlainStorage> storages = new HashMap<>();
   private int images;

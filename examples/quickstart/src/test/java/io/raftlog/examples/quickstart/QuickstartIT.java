@@ -7,10 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The whole quickstart: real sockets, real disks, a leader that is stopped. */
+@Tag("jdk")
 class QuickstartIT {
   @TempDir Path directory;
 

@@ -16,10 +16,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three processes of the service; the one that leads is killed. */
+@Tag("long")
 class OrderServiceIT {
   private static final List<String> IDS = List.of("n1", "n2", "n3");
   private static final Duration PATIENCE = Duration.ofSeconds(60);

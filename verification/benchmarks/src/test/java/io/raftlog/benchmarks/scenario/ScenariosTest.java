@@ -7,11 +7,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The scenarios with next to no load: that they end, and name what the report shows. */
+@Tag("long")
 class ScenariosTest {
   private static final List<Integer> RECORDS = List.of(3_000);
 

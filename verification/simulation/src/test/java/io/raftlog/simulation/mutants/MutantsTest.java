@@ -25,6 +25,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * share of the quick ones. {@code -Dmutants=true} runs all of them, and writes docs/mutants.md.
  */
 @Tag("mutants")
+@Tag("scaled")
 class MutantsTest {
   private static final int THREADS = 2;
   private static final long SECONDS = 20;

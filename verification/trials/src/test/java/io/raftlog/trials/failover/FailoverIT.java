@@ -6,10 +6,12 @@ import io.raftlog.trials.CapturedConsole;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real sockets, real disks, and a leader that loses both at once. */
+@Tag("long")
 class FailoverIT {
   private final CapturedConsole captured = new CapturedConsole();
 

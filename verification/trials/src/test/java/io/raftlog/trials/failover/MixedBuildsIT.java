@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -27,13 +28,14 @@ import org.junit.jupiter.params.provider.MethodSource;
     matches = ".+",
     disabledReason =
         "no earlier build in ../shared/compat/2d1e0f0-jars, and no -Dearlier=DIRECTORY")
+@Tag("long")
 class MixedBuildsIT {
   private static final List<String> MODULES =
       List.of("raftlog-core", "raftlog-transport-netty", "raftlog-storage-rocksdb");
 
-  /** The nodes of the earlier build: a minority, and with {@code -Deffort} also a majority. */
+  /** The nodes of the earlier build: a majority, and with full effort also a minority. */
   static List<String> earlierNodes() {
-    return System.getProperty("effort") == null ? List.of("n1") : List.of("n1", "n1,n2");
+    return "full".equals(System.getProperty("effort")) ? List.of("n1", "n1,n2") : List.of("n1,n2");
   }
 
   @ParameterizedTest

@@ -3,9 +3,11 @@ package io.raftlog.trials.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.trials.CapturedConsole;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three processes; the producer's and the consumer's are killed, and the consumer moves. */
+@Tag("long")
 class OutboxIT {
   private final CapturedConsole captured = new CapturedConsole();
 
