@@ -99,6 +99,7 @@ class DeterminismTest {
         new ProcessBuilder(
                 jdk.resolve("bin/java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "-Deffort=" + System.getProperty("effort", ""),
                 "-cp",
                 System.getProperty("java.class.path"),
                 Child.class.getName(),
