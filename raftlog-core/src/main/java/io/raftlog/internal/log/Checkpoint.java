@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param timestamp that of the last applied entry
  * @param logTimeNanos the highest log time so far; that of a later entry must not be lower
  * @param membership the newest applied membership, null for none
- * @param tables shared with the applier, so they must be encoded before the next entry is applied
+ * @param tables shared with the applier, so encoding must begin before the next entry is applied
  * @param marks shared like the tables
  * @param timeSteps where timestamps go back
  */
@@ -58,15 +58,19 @@ public record Checkpoint(
     return new Checkpoint(0, 0, 0, 0, null, tables, new Marks(), TimeSteps.NONE);
   }
 
-  public ByteBuffer encode() {
+  /** Encodes at once. */
+public ByteBuffer encode() { return encoder().finish(); }
+
+/** Begins to encode in steps. Entries may be applied between them. */
+public CheckpointEncoder encoder() {
     boolean trims = tables.trim().isUsed();
-    List<byte[]> producers = ProducerTableCodec.encode(tables.producers());
+    
     int bytes =
         FIXED_BYTES
             + (membership == null ? 0 : membership.membership().encodedBytes())
             + (trims ? TrimState.BYTES + marks.encodedBytes() + timeSteps.encodedBytes() : 0)
             + PositionTableCodec.encodedBytes(tables.positions())
-            + producers.stream().mapToInt(part -> part.length).sum();
+            ;
     ByteBuffer to = ByteBuffer.allocate(bytes);
     to.putInt(0).put(trims ? VERSION : UNTRIMMED_VERSION);
     to.putLong(appliedIndex).putLong(endOffset).putLong(timestamp).putLong(logTimeNanos);
@@ -80,9 +84,7 @@ public record Checkpoint(
       timeSteps.encode(to);
     }
     PositionTableCodec.encode(tables.positions(), to);
-    producers.forEach(to::put);
-    to.flip();
-    return to.putInt(0, crc(to));
+    return new CheckpointEncoder(to.array(), tables.producers().encoder(), marks.base().index());
   }
 
   public static Checkpoint decode(ByteBuffer stored) {
@@ -119,7 +121,7 @@ public record Checkpoint(
     }
   }
 
-  private static int crc(ByteBuffer checkpoint) {
+  static int crc(ByteBuffer checkpoint) {
     CRC32C crc = new CRC32C();
     crc.update(checkpoint.duplicate().position(4));
     return (int) crc.getValue();

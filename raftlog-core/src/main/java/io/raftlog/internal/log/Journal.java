@@ -1,5 +1,6 @@
 package io.raftlog.internal.log;
 
+import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.Effects;
 import io.raftlog.internal.core.ForgottenEntriesException;
 import io.raftlog.internal.core.state.HardState;
@@ -29,6 +30,11 @@ public final class Journal implements StorageListener {
 
   /** Bytes of entries that must come before the next checkpoint, for each byte of the last one. */
   private static final int ENTRIES_PER_CHECKPOINT = 2;
+
+/** The same from {@link #LARGE_BYTES} on, where writing a checkpoint delays the entries behind it. */
+private static final int ENTRIES_PER_LARGE_CHECKPOINT = 12;
+
+private static final int LARGE_BYTES = 4 << 20;
 
   private final Runnable wakeUp;
   private final AtomicLong durable = new AtomicLong();
@@ -105,15 +111,14 @@ public final class Journal implements StorageListener {
    * the stored commit index is as new as the checkpoint.
    */
   public void writeCheckpoint(
-      LogStorage storage, LogApplier applier, HardState hardState, long commitIndex) {
+      LogStorage storage, ByteBuffer tables, long base, RaftCore core, TimeSteps timeSteps) {
     lastWriteId++;
     lastCheckpointWriteId = lastWriteId;
     inFlight.add(new InFlight(lastWriteId, 0, nowNanos));
-    ByteBuffer tables = applier.checkpoint().encode();
+    
     lastCheckpointBytes = tables.remaining();
-    long base = applier.marks().base().index();
     HardStateCodec.Stored state =
-        new HardStateCodec.Stored(hardState, commitIndex, applier.timeSteps());
+        new HardStateCodec.Stored(core.hardState(), core.commitIndex(), timeSteps);
     storage.write(
         new StorageWrite(
             lastWriteId,
@@ -177,7 +182,8 @@ public final class Journal implements StorageListener {
    * @param interval least bytes of entries between two checkpoints
    */
   public boolean isCheckpointDue(long since, long interval) {
-    return since >= Math.max(interval, ENTRIES_PER_CHECKPOINT * lastCheckpointBytes)
+    int ratio = lastCheckpointBytes < LARGE_BYTES ? ENTRIES_PER_CHECKPOINT : ENTRIES_PER_LARGE_CHECKPOINT;
+return since >= Math.max(interval, ratio * lastCheckpointBytes)
         && durable.get() >= lastCheckpointWriteId;
   }
 

@@ -58,7 +58,7 @@ public final class Node {
 
   /**
    * Bytes of entries between two checkpoints, which are about the most that a restart replays: 32
-   * MiB, well below a second. With many producers it is twice the size of the tables.
+   * MiB, well below a second. With many producers it is twelve times the size of the tables.
    */
   private static final long CHECKPOINT_BYTES = 32L << 20;
 

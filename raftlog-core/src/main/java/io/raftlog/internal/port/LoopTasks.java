@@ -22,7 +22,10 @@ public record LoopTasks(
     always.execute(() -> runIfRunning(task));
   }
 
-  /** Runs a task now, unless the replica has stopped. Loop thread only. */
+  /** Makes the loop run another round soon. */
+public void wakeUp() { always.execute(() -> {}); }
+
+/** Runs a task now, unless the replica has stopped. Loop thread only. */
   public void runIfRunning(Runnable task) {
     if (isRunning.getAsBoolean()) {
       task.run();

@@ -26,8 +26,7 @@ final class ProducerState {
   /** Whether the table has forgotten this producer. */
   boolean evicted;
 
-  /** Its part of the last checkpoint; null when it has changed since. */
-  byte @Nullable [] encoded;
+  
 
   /** Its place in the {@link UseOrder}. */
   int slot;

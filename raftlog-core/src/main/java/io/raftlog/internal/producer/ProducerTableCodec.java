@@ -20,27 +20,17 @@ public final class ProducerTableCodec {
 
   private ProducerTableCodec() {}
 
-  /**
-   * The encoded form, in parts that must not be changed. The loop stands still meanwhile, so only
-   * producers that have changed since the last call are encoded again.
-   */
-  public static List<byte[]> encode(ProducerTable table) {
+  /** Encodes what comes before the producers. */
+static byte[] encodeHead(ProducerTable table) {
     ByteBuffer head = ByteBuffer.allocate(1 + LogSettings.BYTES + 8 + 4);
     head.put(VERSION);
     table.settings().encode(head);
-    List<byte[]> parts = new ArrayList<>(1 + table.size());
+    
     head.putLong(table.logTimeNanos()).putInt(table.size());
-    parts.add(head.array());
-    for (ProducerState state : table.byLastUse()) {
-      if (state.encoded == null) {
-        state.encoded = encode(state);
-      }
-      parts.add(state.encoded);
-    }
-    return parts;
+    return head.array();
   }
 
-  private static byte[] encode(ProducerState state) {
+  static byte[] encode(ProducerState state) {
     int bytes = 2 + state.id.length() + 4 * 8 + 2 * 4;
     for (RememberedRun run : state.runs) {
       bytes += RUN_BYTES + 4 * run.crcs().length;

@@ -1,5 +1,8 @@
 package io.raftlog.internal.trim;
 
+import io.raftlog.internal.log.CheckpointEncoder;
+import org.jspecify.annotations.Nullable;
+import java.nio.ByteBuffer;
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.log.LogApplier;
@@ -35,6 +38,9 @@ final class Checkpoints {
   private long writtenNanos;
   private long checkedNanos;
 
+/** The checkpoint that is being encoded. */
+private @Nullable CheckpointEncoder encoder;
+
   Checkpoints(ReplicaParts parts, Holds holds, long nowNanos) {
     this.holds = holds;
     this.parts = parts;
@@ -46,17 +52,14 @@ final class Checkpoints {
 
   void writeIfDue(long nowNanos) {
     long applied = applier.appliedBytes() - writtenBytes;
-    if (parts.journal().isCheckpointDue(applied, parts.config().checkpointBytes())
-        || isDeletionDue(nowNanos)) {
-      write(nowNanos);
-    }
+    if (encoder == null && (parts.journal().isCheckpointDue(applied, parts.config().checkpointBytes()) || isDeletionDue(nowNanos))) { begin(nowNanos); }
+if (encoder != null) { write(encoder.step(parts), encoder.baseIndex()); }
   }
 
   /** Writes a checkpoint before the replica closes, if anything was applied since the last. */
   void writeLast(long nowNanos) {
-    if (applier.appliedBytes() > writtenBytes) {
-      write(nowNanos);
-    }
+    if (applier.appliedBytes() > writtenBytes) { begin(nowNanos); }
+if (encoder != null) { write(encoder.finish(), encoder.baseIndex()); }
   }
 
   private boolean isDeletionDue(long nowNanos) {
@@ -70,7 +73,7 @@ final class Checkpoints {
     return freed > 0 && parts.journal().isCheckpointDue(isOverdue ? Long.MAX_VALUE : freed, 0);
   }
 
-  private void write(long nowNanos) {
+  private void begin(long nowNanos) {
     if (applier.isRestoring()) {
       return;
     }
@@ -82,8 +85,14 @@ final class Checkpoints {
     writtenBytes = applier.appliedBytes();
     writtenNanos = nowNanos;
     checkedNanos = nowNanos;
-    parts.journal().writeCheckpoint(parts.storage(), applier, core.hardState(), core.commitIndex());
-  }
+    encoder = applier.checkpoint().encoder(); }
+
+/** Writes a finished checkpoint, unless a snapshot has replaced the log since it was begun. */
+private void write(@Nullable ByteBuffer checkpoint, long base) {
+ if (checkpoint == null) { return; }
+ encoder = null;
+ if (base == applier.marks().base().index()) {
+ parts.journal().writeCheckpoint(parts.storage(), checkpoint, base, core, applier.timeSteps()); } }
 
   /**
    * Up to where entries may be deleted. A leader keeps what an answering follower still lacks, up

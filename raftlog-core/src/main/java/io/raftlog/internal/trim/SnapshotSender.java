@@ -1,5 +1,7 @@
 package io.raftlog.internal.trim;
 
+import io.raftlog.internal.log.CheckpointEncoder;
+import org.jspecify.annotations.Nullable;
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.log.ReplicaParts;
@@ -45,6 +47,9 @@ final class SnapshotSender {
   private final Map<NodeId, Transfer> transfers = new HashMap<>();
   private long lastRequestId;
 
+/** The snapshot that is being encoded, for all followers that need one. */
+private @Nullable CheckpointEncoder encoder;
+
   SnapshotSender(ReplicaParts parts) {
     this.parts = parts;
     this.core = parts.core();
@@ -55,23 +60,35 @@ final class SnapshotSender {
     if (core.baseIndex() == 0 || parts.applier().membership() == null) {
       return;
     }
-    for (NodeId member : core.config().members()) {
+    ByteBuffer snapshot = encodeFurther();
+for (NodeId member : core.config().members()) {
       Transfer transfer = transfers.get(member);
       if (!core.role().needsSnapshot(member)) {
         transfers.remove(member);
       } else if (transfer == null
           || transfer.term != core.term()
           || transfer.baseIndex != core.baseIndex()) {
-        begin(member, nowNanos);
+        begin(member, snapshot, nowNanos);
       } else if (nowNanos - transfer.sentNanos >= core.config().heartbeatNanos()) {
         send(member, transfer, 0, 0, nowNanos);
       }
     }
   }
 
-  private void begin(NodeId follower, long nowNanos) {
-    Transfer transfer =
-        new Transfer(core, lastRequestId + 1, parts.applier().checkpoint().encode());
+  /** Returns a snapshot that was finished in this round, if the log still begins at its base. */
+private @Nullable ByteBuffer encodeFurther() {
+ if (encoder == null) { return null; }
+ ByteBuffer snapshot = encoder.step(parts);
+ boolean isCurrent = encoder.baseIndex() == core.baseIndex();
+ encoder = snapshot == null ? encoder : null;
+ return isCurrent ? snapshot : null; }
+
+private void begin(NodeId follower, @Nullable ByteBuffer snapshot, long nowNanos) {
+ if (snapshot == null) {
+   encoder = encoder == null ? parts.applier().checkpoint().encoder() : encoder;
+   parts.loop().wakeUp();
+   return; }
+ Transfer transfer = new Transfer(core, lastRequestId + 1, snapshot);
     transfers.put(follower, transfer);
     parts.log().info("sends a snapshot: peer=" + follower + " bytes=" + transfer.bytes.limit());
     sendPart(follower, transfer, 0, nowNanos);

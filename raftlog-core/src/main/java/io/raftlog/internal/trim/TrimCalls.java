@@ -91,7 +91,7 @@ public final class TrimCalls {
     if (cause != null && calls.remove(call)) {
       return CompletableFuture.failedFuture(cause);
     }
-    parts.loop().execute(() -> {}); // wakes the loop
+    parts.loop().wakeUp();
     return call.future();
   }
 

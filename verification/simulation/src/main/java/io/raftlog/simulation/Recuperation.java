@@ -209,7 +209,8 @@ final class Recuperation {
         }
       }
     }
-    probes.forEach(Probe::call);
+    if (world.counters.sum("client.reads.records") == 0) { probes.forEach(Probe::thenRead); }
+probes.forEach(Probe::call);
     return probes;
   }
 

@@ -18,6 +18,7 @@ public final class Probe {
   private final RecordKey key;
   private final ProducerId producer;
   private boolean done;
+ private Runnable onDone = () -> {};
 
   public Probe(World world, LogClients log, Life life, RecordKey key) {
     this.world = world;
@@ -39,7 +40,7 @@ public final class Probe {
                         () -> {
                           if (result != null) {
                             log.history().acknowledged(append, result.offset(), "probe");
-                            done = true;
+                            done = true; onDone.run();
                           } else {
                             retry(append, failure);
                           }
@@ -55,7 +56,10 @@ public final class Probe {
     world.queue.after(RETRY_NANOS, () -> world.watch(this::call));
   }
 
-  public boolean isDone() {
+  /** Reads the log as soon as the record is acknowledged, before a retention trims it. */
+public void thenRead() { onDone = new ReadBack(world, log, life)::read; }
+
+public boolean isDone() {
     return done;
   }
 }
