@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One record of a log.
  *
- * @param offset the record's position in the log: 0, 1, 2 … without gaps
+ * @param offset the record's position in the log: 0, 1, 2 … without gaps, except for the snapshots
+ *     and timers of a {@link StateMachine}
  * @param timestamp when the leader appended the record, by its wall clock, in milliseconds since
  *     1970. Does not decrease along the log while the nodes' clocks differ by less than 10 seconds.
  *     After a leader whose clock was further ahead, timestamps return to the correct time

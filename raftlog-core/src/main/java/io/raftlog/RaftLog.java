@@ -305,7 +305,8 @@ public interface RaftLog {
    * NoLeaderException} or {@link AppendOutcomeUnknownException} after the log's append timeout, or
    * with {@link BackpressureException}, {@link LogFailedException} or {@link NodeClosedException}.
    * Calling again is always safe. A log's first trim waits until every member is known to run a
-   * version that can trim.
+   * version that can trim. A trim beyond a state machine's newest snapshot fails with {@link
+   * IllegalStateException}.
    *
    * @param offset the first record that stays; at most the log's end offset
    * @return the log's start offset: {@code offset}, or a later one if more was trimmed

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +66,43 @@ public final class RaftLogNode implements AutoCloseable {
     return log;
   }
 
+  /**
+   * Starts a state machine with default options; see {@link #replicated(String, Supplier,
+   * StateOptions)}.
+   *
+   * @param logId the log of its commands and snapshots
+   * @param factory creates an empty state
+   * @param <S> the application's state machine
+   * @return the running machine
+   */
+  public <S extends StateMachine> Replicated<S> replicated(String logId, Supplier<S> factory) {
+    return replicated(logId, factory, StateOptions.DEFAULT);
+  }
+
+  /**
+   * Starts a state machine on one of this node's logs. Does not block: the machine loads the newest
+   * snapshot and applies the commands after it on a thread of its own, and calls wait for that.
+   *
+   * <p>From now on the log is never trimmed beyond its newest snapshot. With {@link
+   * Retention#NEEDED} it is trimmed up to there. Snapshots and timers take offsets, but readers of
+   * the log do not see them.
+   *
+   * @param logId the log of its commands and snapshots; not trimmed before its first machine starts
+   * @param factory creates a new, empty state each time; called again when the state has to be
+   *     rebuilt
+   * @param options snapshots, request ids and comparisons
+   * @param <S> the application's state machine
+   * @return the running machine
+   * @throws IllegalArgumentException when no such log was configured
+   * @throws IllegalStateException when this node has a machine on that log that is not closed
+   */
+  public <S extends StateMachine> Replicated<S> replicated(
+      String logId, Supplier<S> factory, StateOptions options) {
+    Objects.requireNonNull(factory, "factory must not be null");
+    Objects.requireNonNull(options, "options must not be null");
+    return node.replicated(log(logId).id(), factory, options);
+  }
+
   LogBackup export(String logId, Path file) throws IOException {
     return node.export(log(logId).id(), file);
   }
@@ -97,8 +135,8 @@ public final class RaftLogNode implements AutoCloseable {
   /**
    * Whether this node can serve its logs now: they are formed, and for each this node knows the
    * leader, votes, has caught up with what it knows to be committed, and has a storage that is not
-   * stuck. The result may change at any time, for instance during an election. Does not block; any
-   * thread.
+   * stuck. Its state machines have neither stopped nor are they restoring. The result may change at
+   * any time, for instance during an election. Does not block; any thread.
    *
    * <p>Use this method for a Kubernetes <b>readiness</b> probe: a pod whose probe fails gets no
    * traffic, and a rolling update waits for the probe before it stops the next pod.
@@ -117,6 +155,7 @@ public final class RaftLogNode implements AutoCloseable {
   public boolean isReady() {
     List<LogStatus> statuses = node.statuses().toList();
     return statuses.stream().anyMatch(LogStatus::formed)
+        && node.areMachinesReady()
         && statuses.stream().allMatch(status -> status.isReady() || isBeingAdded(status));
   }
 

@@ -3,7 +3,8 @@ package io.raftlog;
 import java.util.List;
 
 /**
- * The committed records that a read found, in order and without a gap.
+ * The committed records that a read found, in order and without a gap. In the log of a {@link
+ * StateMachine}, the offsets of snapshots and timers are left out.
  *
  * @param records the records from the requested offset on; empty at the end of the log
  * @param nextOffset the offset to read next

@@ -33,6 +33,23 @@ public final class SequenceReusedException extends RaftLogException {
     this.offset = offset;
   }
 
+  /**
+   * Creates the exception for {@link Replicated#submit(String, byte[])}.
+   *
+   * @param requestId the id that was used for two commands
+   * @param offset the first command's offset
+   */
+  public SequenceReusedException(String requestId, long offset) {
+    super(
+        "request id \""
+            + requestId
+            + "\" belongs to another command, at offset "
+            + offset
+            + "; this command was not applied. Use a new id for each command",
+        null);
+    this.offset = offset;
+  }
+
   private SequenceReusedException(SequenceReusedException original) {
     super(original);
     this.offset = original.offset;

@@ -55,6 +55,7 @@ class ArchitectureTest {
   private static final String CORE_STATE = CORE + ".state";
   private static final String ENTRY = INTERNAL + "entry";
   private static final String LOG = INTERNAL + "log";
+  private static final String MACHINE = INTERNAL + "machine";
   private static final String MESSAGE = INTERNAL + "message";
   private static final String NODE = INTERNAL + "node";
   private static final String PORT = INTERNAL + "port";
@@ -110,6 +111,8 @@ class ArchitectureTest {
           Map.entry(
               TRIM,
               Set.of(API, SPI, ENTRY, MESSAGE, POSITION, CORE_STATE, CORE, PORT, LOG, APPEND)),
+          Map.entry(
+              MACHINE, Set.of(API, ENTRY, POSITION, CORE_STATE, PORT, LOG, APPEND, READ, REPLICA)),
           Map.entry(BACKUP, Set.of(API, SPI, ENTRY, LOG, TRIM)),
           Map.entry(SUBSCRIPTION, Set.of(API)),
           Map.entry(
@@ -129,11 +132,24 @@ class ArchitectureTest {
                   TRIM,
                   REPLICA,
                   BACKUP,
+                  MACHINE,
                   SUBSCRIPTION)));
 
   private static final String[] EXPORTED = {API, SPI, MEMORY};
   private static final String[] DETERMINISTIC = {
-    CORE, CORE_STATE, ENTRY, MESSAGE, PRODUCER, POSITION, PORT, LOG, APPEND, READ, TRIM, REPLICA
+    CORE,
+    CORE_STATE,
+    ENTRY,
+    MESSAGE,
+    PRODUCER,
+    POSITION,
+    PORT,
+    LOG,
+    APPEND,
+    READ,
+    TRIM,
+    REPLICA,
+    MACHINE
   };
 
   private static final Set<String> NOT_DETERMINISTIC =

@@ -13,6 +13,9 @@ public final class ProducerId implements Subject {
   /** Equal to no producer's id. */
   static final ProducerId NONE = new ProducerId(new byte[0]);
 
+  /** The first byte of raftlog's own ids. UTF-8 never has it, so no application can use them. */
+  private static final byte INTERNAL = (byte) 0xff;
+
   private final byte[] utf8;
   private final int hash;
 
@@ -39,6 +42,17 @@ public final class ProducerId implements Subject {
               + utf8.length);
     }
     return new ProducerId(utf8);
+  }
+
+  /** An id of raftlog's own. Readers do not see its records. */
+  public static ProducerId internal(String name) {
+    byte[] bytes = encode(" " + name);
+    bytes[0] = INTERNAL;
+    return new ProducerId(bytes);
+  }
+
+  public boolean isInternal() {
+    return utf8.length > 0 && utf8[0] == INTERNAL;
   }
 
   /** Encodes a name. Refuses invalid Unicode, since two such names could become the same bytes. */

@@ -7,6 +7,11 @@ package io.raftlog.internal.entry;
  */
 public record SubscriptionId(ProducerId name) implements Subject {
   /**
+   * Exists once the log has a state machine. Its position is the newest snapshot's offset, or 0.
+   */
+  public static final SubscriptionId SNAPSHOT = new SubscriptionId(ProducerId.internal("snapshot"));
+
+  /**
    * Checks and encodes a name.
    *
    * @param name what the application calls its subscription

@@ -11,7 +11,6 @@ import io.raftlog.internal.producer.ProducerTable;
 import io.raftlog.internal.producer.ProducerTableCodec;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -59,18 +58,19 @@ public record Checkpoint(
   }
 
   /** Encodes at once. */
-public ByteBuffer encode() { return encoder().finish(); }
+  public ByteBuffer encode() {
+    return encoder().finish();
+  }
 
-/** Begins to encode in steps. Entries may be applied between them. */
-public CheckpointEncoder encoder() {
+  /** Begins to encode in steps. Entries may be applied between them. */
+  public CheckpointEncoder encoder() {
     boolean trims = tables.trim().isUsed();
-    
+
     int bytes =
         FIXED_BYTES
             + (membership == null ? 0 : membership.membership().encodedBytes())
             + (trims ? TrimState.BYTES + marks.encodedBytes() + timeSteps.encodedBytes() : 0)
-            + PositionTableCodec.encodedBytes(tables.positions())
-            ;
+            + PositionTableCodec.encodedBytes(tables.positions());
     ByteBuffer to = ByteBuffer.allocate(bytes);
     to.putInt(0).put(trims ? VERSION : UNTRIMMED_VERSION);
     to.putLong(appliedIndex).putLong(endOffset).putLong(timestamp).putLong(logTimeNanos);

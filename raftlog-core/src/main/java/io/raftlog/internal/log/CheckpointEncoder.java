@@ -1,12 +1,14 @@
 package io.raftlog.internal.log;
 
+import io.raftlog.internal.producer.ProducerTableEncoder;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
-import io.raftlog.internal.producer.ProducerTableEncoder;
 import org.jspecify.annotations.Nullable;
-import java.nio.ByteBuffer;
+
 /**
- * Encodes a checkpoint in steps, one in each round of the loop. The largest producer table would otherwise stop the loop for hundreds of milliseconds. Owned by the loop thread.
+ * Encodes a checkpoint in steps, one in each round of the loop. The largest producer table would
+ * otherwise stop the loop for hundreds of milliseconds. Owned by the loop thread.
  */
 public final class CheckpointEncoder {
   /** A step has this share of the checkpoint interval: 128 KiB, about a millisecond. */
@@ -23,9 +25,13 @@ public final class CheckpointEncoder {
   }
 
   /** The last entry that may be deleted with this checkpoint. */
-  public long baseIndex() { return baseIndex; }
+  public long baseIndex() {
+    return baseIndex;
+  }
 
-  /** Returns the checkpoint after the last step. Before that, returns null and wakes the loop again. */
+  /**
+   * Returns the checkpoint after the last step. Before that, returns null and wakes the loop again.
+   */
   public @Nullable ByteBuffer step(ReplicaParts replica) {
     List<byte[]> parts = producers.step(replica.config().checkpointBytes() / STEPS_PER_INTERVAL);
     if (parts == null) {
@@ -36,10 +42,13 @@ public final class CheckpointEncoder {
   }
 
   /** Takes all remaining steps. */
-  public ByteBuffer finish() { return join(Objects.requireNonNull(producers.step(Long.MAX_VALUE))); }
+  public ByteBuffer finish() {
+    return join(Objects.requireNonNull(producers.step(Long.MAX_VALUE)));
+  }
 
   private ByteBuffer join(List<byte[]> parts) {
-    ByteBuffer to = ByteBuffer.allocate(head.length + parts.stream().mapToInt(part -> part.length).sum());
+    ByteBuffer to =
+        ByteBuffer.allocate(head.length + parts.stream().mapToInt(part -> part.length).sum());
     to.put(head);
     parts.forEach(to::put);
     to.flip();

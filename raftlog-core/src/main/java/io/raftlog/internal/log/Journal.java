@@ -1,8 +1,8 @@
 package io.raftlog.internal.log;
 
-import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.Effects;
 import io.raftlog.internal.core.ForgottenEntriesException;
+import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.state.HardState;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.StorageException;
@@ -31,10 +31,12 @@ public final class Journal implements StorageListener {
   /** Bytes of entries that must come before the next checkpoint, for each byte of the last one. */
   private static final int ENTRIES_PER_CHECKPOINT = 2;
 
-/** The same from {@link #LARGE_BYTES} on, where writing a checkpoint delays the entries behind it. */
-private static final int ENTRIES_PER_LARGE_CHECKPOINT = 12;
+  /**
+   * The same from {@link #LARGE_BYTES} on, where writing a checkpoint delays the entries behind it.
+   */
+  private static final int ENTRIES_PER_LARGE_CHECKPOINT = 12;
 
-private static final int LARGE_BYTES = 4 << 20;
+  private static final int LARGE_BYTES = 4 << 20;
 
   private final Runnable wakeUp;
   private final AtomicLong durable = new AtomicLong();
@@ -115,7 +117,7 @@ private static final int LARGE_BYTES = 4 << 20;
     lastWriteId++;
     lastCheckpointWriteId = lastWriteId;
     inFlight.add(new InFlight(lastWriteId, 0, nowNanos));
-    
+
     lastCheckpointBytes = tables.remaining();
     HardStateCodec.Stored state =
         new HardStateCodec.Stored(core.hardState(), core.commitIndex(), timeSteps);
@@ -182,8 +184,9 @@ private static final int LARGE_BYTES = 4 << 20;
    * @param interval least bytes of entries between two checkpoints
    */
   public boolean isCheckpointDue(long since, long interval) {
-    int ratio = lastCheckpointBytes < LARGE_BYTES ? ENTRIES_PER_CHECKPOINT : ENTRIES_PER_LARGE_CHECKPOINT;
-return since >= Math.max(interval, ratio * lastCheckpointBytes)
+    int ratio =
+        lastCheckpointBytes < LARGE_BYTES ? ENTRIES_PER_CHECKPOINT : ENTRIES_PER_LARGE_CHECKPOINT;
+    return since >= Math.max(interval, ratio * lastCheckpointBytes)
         && durable.get() >= lastCheckpointWriteId;
   }
 

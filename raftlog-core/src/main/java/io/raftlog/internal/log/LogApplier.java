@@ -4,6 +4,7 @@ import io.raftlog.internal.core.state.EntryLog;
 import io.raftlog.internal.core.state.InvariantViolation;
 import io.raftlog.internal.core.state.Invariants;
 import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.port.MachineLink;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class LogApplier {
   private final EntryTail tail;
   private final ReplicatedTables tables;
+  private final MachineLink machine = new MachineLink();
   private Marks marks;
 
   /** A snapshot whose index the log has not reached yet. */
@@ -61,6 +63,7 @@ public final class LogApplier {
   private void publish() {
     long start = Math.max(view.startOffset(), tables.trim().startOffset());
     view = new CommittedRange(start, Math.max(start, tail.appliedEndOffset()), timeSteps);
+    machine.applied();
   }
 
   /** Continues from a snapshot, of whose entries the storage has those up to a place. */
@@ -159,6 +162,11 @@ public final class LogApplier {
         tables,
         marks,
         timeSteps);
+  }
+
+  /** Any thread. */
+  public MachineLink machine() {
+    return machine;
   }
 
   public Marks marks() {

@@ -126,17 +126,14 @@ public final class LogEntry {
   }
 
   /**
-   * Adds the entry's records from an offset on, up to the limits. Returns their size in the log, in
-   * bytes. It includes the records' headers, so that records without payload reach the limit too.
+   * Adds the entry's records from an offset on, up to the limits or an internal record. Returns
+   * their size in the log, in bytes. It includes the records' headers, so that records without
+   * payload reach the limit too.
    */
   public long collect(long fromOffset, int maxRecords, long maxBytes, List<LogRecord> into) {
-    RecordIndex index = records;
-    if (index == null) {
-      index = RecordIndex.of(this);
-      records = index;
-    }
+    RecordIndex index = recordIndex();
     long sum = 0;
-    for (long offset = fromOffset; offset < header.endOffset(); offset++) {
+    for (long offset = fromOffset; offset < header.endOffset() && !isInternal(offset); offset++) {
       int number = (int) (offset - header.firstOffset());
       int length = index.length(number);
       if (into.size() >= maxRecords || (sum + length > maxBytes && !into.isEmpty())) {
@@ -146,6 +143,30 @@ public final class LogEntry {
       sum += length;
     }
     return sum;
+  }
+
+  /** Whether a record of this entry is raftlog's own, which readers do not see. */
+  public boolean isInternal(long offset) {
+    return firstVisible(offset) != offset;
+  }
+
+  /** The first record from an offset on that readers see, or the entry's end offset. */
+  public long firstVisible(long offset) {
+    return header.firstOffset() + recordIndex().firstVisible((int) (offset - header.firstOffset()));
+  }
+
+  /** A record of this entry, internal or not. */
+  public LogRecord record(long offset) {
+    return recordIndex().record((int) (offset - header.firstOffset()));
+  }
+
+  private RecordIndex recordIndex() {
+    RecordIndex index = records;
+    if (index == null) {
+      index = RecordIndex.of(this);
+      records = index;
+    }
+    return index;
   }
 
   /** Checks that the entry has the expected index. */

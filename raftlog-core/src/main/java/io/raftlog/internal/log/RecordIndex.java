@@ -7,6 +7,7 @@ import io.raftlog.internal.entry.RunCursor;
 import io.raftlog.internal.entry.StructuredBody;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 
 /** Finds the records of an entry by number, without a walk through its runs. Immutable. */
@@ -23,8 +24,17 @@ final class RecordIndex {
   private final String[] runProducer;
   private final long[] runSequence;
 
+  /** The numbers of the records that readers do not see. */
+  private final BitSet internal;
+
   private RecordIndex(
-      LogEntry entry, int[] at, int[] runFirst, String[] runProducer, long[] runSequence) {
+      LogEntry entry,
+      int[] at,
+      int[] runFirst,
+      String[] runProducer,
+      long[] runSequence,
+      BitSet internal) {
+    this.internal = internal;
     this.entry = entry;
     this.bodies = entry.runs();
     this.at = at;
@@ -39,6 +49,7 @@ final class RecordIndex {
     int[] runFirst = new int[4];
     String[] runProducer = new String[4];
     long[] runSequence = new long[4];
+    BitSet internal = new BitSet(0);
     int runs = 0;
     int records = 0;
     for (RunCursor run = entry.runs(); run.nextRun(); ) {
@@ -64,17 +75,28 @@ final class RecordIndex {
       if (next != run.runEnd()) {
         throw new MalformedEntryException("a run's records end before the run does");
       }
+      if (run.producer().isInternal()) {
+        internal.set(runFirst[runs], records);
+      }
       runs++;
     }
     if (records != count) {
       throw new MalformedEntryException(records + " records, the header says " + count);
     }
-    return new RecordIndex(entry, at, Arrays.copyOf(runFirst, runs), runProducer, runSequence);
+    return new RecordIndex(
+        entry, at, Arrays.copyOf(runFirst, runs), runProducer, runSequence, internal);
   }
 
   /** Size in the log of the record with this number, in bytes, including its header. */
   int length(int number) {
     return EntryLayout.RECORD_HEADER_BYTES + entry.bytes().getInt(at[number]);
+  }
+
+  /**
+   * The first record from this number on that readers see; the count of records if there is none.
+   */
+  int firstVisible(int number) {
+    return internal.nextClearBit(number);
   }
 
   /** The record with this number within the entry. */

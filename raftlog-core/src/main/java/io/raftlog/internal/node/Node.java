@@ -7,10 +7,15 @@ import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.NodeStartException;
 import io.raftlog.RaftLog;
+import io.raftlog.Replicated;
+import io.raftlog.StateMachine;
+import io.raftlog.StateOptions;
 import io.raftlog.internal.backup.LogExport;
 import io.raftlog.internal.core.state.CoreConfig;
 import io.raftlog.internal.entry.LogSettings;
 import io.raftlog.internal.log.Journal;
+import io.raftlog.internal.machine.MachineLog;
+import io.raftlog.internal.machine.ReplicatedMachine;
 import io.raftlog.internal.port.Callbacks;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.port.ReplicaPorts;
@@ -34,10 +39,12 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,6 +83,7 @@ public final class Node {
   private final WireCodec codec = new WireCodec();
   private final Map<String, Replica> replicas = new TreeMap<>();
   private final Map<String, NodeLog> logs = new TreeMap<>();
+  private final Map<String, MachineThreads> machines = new ConcurrentHashMap<>();
   private final HeapShares heap;
   private final ThreadPoolExecutor blockingReads;
   private final ThreadPoolExecutor catchUpReads;
@@ -282,6 +290,31 @@ public final class Node {
         file);
   }
 
+  /** Starts a state machine on a configured log. */
+  public <S extends StateMachine> Replicated<S> replicated(
+      String logId, Supplier<S> factory, StateOptions options) {
+    MachineThreads threads =
+        new MachineThreads("raftlog-" + id() + "-state-" + logId, () -> machines.remove(logId));
+    if (machines.putIfAbsent(logId, threads) != null) {
+      throw new IllegalStateException(
+          "log \""
+              + logId
+              + "\" has a state machine on node "
+              + id()
+              + " already; close that first");
+    }
+    int maxCommandBytes = Objects.requireNonNull(config.logs().get(logId)).maxPayloadBytes();
+    MachineLog log =
+        new MachineLog(
+            Objects.requireNonNull(replicas.get(logId)), maxCommandBytes, callbacks, threads);
+    return threads.start(new ReplicatedMachine<>(log, factory, options));
+  }
+
+  /** Whether all state machines can answer. One that is being added to the cluster is ignored. */
+  public boolean areMachinesReady() {
+    return machines.values().stream().allMatch(MachineThreads::letsNodeBeReady);
+  }
+
   public Stream<LogStatus> statuses() {
     return logs.values().stream().map(NodeLog::status);
   }
@@ -313,6 +346,7 @@ public final class Node {
   private void closeFirst() {
     try {
       loop.close();
+      machines.values().forEach(MachineThreads::close);
       release();
     } finally {
       released.countDown();

@@ -248,7 +248,7 @@ final class NodeLog implements RaftLog, ProducerLog {
     List<SubscriptionStatus> statuses = new ArrayList<>();
     for (SubscriptionId subscription : replica.positions().ids()) {
       Subscribed known = subscribed(subscription);
-      if (known != null) {
+      if (known != null && !subscription.name().isInternal()) {
         statuses.add(
             new SubscriptionStatus(
                 subscription.toString(), known.position(), lag(known.position())));
@@ -371,9 +371,22 @@ final class NodeLog implements RaftLog, ProducerLog {
     if (offset < 0) {
       throw new IllegalArgumentException("offset must not be negative, is " + offset);
     }
-    return Futures.unwrapped(
-        awaitEnd(offset)
-            .thenCompose(known -> replica.trims().trimBefore(offset, System.nanoTime())));
+    CompletableFuture<?> known =
+        offset > replica.positions().trimLimit() ? caughtUp() : awaitEnd(offset);
+    return Futures.unwrapped(known.thenCompose(end -> trimKnown(offset)));
+  }
+
+  private CompletableFuture<Long> trimKnown(long offset) {
+    long limit = replica.positions().trimLimit();
+    if (offset > limit) {
+      throw new IllegalStateException(
+          "log "
+              + id
+              + ": its state machine needs the records from offset "
+              + limit
+              + " on; call Replicated.snapshot(), and trim before the offset that it returns");
+    }
+    return replica.trims().trimBefore(offset, System.nanoTime());
   }
 
   @Override

@@ -84,6 +84,11 @@ final class NodeThreads {
     return pool("raftlog-" + node + "-catch-up", 1, MAX_WAITING_READS);
   }
 
+  /** Saves and loads the snapshots of one state machine. */
+  static ThreadPoolExecutor snapshots(String machine) {
+    return pool(mayBlock(machine + "-snapshots"), 1, Integer.MAX_VALUE);
+  }
+
   private static ThreadPoolExecutor pool(String name, int threads, int queueCapacity) {
     return pool(numbered(name, NonBlockingThread::new), threads, queueCapacity);
   }

@@ -21,8 +21,11 @@ public final class FeatureLevels {
   /** Trim entries, snapshots, and checkpoints of version 3. */
   public static final int TRIMMING = 2;
 
+  /** Internal records and snapshots of state machines. */
+  public static final int STATE_MACHINES = 3;
+
   /** The level of this version. */
-  public static final int OWN = TRIMMING;
+  public static final int OWN = STATE_MACHINES;
 
   private final List<NodeId> peers;
 

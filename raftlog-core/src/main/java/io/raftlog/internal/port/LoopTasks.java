@@ -23,9 +23,11 @@ public record LoopTasks(
   }
 
   /** Makes the loop run another round soon. */
-public void wakeUp() { always.execute(() -> {}); }
+  public void wakeUp() {
+    always.execute(() -> {});
+  }
 
-/** Runs a task now, unless the replica has stopped. Loop thread only. */
+  /** Runs a task now, unless the replica has stopped. Loop thread only. */
   public void runIfRunning(Runnable task) {
     if (isRunning.getAsBoolean()) {
       task.run();

@@ -73,6 +73,14 @@ public final class PositionTable {
         .orElse(Long.MAX_VALUE);
   }
 
+  /**
+   * The latest start offset that keeps a state machine's newest snapshot and the commands after it.
+   */
+  public long trimLimit() {
+    Subscribed snapshot = get(SubscriptionId.SNAPSHOT);
+    return snapshot == null ? Long.MAX_VALUE : snapshot.position();
+  }
+
   /** Checks a run. Changes nothing. */
   public Answer check(ControlRun.OfSubscription run) {
     Subscribed known = subscriptions.get(run.subscription());

@@ -1,7 +1,6 @@
 package io.raftlog.internal.producer;
 
 import io.raftlog.internal.entry.ProducerId;
-import org.jspecify.annotations.Nullable;
 
 /** What is known of one producer, and its place in the order of last use. Owned by its table. */
 final class ProducerState {
@@ -25,8 +24,6 @@ final class ProducerState {
 
   /** Whether the table has forgotten this producer. */
   boolean evicted;
-
-  
 
   /** Its place in the {@link UseOrder}. */
   int slot;

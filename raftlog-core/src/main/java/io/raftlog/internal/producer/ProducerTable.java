@@ -46,8 +46,8 @@ public final class ProducerTable {
   private final ForgottenProducers forgotten;
   private final UseOrder order = new UseOrder();
 
-/** The encoders that have not finished. */
-private final List<ProducerTableEncoder> encoders = new ArrayList<>();
+  /** The encoders that have not finished. */
+  private final List<ProducerTableEncoder> encoders = new ArrayList<>();
 
   /**
    * The producer of each remembered run, in the order of the runs' offsets: the first is forgotten
@@ -275,7 +275,8 @@ private final List<ProducerTableEncoder> encoders = new ArrayList<>();
         if (oldest.lastOffset() >= offset) {
           return;
         }
-        beforeChange(state); state.runs.removeOldest();
+        beforeChange(state);
+        state.runs.removeOldest();
         state.orderedRuns--;
         if (state.runs.isEmpty()) {
           state.runs.add(oldest.lastRecordOnly());
@@ -300,15 +301,24 @@ private final List<ProducerTableEncoder> encoders = new ArrayList<>();
   private void use(ProducerState state) {
     order.remove(state);
     order.add(state);
-    beforeChange(state); state.lastUsedNanos = logTimeNanos; }
+    beforeChange(state);
+    state.lastUsedNanos = logTimeNanos;
+  }
 
-private void beforeChange(ProducerState state) { for (int i = 0; i < encoders.size(); i++) { encoders.get(i).preserve(state); } }
+  private void beforeChange(ProducerState state) {
+    for (int i = 0; i < encoders.size(); i++) {
+      encoders.get(i).preserve(state);
+    }
+  }
 
-/** Begins to encode the table as it is now. The caller must take the encoder to its end. */
-public ProducerTableEncoder encoder() {
- ProducerTableEncoder encoder = new ProducerTableEncoder(ProducerTableCodec.encodeHead(this), order.copyOfSlots(), encoders::remove);
- encoders.add(encoder);
- return encoder; }
+  /** Begins to encode the table as it is now. The caller must take the encoder to its end. */
+  public ProducerTableEncoder encoder() {
+    ProducerTableEncoder encoder =
+        new ProducerTableEncoder(
+            ProducerTableCodec.encodeHead(this), order.copyOfSlots(), encoders::remove);
+    encoders.add(encoder);
+    return encoder;
+  }
 
   private void forget(ProducerState state) {
     state.evicted = true;

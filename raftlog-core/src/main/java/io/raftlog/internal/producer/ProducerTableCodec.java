@@ -21,11 +21,11 @@ public final class ProducerTableCodec {
   private ProducerTableCodec() {}
 
   /** Encodes what comes before the producers. */
-static byte[] encodeHead(ProducerTable table) {
+  static byte[] encodeHead(ProducerTable table) {
     ByteBuffer head = ByteBuffer.allocate(1 + LogSettings.BYTES + 8 + 4);
     head.put(VERSION);
     table.settings().encode(head);
-    
+
     head.putLong(table.logTimeNanos()).putInt(table.size());
     return head.array();
   }

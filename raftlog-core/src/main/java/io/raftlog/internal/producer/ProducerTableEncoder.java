@@ -1,15 +1,16 @@
 package io.raftlog.internal.producer;
 
-import java.util.Map;
-import java.util.List;
-import java.util.HashMap;
-import java.util.ArrayList;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Consumer;
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes a producer table in steps, as it was when the encoder was created. A producer that is about to change is encoded ahead of its turn (copy on write). Owned by the loop thread.
+ * Encodes a producer table in steps, as it was when the encoder was created. A producer that is
+ * about to change is encoded ahead of its turn (copy on write). Owned by the loop thread.
  */
 public final class ProducerTableEncoder {
   private final List<@Nullable ProducerState> slots;
@@ -18,13 +19,16 @@ public final class ProducerTableEncoder {
   private final List<byte[]> parts = new ArrayList<>();
   private int nextSlot;
 
-  ProducerTableEncoder(byte[] head, List<@Nullable ProducerState> slots, Consumer<ProducerTableEncoder> onEnd) {
+  ProducerTableEncoder(
+      byte[] head, List<@Nullable ProducerState> slots, Consumer<ProducerTableEncoder> onEnd) {
     this.slots = slots;
     this.onEnd = onEnd;
     parts.add(head);
   }
 
-  void preserve(ProducerState state) { preserved.computeIfAbsent(state, ProducerTableCodec::encode); }
+  void preserve(ProducerState state) {
+    preserved.computeIfAbsent(state, ProducerTableCodec::encode);
+  }
 
   /** Encodes about this many bytes more. Returns all parts after the last step, and null before. */
   public @Nullable List<byte[]> step(long bytes) {
@@ -37,7 +41,9 @@ public final class ProducerTableEncoder {
       }
     }
     parts.add(part.toByteArray());
-    if (nextSlot < slots.size()) { return null; }
+    if (nextSlot < slots.size()) {
+      return null;
+    }
     onEnd.accept(this);
     return parts;
   }

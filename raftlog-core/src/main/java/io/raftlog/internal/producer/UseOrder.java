@@ -5,7 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders producers by their last use. It is an array with holes, because a checkpoint must copy the order at once, and a linked list costs one cache miss after the other. Owned by its table.
+ * Orders producers by their last use. It is an array with holes, because a checkpoint must copy the
+ * order at once, and a linked list costs one cache miss after the other. Owned by its table.
  */
 final class UseOrder {
   private static final int SPARE_SLOTS = 16;
@@ -48,9 +49,11 @@ final class UseOrder {
   }
 
   /** A copy of the slots, with their holes. It touches no producer, so it is quick. */
-List<@Nullable ProducerState> copyOfSlots() { return new ArrayList<>(slots); }
+  List<@Nullable ProducerState> copyOfSlots() {
+    return new ArrayList<>(slots);
+  }
 
-/** The least recently used first. */
+  /** The least recently used first. */
   List<ProducerState> toList() {
     List<ProducerState> states = new ArrayList<>(count);
     for (ProducerState state : slots) {

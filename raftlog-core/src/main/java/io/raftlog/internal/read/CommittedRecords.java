@@ -43,6 +43,9 @@ final class CommittedRecords {
   /** Bytes that are read from the storage at once, so that the next reads find them in memory. */
   private static final int READ_AHEAD_BYTES = 1 << 20;
 
+  /** In place of an offset: wherever the log ends when the read is served. */
+  static final long END = -1;
+
   private final ReplicaConfig config;
   private final TailCache cache;
   private final LogApplier applier;
@@ -117,6 +120,9 @@ final class CommittedRecords {
       return CompletableFuture.failedFuture(cause);
     }
     CommittedRange view = applier.view();
+    if (offset == END) {
+      return CompletableFuture.completedFuture(result(view.endOffset(), List.of(), view));
+    }
     if (offset < view.startOffset()) {
       return CompletableFuture.failedFuture(new OffsetTrimmedException(offset, view.startOffset()));
     }
@@ -127,28 +133,44 @@ final class CommittedRecords {
     if (offset == view.endOffset()) {
       return CompletableFuture.completedFuture(result(offset, List.of(), view));
     }
-    LogEntry first = inMemory(offset);
-    return first == null
-        ? readStored(offset, maxRecords, view)
-        : CompletableFuture.completedFuture(collect(first, offset, maxRecords, view));
+    ReadResult found = collect(inMemory(offset), offset, maxRecords, view);
+    return needsStorage(found)
+        ? readStored(found.nextOffset(), maxRecords, view)
+        : CompletableFuture.completedFuture(found);
+  }
+
+  private static boolean needsStorage(ReadResult found) {
+    return found.records().isEmpty() && found.nextOffset() < found.endOffset();
+  }
+
+  /** The entry with an applied record; also before the start offset, while the storage has it. */
+  CompletableFuture<LogEntry> entry(long offset) {
+    LogEntry known = inMemory(offset);
+    return known == null
+        ? onReadingThread("offset " + offset, () -> loaded(offset))
+        : CompletableFuture.completedFuture(known);
   }
 
   /**
    * Collects records from an offset of the first entry on, and from the next entries as far as they
    * are in memory.
    */
-  private ReadResult collect(LogEntry first, long offset, int maxRecords, CommittedRange view) {
+  private ReadResult collect(
+      @Nullable LogEntry first, long offset, int maxRecords, CommittedRange view) {
     int most = (int) Math.min(maxRecords, view.endOffset() - offset);
     List<LogRecord> records = new ArrayList<>(Math.min(most, 64));
     long bytes = 0;
+    long next = offset;
     LogEntry entry = first;
     while (entry != null) {
       int before = records.size();
-      bytes += entry.collect(offset + before, most, MAX_RESULT_BYTES - bytes, records);
-      boolean goesOn = records.size() > before && records.size() < most && bytes < MAX_RESULT_BYTES;
-      entry = goesOn ? inMemory(offset + records.size()) : null;
+      long from = next;
+      bytes += entry.collect(from, most, MAX_RESULT_BYTES - bytes, records);
+      next = entry.firstVisible(from + records.size() - before);
+      boolean hasRoom = records.size() < most && bytes < MAX_RESULT_BYTES;
+      entry = hasRoom && next > from && next < view.endOffset() ? inMemory(next) : null;
     }
-    return result(offset, records, view);
+    return result(next, records, view);
   }
 
   private @Nullable LogEntry inMemory(long offset) {
@@ -161,14 +183,22 @@ final class CommittedRecords {
     return onReadingThread(
         "offset " + offset,
         () -> {
-          LogEntry known = inMemory(offset); // a read before this one may have loaded it
-          if (known != null) {
-            return collect(known, offset, maxRecords, view);
-          }
-          List<LogEntry> stored = stored(offset, READ_AHEAD_BYTES);
-          stored.forEach(cold::add);
-          return collect(stored.get(0), offset, maxRecords, view);
+          ReadResult found = result(offset, List.of(), view);
+          do {
+            found = collect(loaded(found.nextOffset()), found.nextOffset(), maxRecords, view);
+          } while (needsStorage(found) && closed == null);
+          return found;
         });
+  }
+
+  private LogEntry loaded(long offset) {
+    LogEntry known = inMemory(offset); // a read before this one may have loaded it
+    if (known != null) {
+      return known;
+    }
+    List<LogEntry> stored = stored(offset, READ_AHEAD_BYTES);
+    stored.forEach(cold::add);
+    return stored.get(0);
   }
 
   /**
@@ -376,7 +406,7 @@ final class CommittedRecords {
             + " again when some are done");
   }
 
-  private static ReadResult result(long offset, List<LogRecord> records, CommittedRange view) {
-    return new ReadResult(records, offset + records.size(), view.startOffset(), view.endOffset());
+  private static ReadResult result(long nextOffset, List<LogRecord> records, CommittedRange view) {
+    return new ReadResult(records, nextOffset, view.startOffset(), view.endOffset());
   }
 }

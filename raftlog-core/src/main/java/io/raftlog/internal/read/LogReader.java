@@ -8,6 +8,7 @@ import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.StaleReadException;
 import io.raftlog.internal.log.CommittedRange;
+import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.port.ReplicaConfig;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -76,6 +77,16 @@ public final class LogReader {
     return read.result;
   }
 
+  /** Waits as a read with these options does, and returns the log's end without a record. */
+  public CompletableFuture<ReadResult> readEnd(ReadOptions options, long nowNanos) {
+    return read(CommittedRecords.END, options, nowNanos);
+  }
+
+  /** The entry with a record before {@link #endOffset}, for a state machine. */
+  public CompletableFuture<LogEntry> entry(long offset) {
+    return records.entry(offset);
+  }
+
   /**
    * The first record that can be read.
    *
@@ -116,7 +127,8 @@ public final class LogReader {
     return offset == view.endOffset() && !options.waitFor().isZero();
   }
 
-  private static long nanos(Duration duration) {
+  /** A time limit in nanoseconds, short enough for deadlines. */
+  public static long nanos(Duration duration) {
     return duration.toSeconds() >= MAX_WAIT_NANOS / 1_000_000_000
         ? MAX_WAIT_NANOS
         : duration.toNanos();

@@ -27,6 +27,7 @@ import io.raftlog.internal.port.Completions;
 import io.raftlog.internal.port.FailedRead;
 import io.raftlog.internal.port.FeatureLevels;
 import io.raftlog.internal.port.LoopTasks;
+import io.raftlog.internal.port.MachineLink;
 import io.raftlog.internal.port.ReadIds;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.port.ReplicaPorts;
@@ -175,6 +176,15 @@ public final class Replica {
   /** The positions of the durable subscriptions, as far as this replica knows; any thread. */
   public PositionTable positions() {
     return applier.tables().positions();
+  }
+
+  /** The link to a state machine; any thread. */
+  public MachineLink machine() {
+    return applier.machine();
+  }
+
+  public ReplicaConfig config() {
+    return config;
   }
 
   /** The status of this replica; any thread. */

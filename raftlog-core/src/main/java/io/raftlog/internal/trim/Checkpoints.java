@@ -1,14 +1,14 @@
 package io.raftlog.internal.trim;
 
-import io.raftlog.internal.log.CheckpointEncoder;
-import org.jspecify.annotations.Nullable;
-import java.nio.ByteBuffer;
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.log.CheckpointEncoder;
 import io.raftlog.internal.log.LogApplier;
 import io.raftlog.internal.log.Mark;
 import io.raftlog.internal.log.Marks;
 import io.raftlog.internal.log.ReplicaParts;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes checkpoints, so that a start replays few entries. The same write deletes the entries
@@ -38,8 +38,8 @@ final class Checkpoints {
   private long writtenNanos;
   private long checkedNanos;
 
-/** The checkpoint that is being encoded. */
-private @Nullable CheckpointEncoder encoder;
+  /** The checkpoint that is being encoded. */
+  private @Nullable CheckpointEncoder encoder;
 
   Checkpoints(ReplicaParts parts, Holds holds, long nowNanos) {
     this.holds = holds;
@@ -52,14 +52,24 @@ private @Nullable CheckpointEncoder encoder;
 
   void writeIfDue(long nowNanos) {
     long applied = applier.appliedBytes() - writtenBytes;
-    if (encoder == null && (parts.journal().isCheckpointDue(applied, parts.config().checkpointBytes()) || isDeletionDue(nowNanos))) { begin(nowNanos); }
-if (encoder != null) { write(encoder.step(parts), encoder.baseIndex()); }
+    if (encoder == null
+        && (parts.journal().isCheckpointDue(applied, parts.config().checkpointBytes())
+            || isDeletionDue(nowNanos))) {
+      begin(nowNanos);
+    }
+    if (encoder != null) {
+      write(encoder.step(parts), encoder.baseIndex());
+    }
   }
 
   /** Writes a checkpoint before the replica closes, if anything was applied since the last. */
   void writeLast(long nowNanos) {
-    if (applier.appliedBytes() > writtenBytes) { begin(nowNanos); }
-if (encoder != null) { write(encoder.finish(), encoder.baseIndex()); }
+    if (applier.appliedBytes() > writtenBytes) {
+      begin(nowNanos);
+    }
+    if (encoder != null) {
+      write(encoder.finish(), encoder.baseIndex());
+    }
   }
 
   private boolean isDeletionDue(long nowNanos) {
@@ -85,19 +95,25 @@ if (encoder != null) { write(encoder.finish(), encoder.baseIndex()); }
     writtenBytes = applier.appliedBytes();
     writtenNanos = nowNanos;
     checkedNanos = nowNanos;
-    encoder = applier.checkpoint().encoder(); }
+    encoder = applier.checkpoint().encoder();
+  }
 
-/** Writes a finished checkpoint, unless a snapshot has replaced the log since it was begun. */
-private void write(@Nullable ByteBuffer checkpoint, long base) {
- if (checkpoint == null) { return; }
- encoder = null;
- if (base == applier.marks().base().index()) {
- parts.journal().writeCheckpoint(parts.storage(), checkpoint, base, core, applier.timeSteps()); } }
+  /** Writes a finished checkpoint, unless a snapshot has replaced the log since it was begun. */
+  private void write(@Nullable ByteBuffer checkpoint, long base) {
+    if (checkpoint == null) {
+      return;
+    }
+    encoder = null;
+    if (base == applier.marks().base().index()) {
+      parts.journal().writeCheckpoint(parts.storage(), checkpoint, base, core, applier.timeSteps());
+    }
+  }
 
   /**
    * Up to where entries may be deleted. A leader keeps what an answering follower still lacks, up
    * to a bound. Otherwise a follower that begins at the base would be behind it again after each
-   * trim. A follower whose disk has no room is not waited for: a snapshot frees its disk.
+   * trim. A follower whose disk has no room is not waited for: a snapshot frees its disk. This
+   * node's state machine is waited for like a follower, since its callers need the answers.
    */
   private Mark nextBase(long nowNanos) {
     Marks marks = applier.marks();
@@ -116,6 +132,10 @@ private void write(@Nullable ByteBuffer checkpoint, long base) {
           base = reached;
         }
       }
+    }
+    Mark read = marks.floor(Mark::endOffset, applier.machine().neededOffset());
+    if (read.index() < base.index() && read.bytes() >= heldFrom) {
+      base = read;
     }
     return exported.index() < base.index() ? exported : base;
   }

@@ -1,9 +1,8 @@
 package io.raftlog.internal.trim;
 
-import io.raftlog.internal.log.CheckpointEncoder;
-import org.jspecify.annotations.Nullable;
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.log.CheckpointEncoder;
 import io.raftlog.internal.log.ReplicaParts;
 import io.raftlog.internal.message.SnapshotRequest;
 import io.raftlog.internal.message.SnapshotResponse;
@@ -11,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the leader's checkpoint to each follower that lacks trimmed entries, one part at a time.
@@ -47,8 +47,8 @@ final class SnapshotSender {
   private final Map<NodeId, Transfer> transfers = new HashMap<>();
   private long lastRequestId;
 
-/** The snapshot that is being encoded, for all followers that need one. */
-private @Nullable CheckpointEncoder encoder;
+  /** The snapshot that is being encoded, for all followers that need one. */
+  private @Nullable CheckpointEncoder encoder;
 
   SnapshotSender(ReplicaParts parts) {
     this.parts = parts;
@@ -61,7 +61,7 @@ private @Nullable CheckpointEncoder encoder;
       return;
     }
     ByteBuffer snapshot = encodeFurther();
-for (NodeId member : core.config().members()) {
+    for (NodeId member : core.config().members()) {
       Transfer transfer = transfers.get(member);
       if (!core.role().needsSnapshot(member)) {
         transfers.remove(member);
@@ -76,19 +76,23 @@ for (NodeId member : core.config().members()) {
   }
 
   /** Returns a snapshot that was finished in this round, if the log still begins at its base. */
-private @Nullable ByteBuffer encodeFurther() {
- if (encoder == null) { return null; }
- ByteBuffer snapshot = encoder.step(parts);
- boolean isCurrent = encoder.baseIndex() == core.baseIndex();
- encoder = snapshot == null ? encoder : null;
- return isCurrent ? snapshot : null; }
+  private @Nullable ByteBuffer encodeFurther() {
+    if (encoder == null) {
+      return null;
+    }
+    ByteBuffer snapshot = encoder.step(parts);
+    boolean isCurrent = encoder.baseIndex() == core.baseIndex();
+    encoder = snapshot == null ? encoder : null;
+    return isCurrent ? snapshot : null;
+  }
 
-private void begin(NodeId follower, @Nullable ByteBuffer snapshot, long nowNanos) {
- if (snapshot == null) {
-   encoder = encoder == null ? parts.applier().checkpoint().encoder() : encoder;
-   parts.loop().wakeUp();
-   return; }
- Transfer transfer = new Transfer(core, lastRequestId + 1, snapshot);
+  private void begin(NodeId follower, @Nullable ByteBuffer snapshot, long nowNanos) {
+    if (snapshot == null) {
+      encoder = encoder == null ? parts.applier().checkpoint().encoder() : encoder;
+      parts.loop().wakeUp();
+      return;
+    }
+    Transfer transfer = new Transfer(core, lastRequestId + 1, snapshot);
     transfers.put(follower, transfer);
     parts.log().info("sends a snapshot: peer=" + follower + " bytes=" + transfer.bytes.limit());
     sendPart(follower, transfer, 0, nowNanos);

@@ -60,9 +60,8 @@ final class TrimProposer {
     }
     Marks marks = parts.applier().marks();
     long logTime = parts.tail().nextLogTime();
-    TrimState next =
-        state.startingAt(
-            startOffset(retention, marks, logTime, tables.positions().lowestPosition()));
+    long kept = startOffset(retention, marks, logTime, tables.positions().lowestPosition());
+    TrimState next = state.startingAt(Math.min(kept, tables.positions().trimLimit()));
     if (!next.equals(state) || mustRecordTime(retention.age().toNanos(), marks, logTime)) {
       admission.append(next);
     }
@@ -105,7 +104,9 @@ final class TrimProposer {
     long offset = wanted.startOffset();
     if (retention != null && wanted.revision() == state.revision()) {
       admission.append(state.retaining(retention));
-    } else if (offset > state.startOffset() && offset <= parts.tail().endOffset()) {
+    } else if (offset > state.startOffset()
+        && offset <= parts.tail().endOffset()
+        && offset <= admission.tables().positions().trimLimit()) {
       admission.append(state.startingAt(offset));
     }
   }

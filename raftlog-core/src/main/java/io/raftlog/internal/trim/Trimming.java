@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a replica's checkpoints, trims and snapshots. Owned by the loop thread. */
 public final class Trimming {
+  private final ReplicaParts parts;
   private final TrimProposer proposer;
   private final TrimCalls calls;
   private final Checkpoints checkpoints;
@@ -28,6 +29,7 @@ public final class Trimming {
       Completions completions,
       Executor catchUpReads,
       long nowNanos) {
+    this.parts = parts;
     proposer = new TrimProposer(parts, nowNanos);
     calls = new TrimCalls(parts, proposer, completions);
     checkpoints = new Checkpoints(parts, calls.holds(), nowNanos);
@@ -41,9 +43,9 @@ public final class Trimming {
     return calls;
   }
 
-  /** Whether a call on this node waits for a commit. */
+  /** Whether a trim or a state machine's query on this node waits for a commit. */
   public boolean hasCalls() {
-    return !calls.isEmpty();
+    return !calls.isEmpty() || parts.applier().machine().awaitsCommits();
   }
 
   /** Handles a message of the present term. The admission is null unless this replica leads. */
@@ -68,6 +70,7 @@ public final class Trimming {
    * Sends, installs and writes what is due. To be called after the core's effects were carried out.
    */
   public void work(long nowNanos) {
+    parts.applier().machine().watch(parts.levels());
     sender.work(nowNanos);
     receiver.work();
     measurement.work(nowNanos);

@@ -1,13 +1,13 @@
 package io.raftlog.internal.producer;
 
-import java.util.Map;
-import java.util.HashMap;
-import java.util.List;
-import java.io.ByteArrayOutputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.internal.entry.LogSettings;
 import io.raftlog.internal.entry.ProducerId;
+import java.io.ByteArrayOutputStream;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +16,8 @@ class ProducerTableEncoderTest {
   void shouldEncodeTheTableAsItWasWhileItChanges() {
     SplittableRandom random = new SplittableRandom(1);
     ProducerTable table = new ProducerTable(new LogSettings(10, 50));
-    long offset = 0; Map<ProducerTableEncoder, byte[]> expected = new HashMap<>();
+    long offset = 0;
+    Map<ProducerTableEncoder, byte[]> expected = new HashMap<>();
     for (int index = 1; index <= 500; index++) {
       ProducerId producer = ProducerId.of("p" + random.nextInt(12));
       table.advanceTo(index, index);
@@ -29,10 +30,19 @@ class ProducerTableEncoderTest {
       offset += 2 + random.nextInt(ProducerTable.REMEMBERED_RECORDS / 4);
 
       for (ProducerTableEncoder encoder : List.copyOf(expected.keySet())) {
- List<byte[]> parts = encoder.step(1);
- if (parts != null) { assertThat(joined(parts)).isEqualTo(expected.remove(encoder)); } }
- expected.put(table.encoder(), joined(table.copy().encoder().step(Long.MAX_VALUE))); }
- assertThat(expected).as("encoders under way").hasSizeBetween(2, 12); }
+        List<byte[]> parts = encoder.step(1);
+        if (parts != null) {
+          assertThat(joined(parts)).isEqualTo(expected.remove(encoder));
+        }
+      }
+      expected.put(table.encoder(), joined(table.copy().encoder().step(Long.MAX_VALUE)));
+    }
+    assertThat(expected).as("encoders under way").hasSizeBetween(2, 12);
+  }
 
-private static byte[] joined(List<byte[]> parts) { ByteArrayOutputStream all = new ByteArrayOutputStream(); parts.forEach(all::writeBytes); return all.toByteArray(); }
+  private static byte[] joined(List<byte[]> parts) {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    parts.forEach(all::writeBytes);
+    return all.toByteArray();
+  }
 }

@@ -209,8 +209,10 @@ final class Recuperation {
         }
       }
     }
-    if (world.counters.sum("client.reads.records") == 0) { probes.forEach(Probe::thenRead); }
-probes.forEach(Probe::call);
+    if (world.counters.sum("client.reads.records") == 0) {
+      probes.forEach(Probe::thenRead);
+    }
+    probes.forEach(Probe::call);
     return probes;
   }
 

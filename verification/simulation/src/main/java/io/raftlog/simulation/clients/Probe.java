@@ -18,7 +18,7 @@ public final class Probe {
   private final RecordKey key;
   private final ProducerId producer;
   private boolean done;
- private Runnable onDone = () -> {};
+  private Runnable onDone = () -> {};
 
   public Probe(World world, LogClients log, Life life, RecordKey key) {
     this.world = world;
@@ -40,7 +40,8 @@ public final class Probe {
                         () -> {
                           if (result != null) {
                             log.history().acknowledged(append, result.offset(), "probe");
-                            done = true; onDone.run();
+                            done = true;
+                            onDone.run();
                           } else {
                             retry(append, failure);
                           }
@@ -57,9 +58,11 @@ public final class Probe {
   }
 
   /** Reads the log as soon as the record is acknowledged, before a retention trims it. */
-public void thenRead() { onDone = new ReadBack(world, log, life)::read; }
+  public void thenRead() {
+    onDone = new ReadBack(world, log, life)::read;
+  }
 
-public boolean isDone() {
+  public boolean isDone() {
     return done;
   }
 }

@@ -1,0 +1,156 @@
+package io.raftlog.internal.machine;
+
+import io.raftlog.BackpressureException;
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.entry.ControlRun;
+import io.raftlog.internal.entry.SubscriptionId;
+import io.raftlog.internal.log.ControlOutcome;
+import io.raftlog.internal.port.Callbacks;
+import io.raftlog.internal.port.ReplicaConfig;
+import io.raftlog.internal.position.Subscribed;
+import io.raftlog.internal.replica.Replica;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The replica as a state machine uses it. Any thread. */
+public final class MachineLog {
+  /** The snapshot offset of a log that has had no machine, as far as this node knows. */
+  static final long UNCLAIMED = -1;
+
+  private static final Logger LOG = LoggerFactory.getLogger(MachineLog.class);
+
+  final Replica replica;
+  final ReplicaConfig config;
+  final int maxCommandBytes;
+  final Callbacks callbacks;
+  final MachinePorts ports;
+
+  /** Why the machine has ended, or is about to. */
+  private volatile @Nullable RaftLogException closed;
+
+  public MachineLog(Replica replica, int maxCommandBytes, Callbacks callbacks, MachinePorts ports) {
+    this.replica = replica;
+    this.config = replica.config();
+    this.maxCommandBytes = maxCommandBytes;
+    this.callbacks = callbacks;
+    this.ports = ports;
+  }
+
+  long startOffset() {
+    return replica.reader().startOffset();
+  }
+
+  long endOffset() {
+    return replica.reader().endOffset();
+  }
+
+  /** Where the newest committed snapshot begins; 0 without one, or {@link #UNCLAIMED}. */
+  long snapshotOffset() {
+    Subscribed snapshot = replica.positions().get(SubscriptionId.SNAPSHOT);
+    return snapshot == null ? UNCLAIMED : snapshot.position();
+  }
+
+  long electionNanos() {
+    return config.core().electionTimeoutNanos();
+  }
+
+  long heartbeatNanos() {
+    return config.core().heartbeatNanos();
+  }
+
+  /** A producer name that was never used. */
+  String newProducerName() {
+    return config.core().self() + "-" + Long.toString(ports.nonce(), Character.MAX_RADIX);
+  }
+
+  /** Runs a job in the background, and wakes the machine's thread when it has ended. */
+  <T> CompletableFuture<T> inBackground(Callable<T> job) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    ports.inBackground(
+        () -> {
+          try {
+            result.complete(job.call());
+          } catch (Throwable e) {
+            result.completeExceptionally(e);
+          }
+          ports.wakeUp();
+        });
+    return result;
+  }
+
+  /**
+   * Makes a call, and repeats it while the log has no room, up to the append timeout. Background
+   * thread.
+   */
+  <T> CompletableFuture<T> whenRoom(Supplier<CompletableFuture<T>> call) {
+    long deadline = ports.nowNanos() + config.appendTimeoutNanos();
+    while (true) {
+      checkOpen();
+      CompletableFuture<T> made = call.get();
+      if (!(failureOf(made) instanceof BackpressureException) || ports.nowNanos() - deadline >= 0) {
+        return made;
+      }
+      ports.sleep(heartbeatNanos() / 10);
+    }
+  }
+
+  /** Waits for a result, or throws the failure. Background thread. */
+  <T> T await(CompletableFuture<T> future) {
+    ports.awaitDone(future);
+    if (failureOf(future) instanceof RuntimeException failure) {
+      throw failure;
+    }
+    return future.join();
+  }
+
+  /** Appends a control run, and waits for its outcome. Background thread. */
+  ControlOutcome decide(ControlRun run) {
+    return await(whenRoom(() -> replica.appends().append(run)));
+  }
+
+  /** The failure of a future; null if it has none so far. */
+  static @Nullable Throwable failureOf(CompletableFuture<?> future) {
+    return future.isCompletedExceptionally()
+        ? future.handle((value, thrown) -> thrown).join()
+        : null;
+  }
+
+  void close(RaftLogException cause) {
+    closed = cause;
+    ports.wakeUp();
+  }
+
+  @Nullable RaftLogException closed() {
+    return closed;
+  }
+
+  void checkOpen() {
+    RaftLogException cause = closed;
+    if (cause != null) {
+      throw cause;
+    }
+  }
+
+  /** The message of an exception. */
+  String message(String text) {
+    return "log " + config.logId() + ": " + text;
+  }
+
+  void info(String event) {
+    LOG.info("node={} log={} state machine {}", config.core().self(), config.logId(), event);
+  }
+
+  void warn(String problem, @Nullable Throwable cause) {
+    LOG.warn(
+        "node={} log={} state machine {}", config.core().self(), config.logId(), problem, cause);
+  }
+
+  void error(String problem, @Nullable Throwable cause) {
+    LOG.error(
+        "node={} log={} state machine {}", config.core().self(), config.logId(), problem, cause);
+  }
+}

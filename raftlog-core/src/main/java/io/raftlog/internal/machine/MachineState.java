@@ -1,0 +1,105 @@
+package io.raftlog.internal.machine;
+
+import io.raftlog.Answer;
+import io.raftlog.LogRecord;
+import io.raftlog.StateMachine;
+import io.raftlog.internal.entry.EntryHeader;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated state: the application's machine and the requests. Changed by the machine's thread
+ * only. The background thread loads it before that, and saves it while nothing is applied.
+ *
+ * <p>A snapshot, format version 1: u8 version, the {@link RequestTable}, and the application's
+ * bytes.
+ */
+final class MachineState<S extends StateMachine> {
+  private static final int VERSION = 1;
+
+  private final S machine;
+  private final RequestTable requests = new RequestTable();
+  private long wakeAt;
+
+  MachineState(Supplier<S> factory) {
+    machine = Objects.requireNonNull(factory.get(), "the factory returned null");
+    wakeAt = machine.wakeAt();
+  }
+
+  S machine() {
+    return machine;
+  }
+
+  long wakeAt() {
+    return wakeAt;
+  }
+
+  /** Expires requests and runs due timers. To be called before each record, internal or not. */
+  void advanceTo(EntryHeader entry) {
+    requests.advanceTo(entry.logTimeNanos());
+    long now = entry.timestamp();
+    if (wakeAt <= now) {
+      machine.onTime(now);
+      wakeAt = machine.wakeAt();
+      if (wakeAt <= now) {
+        throw new IllegalStateException(
+            "onTime(" + now + ") must handle all due timers, but left wakeAt() at " + wakeAt);
+      }
+    }
+  }
+
+  Outcome apply(LogRecord command, long logTimeNanos, boolean isSkipped) {
+    Request request = Request.of(command);
+    return request == null
+        ? Outcome.of(command.offset(), answer(command, isSkipped))
+        : requests.applyOnce(request, command, logTimeNanos, () -> answer(command, isSkipped));
+  }
+
+  private @Nullable Answer answer(LogRecord command, boolean isSkipped) {
+    if (isSkipped) {
+      return null;
+    }
+    byte[] value =
+        Objects.requireNonNull(
+            machine.apply(command), "apply returned null instead of an empty array");
+    wakeAt = machine.wakeAt();
+    return new Answer(command.offset(), value);
+  }
+
+  void save(OutputStream to) throws IOException {
+    DataOutputStream out = new DataOutputStream(to);
+    out.write(VERSION);
+    requests.save(out);
+    machine.save(out);
+  }
+
+  void load(InputStream from) throws IOException {
+    DataInputStream in = new DataInputStream(from);
+    int version = in.read();
+    if (version != VERSION) {
+      throw new IOException(
+          "snapshot format version " + version + ", this version reads " + VERSION);
+    }
+    requests.load(in);
+    machine.load(in);
+    if (from.read() >= 0) {
+      throw new IOException(
+          "load() has not read all that save() wrote; is this log another machine's?");
+    }
+    wakeAt = machine.wakeAt();
+  }
+
+  long checksum() throws IOException {
+    CRC32C crc = new CRC32C();
+    save(new CheckedOutputStream(OutputStream.nullOutputStream(), crc));
+    return crc.getValue();
+  }
+}

@@ -1,0 +1,32 @@
+package io.raftlog.internal.machine;
+
+import io.raftlog.Answer;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The answer to a command, or why it was not applied. Evaluated only on the submitter's node. */
+interface Outcome {
+  /** Completes the submitter's future; runs on the callback executor. */
+  void complete(CompletableFuture<Answer> future);
+
+  static Outcome answered(Answer answer) {
+    return future -> future.complete(answer);
+  }
+
+  static Outcome refused(Supplier<RuntimeException> why) {
+    return future -> future.completeExceptionally(why.get());
+  }
+
+  /** The outcome of a command that was applied, or skipped if it has no answer. */
+  static Outcome of(long offset, @Nullable Answer answer) {
+    return answer == null
+        ? refused(
+            () ->
+                new IllegalStateException(
+                    "the command at offset "
+                        + offset
+                        + " was skipped, because it stopped the state machine"))
+        : answered(answer);
+  }
+}

@@ -1,0 +1,114 @@
+package io.raftlog.internal.machine;
+
+import io.raftlog.internal.port.Completions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds questions until the state can answer them, or their time is up. Owned by the machine's
+ * thread.
+ */
+final class Queries<S> {
+  /**
+   * One question.
+   *
+   * @param atLeast the state must have all records before this offset
+   * @param isFinal whether a result ends the wait
+   * @param late completes the future after the deadline
+   */
+  record Query<S, T>(
+      CompletableFuture<T> future,
+      long atLeast,
+      long deadlineNanos,
+      Function<? super S, ? extends T> question,
+      Predicate<T> isFinal,
+      Runnable late) {}
+
+  private static final long NOT_READY = -1;
+
+  private final MachineLog log;
+  private final Completions completions;
+  private final List<Query<S, ?>> added = new ArrayList<>();
+  private final List<Query<S, ?>> waiting = new ArrayList<>();
+  private long askedOffset = NOT_READY;
+
+  /** When the waiting questions are next checked for deadlines and cancellations. */
+  private long sweepNanos;
+
+  Queries(MachineLog log, Completions completions) {
+    this.log = log;
+    this.completions = completions;
+    this.sweepNanos = log.ports.nowNanos();
+  }
+
+  void add(Query<S, ?> query) {
+    added.add(query);
+  }
+
+  boolean isEmpty() {
+    return waiting.isEmpty();
+  }
+
+  /**
+   * Asks the new questions, and the others if the state has changed. Returns the nanoseconds until
+   * the next deadline.
+   *
+   * @param state null while it is being restored
+   */
+  long work(@Nullable S state, long nextOffset, long nowNanos) {
+    long offset = state == null ? NOT_READY : nextOffset;
+    boolean hasChanged = offset != askedOffset;
+    askedOffset = offset;
+    if (hasChanged || nowNanos - sweepNanos >= 0) {
+      sweepNanos = nowNanos + log.electionNanos();
+      waiting.removeIf(query -> settle(query, hasChanged ? state : null, nowNanos));
+    }
+    for (Query<S, ?> query : added) {
+      if (!settle(query, state, nowNanos)) {
+        waiting.add(query);
+      }
+    }
+    added.clear();
+    return sweepNanos - nowNanos;
+  }
+
+  /** Returns whether the question is finished. */
+  private boolean settle(Query<S, ?> query, @Nullable S state, long nowNanos) {
+    if (query.future().isDone()
+        || (state != null && query.atLeast() <= askedOffset && ask(query, state))) {
+      return true;
+    }
+    if (nowNanos - query.deadlineNanos() >= 0) {
+      completions.add(query.late());
+      return true;
+    }
+    if (query.deadlineNanos() - sweepNanos < 0) {
+      sweepNanos = query.deadlineNanos();
+    }
+    return false;
+  }
+
+  private <T> boolean ask(Query<S, T> query, S state) {
+    try {
+      T result = query.question().apply(state);
+      if (!query.isFinal().test(result)) {
+        return false;
+      }
+      completions.complete(query.future(), result);
+    } catch (Throwable e) {
+      completions.add(() -> query.future().completeExceptionally(e));
+    }
+    return true;
+  }
+
+  void failAll(RuntimeException cause) {
+    waiting.addAll(added);
+    added.clear();
+    waiting.forEach(query -> completions.fail(query.future(), cause));
+    waiting.clear();
+  }
+}

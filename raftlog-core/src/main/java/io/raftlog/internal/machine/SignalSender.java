@@ -1,0 +1,34 @@
+package io.raftlog.internal.machine;
+
+import io.raftlog.internal.entry.ProducerId;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Appends the signals that may get lost, since they are sent again when needed. Owned by the
+ * machine's thread.
+ */
+final class SignalSender {
+  private final MachineLog log;
+  private ProducerId producer;
+  private long sequence;
+  private CompletableFuture<?> last = CompletableFuture.completedFuture(true);
+
+  SignalSender(MachineLog log) {
+    this.log = log;
+    this.producer = ProducerId.internal(log.newProducerName());
+  }
+
+  /** Whether the last signal has an outcome. */
+  boolean isIdle() {
+    return last.isDone();
+  }
+
+  void send(Signal signal) {
+    if (last.isCompletedExceptionally()) {
+      producer = ProducerId.internal(log.newProducerName());
+      sequence = 0;
+    }
+    last = log.replica.appends().append(producer, 0, sequence++, signal.encode());
+    var unused = last.whenComplete((result, thrown) -> log.ports.wakeUp());
+  }
+}

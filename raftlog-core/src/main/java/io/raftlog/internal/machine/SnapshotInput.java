@@ -1,0 +1,111 @@
+package io.raftlog.internal.machine;
+
+import io.raftlog.ReadOptions;
+import io.raftlog.internal.log.LogEntry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Streams a committed snapshot out of the log. Owned by the background thread. */
+final class SnapshotInput extends InputStream {
+  private final MachineLog log;
+  private final Progress progress;
+  private @Nullable LogEntry entry;
+  private long nextOffset;
+  private ByteBuffer part = ByteBuffer.allocate(0);
+  private long length;
+  private boolean hasEnded;
+
+  /** The log's failure; kept, because the application may have caught it. */
+  private @Nullable RuntimeException failure;
+
+  SnapshotInput(MachineLog log, long beginOffset) {
+    this.log = log;
+    this.progress = new Progress(log, "loads a snapshot: bytes=");
+    this.nextOffset = beginOffset + 1;
+  }
+
+  /** Loads an empty state, and returns the snapshot's length. */
+  long load(MachineState<?> state) throws IOException {
+    try {
+      state.load(this);
+    } catch (IOException | RuntimeException e) {
+      if (failure != null) {
+        throw failure;
+      }
+      throw e;
+    }
+    return length;
+  }
+
+  @Override
+  public int read() throws IOException {
+    return fill() ? part.get() & 0xff : -1;
+  }
+
+  @Override
+  public int read(byte[] bytes, int from, int count) throws IOException {
+    Objects.checkFromIndexSize(from, count, bytes.length);
+    if (count > 0 && !fill()) {
+      return -1;
+    }
+    int step = Math.min(count, part.remaining());
+    part.get(bytes, from, step);
+    return step;
+  }
+
+  /** Zero only at the end, as with a file. */
+  @Override
+  public int available() throws IOException {
+    return fill() ? part.remaining() : 0;
+  }
+
+  private boolean fill() throws IOException {
+    try {
+      if (failure != null) {
+        throw failure;
+      }
+      while (!part.hasRemaining() && !hasEnded) {
+        readRecord(nextOffset++);
+      }
+      return part.hasRemaining();
+    } catch (RuntimeException e) {
+      failure = e;
+      throw new IOException("the snapshot cannot be read from the log", e);
+    }
+  }
+
+  private void readRecord(long offset) {
+    if (entry == null || !entry.holds(offset)) {
+      if (offset >= log.endOffset()) {
+        // The replica shows a position just before the records that were applied with it.
+        log.await(
+            log.replica
+                .reader()
+                .readEnd(ReadOptions.DEFAULT.withAtLeast(offset + 1), log.ports.nowNanos()));
+      }
+      entry = log.await(log.whenRoom(() -> log.replica.reader().entry(offset)));
+    }
+    if (!entry.isInternal(offset)) {
+      return;
+    }
+    Signal signal = Signal.decode(entry.record(offset));
+    if (signal.kind() == Signal.Kind.PART || signal.kind() == Signal.Kind.END) {
+      if (signal.number() != length) {
+        throw new IllegalStateException(
+            "the snapshot part at offset "
+                + offset
+                + " follows "
+                + length
+                + " bytes instead of "
+                + signal.number());
+      }
+      part = signal.body();
+      length += part.remaining();
+      hasEnded = signal.kind() == Signal.Kind.END;
+      progress.report(length);
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package io.raftlog.internal.machine;
+
+import io.raftlog.AppendResult;
+import io.raftlog.ProducerFencedException;
+import io.raftlog.internal.entry.ControlRun;
+import io.raftlog.internal.entry.ProducerId;
+import io.raftlog.internal.entry.RecordBodies;
+import io.raftlog.internal.entry.SubscriptionId;
+import io.raftlog.internal.log.ControlOutcome;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+
+/**
+ * The exclusive right to write a snapshot or to skip a command. It is a producer's registration,
+ * which fences the records of earlier holders, and then a claim of {@link SubscriptionId#SNAPSHOT},
+ * which fences their commits. Owned by the background thread; its methods block.
+ */
+final class SnapshotLease {
+  private static final ProducerId PRODUCER = ProducerId.internal("snapshot");
+
+  private final MachineLog log;
+  private final long registration;
+  private final ControlOutcome claim;
+  private long nextSequence;
+
+  /** Takes the lease from its present holder. */
+  SnapshotLease(MachineLog log) {
+    this.log = log;
+    long nonce = log.ports.nonce();
+    ControlOutcome registered =
+        replace(log, old -> new ControlRun.Registration(PRODUCER, old, nonce));
+    registration = registered.inForce();
+    nextSequence = registered.next();
+    claim = replace(log, old -> new ControlRun.Claim(SubscriptionId.SNAPSHOT, old, nonce, 0));
+  }
+
+  /** The refusal of the first attempt names the holder that the second replaces. */
+  private static ControlOutcome replace(MachineLog log, LongFunction<ControlRun> replacing) {
+    ControlOutcome first = log.decide(replacing.apply(0));
+    return first.isDone() ? first : done(log.decide(replacing.apply(first.inForce())));
+  }
+
+  private static ControlOutcome done(ControlOutcome outcome) {
+    if (!outcome.isDone()) {
+      throw new ProducerFencedException("snapshot", 0);
+    }
+    return outcome;
+  }
+
+  /** The newest snapshot's offset. No earlier holder can change it any more. */
+  long snapshotOffset() {
+    return claim.next();
+  }
+
+  /** Appends a signal; does not wait for the outcome. After a failure the lease is of no use. */
+  CompletableFuture<AppendResult> append(Signal signal) {
+    RecordBodies body = signal.encode();
+    long sequence = nextSequence++;
+    return log.whenRoom(() -> log.replica.appends().append(PRODUCER, registration, sequence, body));
+  }
+
+  /** Makes a complete snapshot the newest one. */
+  void commit(long offset) {
+    done(log.decide(new ControlRun.Position(SubscriptionId.SNAPSHOT, claim.inForce(), offset)));
+  }
+}

@@ -1,0 +1,111 @@
+package io.raftlog.internal.machine;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Compares the checksums of the nodes' states at agreed offsets. Owned by the machine's thread. */
+final class StateComparison {
+  private final MachineLog log;
+  private final SignalSender signals;
+  private final long intervalNanos;
+  private long comparedNanos;
+  private boolean hasNewCommands;
+
+  /** The open comparison: its offset or -1, this node's checksum, and those that were reported. */
+  private long offset = -1;
+
+  private long own;
+  private final Map<String, Long> checksums = new TreeMap<>();
+  private @Nullable String difference;
+
+  StateComparison(MachineLog log, SignalSender signals, Duration interval) {
+    this.log = log;
+    this.signals = signals;
+    this.intervalNanos = interval.toNanos();
+    this.comparedNanos = log.ports.nowNanos();
+  }
+
+  void onCommand() {
+    hasNewCommands = true;
+  }
+
+  /**
+   * Asks for a comparison when one is due. A follower asks later: the leader may have no running
+   * machine.
+   */
+  void work(boolean leads, long nowNanos) {
+    // A new comparison ends the open one, so slow nodes get time to answer that.
+    boolean isPrompt =
+        leads && (offset < 0 || checksums.size() == log.config.core().members().size());
+    long pause = intervalNanos + (isPrompt ? 0 : (leads ? 2 : 4) * log.electionNanos());
+    if (intervalNanos > 0
+        && hasNewCommands
+        && nowNanos - comparedNanos >= pause
+        && signals.isIdle()) {
+      comparedNanos = nowNanos;
+      signals.send(new Signal(Signal.Kind.COMPARE, 0));
+    }
+  }
+
+  void onCompare(long at, MachineState<?> state) {
+    hasNewCommands = false;
+    checksums.clear();
+    offset = -1;
+    try {
+      own = state.checksum();
+    } catch (IOException | RuntimeException e) {
+      log.warn("could not compute its checksum", e);
+      return;
+    } finally {
+      comparedNanos = log.ports.nowNanos();
+    }
+    offset = at;
+    byte[] node = log.config.core().self().value().getBytes(StandardCharsets.UTF_8);
+    signals.send(
+        new Signal(
+            Signal.Kind.CHECKSUM,
+            at,
+            ByteBuffer.allocate(Long.BYTES + node.length).putLong(own).put(node).flip()));
+  }
+
+  /**
+   * Notes a node's checksum.
+   *
+   * @throws IllegalStateException when a majority agrees on another state; this node must not
+   *     spread its own by a snapshot
+   */
+  void onChecksum(Signal signal) {
+    if (signal.number() != offset) {
+      return;
+    }
+    long reported = signal.body().getLong();
+    checksums.put(StandardCharsets.UTF_8.decode(signal.body()).toString(), reported);
+    int members = log.config.core().members().size();
+    int agreeing = Collections.frequency(checksums.values(), own);
+    if (2 * agreeing > members) {
+      difference = null;
+    } else if (2 * (checksums.size() - agreeing) >= members) {
+      difference =
+          "differs from the other nodes at offset "
+              + offset
+              + ": checksum="
+              + own
+              + " reported="
+              + checksums;
+      if (2 * Collections.frequency(checksums.values(), reported) > members) {
+        throw new IllegalStateException("the state " + difference);
+      }
+      log.error(difference + "; apply or save is not deterministic", null);
+    }
+  }
+
+  @Nullable String difference() {
+    return difference;
+  }
+}

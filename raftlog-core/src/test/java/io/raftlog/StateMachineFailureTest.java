@@ -1,0 +1,149 @@
+package io.raftlog;
+
+import static io.raftlog.MachineCluster.thrown;
+import static io.raftlog.MachineCluster.until;
+import static io.raftlog.TestCluster.LOG;
+import static io.raftlog.TestCluster.bytes;
+import static io.raftlog.TestCluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Exceptions of the application's code, skips, and states that differ. */
+class StateMachineFailureTest {
+  private static void poison(MachineCluster cluster, String event, String... nodes) {
+    cluster.hook =
+        (node, seen) -> {
+          if (seen.equals(event) && List.of(nodes).contains(node)) {
+            throw new ArithmeticException("a bug");
+          }
+        };
+  }
+
+  private static long stoppedAt(CompletableFuture<?> call) {
+    assertThat(thrown(call))
+        .isInstanceOf(StateMachineStoppedException.class)
+        .hasMessageContaining("a bug");
+    return ((StateMachineStoppedException) thrown(call)).offset();
+  }
+
+  @Test
+  void shouldStopVisiblyAndGoOnWithCorrectedCode() {
+    try (MachineCluster cluster = new MachineCluster(1, TestCluster.fast(), StateOptions.DEFAULT)) {
+      poison(cluster, "pill", "n1");
+      var waiting = cluster.on("n1").await(ledger -> Optional.empty(), Duration.ofHours(1));
+      cluster.submit("n1", "a");
+
+      long offset = stoppedAt(cluster.on("n1").submit(bytes("pill")));
+
+      assertThat(offset)
+          .isEqualTo(1)
+          .isEqualTo(stoppedAt(waiting))
+          .isEqualTo(cluster.on("n1").status().nextOffset());
+      stoppedAt(cluster.on("n1").submit(bytes("refused")));
+      stoppedAt(cluster.on("n1").snapshot());
+      assertThat(cluster.nodes.node("n1").isReady()).isFalse();
+      poison(cluster, "pill");
+      cluster.restartMachine("n1");
+      cluster.assertLines("a", "pill");
+      until(cluster.nodes.node("n1")::isReady);
+    }
+  }
+
+  @Test
+  void shouldSkipACommandOnAllNodesAlsoOnOneWithCorrectedCode() {
+    try (MachineCluster cluster = new MachineCluster(StateOptions.DEFAULT)) {
+      poison(cluster, "pill", "n1", "n2");
+      cluster.submit("n1", "a");
+      cluster.on("n3").close();
+      long offset = stoppedAt(cluster.on("n1").submit("r", bytes("pill")));
+      assertThat(thrown(cluster.on("n1").skip(offset - 1)))
+          .hasMessageContaining("only the command");
+      cluster.hook =
+          cluster.hook.andThen(
+              (node, event) ->
+                  assertThat(event).as("n3 shall find no snapshot").isNotEqualTo("save"));
+
+      get(cluster.on("n1").skip(offset));
+      cluster.startMachine("n3");
+
+      assertThat(thrown(cluster.on("n1").submit("r", bytes("pill"))))
+          .hasMessageContaining("was skipped");
+      cluster.submit("n1", "b");
+      cluster.assertLines("a", "b");
+    }
+  }
+
+  @Test
+  void shouldRefuseToSkipACommandThatAnotherNodeHasApplied() {
+    try (MachineCluster cluster =
+        new MachineCluster(
+            3, TestCluster.fast().electionTimeout(Duration.ofSeconds(1)), StateOptions.DEFAULT)) {
+      poison(cluster, "pill", "n1");
+      long offset = cluster.submit("n2", "pill").offset();
+      cluster.awaitPhase("n1", StateStatus.Phase.STOPPED);
+
+      assertThat(thrown(cluster.on("n1").skip(offset)))
+          .hasMessageContaining("another node has applied");
+
+      until(() -> cluster.on("n1").status().snapshotOffset() > offset);
+      cluster.restartMachine("n1");
+      cluster.assertLines("pill");
+    }
+  }
+
+  @Test
+  void shouldGiveUpASnapshotThatFailsAndStopAtOneThatCannotBeLoaded() {
+    try (MachineCluster cluster = new MachineCluster(1, TestCluster.fast(), StateOptions.DEFAULT)) {
+      cluster.submit("n1", "a");
+      poison(cluster, "save", "n1");
+      assertThat(thrown(cluster.on("n1").snapshot())).isInstanceOf(ArithmeticException.class);
+      assertThat(cluster.on("n1").status().snapshotOffset()).isZero();
+
+      poison(cluster, "load", "n1");
+      long offset = get(cluster.on("n1").snapshot());
+      cluster.restartMachine("n1");
+
+      assertThat(stoppedAt(cluster.on("n1").query(Consistency.LOCAL, ledger -> 1)))
+          .isEqualTo(offset);
+    }
+  }
+
+  @Test
+  void shouldStopTheNodeWhoseStateDiffersFromTheMajority() {
+    try (MachineCluster cluster =
+        new MachineCluster(StateOptions.DEFAULT.withCompareInterval(Duration.ofMillis(50)))) {
+      cluster.assertLines();
+      get(cluster.on("n2").query(Consistency.LOCAL, ledger -> ledger.lines.add("only here")));
+
+      until(
+          () ->
+              cluster.submit("n1", "a").offset() >= 0
+                  && cluster.on("n2").status().failure().isPresent());
+
+      assertThat(cluster.on("n2").status().difference().orElseThrow())
+          .contains("differs from the other nodes");
+      assertThat(cluster.on("n1").status().difference()).isEmpty();
+      cluster.restartMachine("n2");
+      assertThat(cluster.lines("n2")).isEqualTo(cluster.lines("n3")).doesNotContain("only here");
+    }
+  }
+
+  @Test
+  void shouldNotStartOnALogThatHasLostItsFirstCommands() {
+    try (TestCluster cluster = TestCluster.started(1)) {
+      get(cluster.log("n1").append("p", 0, bytes("a")));
+      get(cluster.log("n1").trimBefore(1));
+
+      Replicated<Ledger> machine =
+          cluster.node("n1").replicated(LOG, () -> new Ledger(event -> {}));
+
+      assertThat(thrown(machine.submit(bytes("b"))))
+          .hasMessageContaining("trimmed before the log had a state machine");
+    }
+  }
+}

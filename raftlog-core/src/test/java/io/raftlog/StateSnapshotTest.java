@@ -1,0 +1,133 @@
+package io.raftlog;
+
+import static io.raftlog.MachineCluster.text;
+import static io.raftlog.MachineCluster.thrown;
+import static io.raftlog.MachineCluster.until;
+import static io.raftlog.TestCluster.bytes;
+import static io.raftlog.TestCluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Snapshots in the log: who writes them, who sees them, what they keep, and kills at each stage.
+ */
+class StateSnapshotTest {
+  private static final int LINES = 20;
+
+  private static LogOptions.Builder needed() {
+    return TestCluster.fast().retention(Retention.NEEDED.withHeldBytes(0));
+  }
+
+  /** Submits a state of five parts, each line as a request. */
+  private static List<Answer> fill(Replicated<Ledger> machine) {
+    return IntStream.range(0, LINES)
+        .mapToObj(i -> machine.submit("r" + i, bytes(i + "x".repeat(60_000))))
+        .toList()
+        .stream()
+        .map(TestCluster::get)
+        .toList();
+  }
+
+  /** Holds the first node that gets to a line of its save or load. */
+  private static CompletableFuture<String> holdAt(
+      MachineCluster cluster, String stage, int line, CompletableFuture<?> release) {
+    CompletableFuture<String> held = new CompletableFuture<>();
+    AtomicInteger lines = new AtomicInteger();
+    cluster.hook =
+        (node, event) -> {
+          if (event.equals(stage) && lines.incrementAndGet() == line) {
+            held.complete(node);
+            get(release);
+          }
+        };
+    return held;
+  }
+
+  @Test
+  void shouldLetAFollowerWriteWhileTheOthersGoOn() {
+    try (MachineCluster cluster =
+        new MachineCluster(3, TestCluster.calm(), StateOptions.DEFAULT.withSnapshotBytes(1))) {
+      CompletableFuture<Boolean> release = new CompletableFuture<>();
+      CompletableFuture<String> writer = holdAt(cluster, "save", 1, release);
+      String leader = cluster.nodes.awaitLeader();
+      cluster.submit(leader, "a");
+
+      assertThat(get(writer)).isNotEqualTo(leader);
+      cluster.submit(leader, "b");
+      var own = cluster.on(get(writer)).submit(bytes("c"));
+      assertThat(
+              get(
+                  cluster
+                      .on(get(writer))
+                      .<List<String>>query(Consistency.LOCAL, ledger -> List.copyOf(ledger.lines))))
+          .containsExactly("a");
+      release.complete(true);
+      assertThat(text(get(own))).isEqualTo("3");
+    }
+  }
+
+  @Test
+  void shouldHideSnapshotsFromReadersAndKeepThemFromTrims() {
+    try (MachineCluster cluster =
+        new MachineCluster(1, TestCluster.fast().cacheBytes(0), StateOptions.DEFAULT)) {
+      RaftLog log = cluster.nodes.log("n1");
+      fill(cluster.on("n1"));
+      long snapshot = get(cluster.on("n1").snapshot());
+      ReadResult atEnd = get(log.read(snapshot));
+      long last = cluster.submit("n1", "last").offset();
+
+      assertThat(atEnd.records()).isEmpty();
+      assertThat(atEnd.nextOffset()).isEqualTo(atEnd.endOffset()).isGreaterThan(snapshot + 5);
+      assertThat(get(log.read(snapshot, 1)).records())
+          .extracting(LogRecord::offset)
+          .containsExactly(last);
+      assertThat(log.subscriptions()).isEmpty();
+      assertThat(thrown(log.trimBefore(snapshot + 1))).hasMessageContaining("state machine needs");
+      assertThat(get(log.trimBefore(snapshot))).isEqualTo(snapshot);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, LINES / 2, LINES})
+  void shouldSurviveKillsDuringASnapshotItsTransferAndItsRestore(int line) {
+    try (MachineCluster cluster =
+        new MachineCluster(3, needed(), StateOptions.DEFAULT.withSnapshotBytes(LINES * 60_000))) {
+      CompletableFuture<Boolean> killed = new CompletableFuture<>();
+      CompletableFuture<String> saving = holdAt(cluster, "save", line, killed);
+      List<Answer> answers = fill(cluster.on("n1"));
+      String victim = get(saving);
+      cluster.nodes.kill(victim);
+      killed.complete(true);
+      String other = cluster.nodes.other(victim);
+      until(() -> cluster.nodes.log(other).status().startOffset() >= LINES);
+      assertThat(cluster.nodes.log(other).status().startOffset())
+          .isEqualTo(cluster.on(other).status().snapshotOffset());
+
+      cluster.nodes.wipe(victim);
+      cluster.nodes.network.heal();
+      cluster.nodes.start(victim);
+      until(() -> cluster.nodes.log(victim).status().startOffset() > 0);
+      cluster.nodes.kill(victim);
+
+      CompletableFuture<Boolean> killedAgain = new CompletableFuture<>();
+      CompletableFuture<String> loading = holdAt(cluster, "load", line, killedAgain);
+      cluster.nodes.network.heal();
+      cluster.start(victim);
+      cluster.nodes.kill(get(loading));
+      killedAgain.complete(true);
+      cluster.nodes.network.heal();
+      cluster.start(victim);
+
+      assertThat(fill(cluster.on(victim))).isEqualTo(answers);
+      assertThat(cluster.lines(victim)).hasSize(LINES);
+      cluster.assertLines(cluster.lines(victim).toArray(String[]::new));
+    }
+  }
+}
