@@ -57,7 +57,16 @@ final class Rounds {
         switch (workload) {
           case APPEND -> runAppends(round);
           case FAILOVER -> runFailovers(round);
-          case READ, RESTART, IDLE, SLOW_FOLLOWER, CATCH_UP, MIXED, SUSTAINED, RETENTION, KERNELS ->
+          case READ,
+              RESTART,
+              IDLE,
+              SLOW_FOLLOWER,
+              CATCH_UP,
+              MIXED,
+              SUSTAINED,
+              RETENTION,
+              STATE,
+              KERNELS ->
               runScenario(workload, round);
         }
       }

@@ -9,6 +9,7 @@ import io.raftlog.benchmarks.scenario.RestartScenario;
 import io.raftlog.benchmarks.scenario.RetentionScenario;
 import io.raftlog.benchmarks.scenario.Scenario;
 import io.raftlog.benchmarks.scenario.SlowFollowerScenario;
+import io.raftlog.benchmarks.scenario.StateScenario;
 import io.raftlog.benchmarks.scenario.SustainedScenario;
 import java.util.Arrays;
 import java.util.Locale;
@@ -43,6 +44,9 @@ enum Workload {
 
   /** A log that keeps 1 GiB, beside one that keeps everything; a follower with an empty disk. */
   RETENTION,
+
+  /** A state machine beside plain appends, its snapshot, and its start. */
+  STATE,
   /** The innermost loops, without nodes. */
   KERNELS;
 
@@ -57,6 +61,7 @@ enum Workload {
       case CATCH_UP -> Optional.of(new CatchUpScenario());
       case MIXED -> Optional.of(new MixedScenario());
       case SUSTAINED -> Optional.of(new SustainedScenario());
+      case STATE -> Optional.of(new StateScenario());
       case RETENTION -> Optional.of(new RetentionScenario());
       case KERNELS -> Optional.of(new KernelScenario());
     };

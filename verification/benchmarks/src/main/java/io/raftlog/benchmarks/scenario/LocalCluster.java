@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -99,8 +100,12 @@ final class LocalCluster implements AutoCloseable {
     return new Seat(node, ports, directory, false).directory();
   }
 
+  RaftLogNode node(int node) {
+    return Objects.requireNonNull(nodes[node], "closed");
+  }
+
   RaftLog log(int node, String name) {
-    return Objects.requireNonNull(nodes[node], "closed").log(name);
+    return node(node).log(name);
   }
 
   /** Returns the first log of a node. */
@@ -139,15 +144,18 @@ final class LocalCluster implements AutoCloseable {
    */
   AppendTarget producer(String log) throws InterruptedException, TimeoutException {
     Producer producer = log(awaitLeader(log), log).producer("load").join();
+    return target(producer::append);
+  }
+
+  /** A target whose calls find a new leader by themselves. */
+  static AppendTarget target(Function<byte[], CompletableFuture<?>> call) {
     return new AppendTarget() {
       @Override
-      public void awaitLeader() {
-        // The producer finds a new leader by itself.
-      }
+      public void awaitLeader() {}
 
       @Override
       public CompletableFuture<?> append(byte[] payload) {
-        return producer.append(payload);
+        return call.apply(payload);
       }
     };
   }

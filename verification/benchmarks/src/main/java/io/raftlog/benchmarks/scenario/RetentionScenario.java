@@ -98,6 +98,7 @@ public final class RetentionScenario implements Scenario {
         new LocalCluster(setting.directory().resolve("kept"), 1, List.of(), options)) {
       new Turns().take(cluster, setting.warmUp());
       compare(cluster, setting);
+      emptyUntrimmedFollower(setting);
       emptyFollower(cluster, setting, "one producer");
       fillTables(cluster.log(cluster.awaitLeader(LocalCluster.LOG)));
       emptyFollower(cluster, setting, producers + " producers");
@@ -128,6 +129,17 @@ public final class RetentionScenario implements Scenario {
                 .put("heap after MiB", heapAfter / MIB)));
   }
 
+  /** For comparison: the same bytes to fetch, without a snapshot or a trim. */
+  private void emptyUntrimmedFollower(Setting setting) throws Exception {
+    Path scratch = setting.directory().resolve("unbounded");
+    try (LocalCluster cluster = new LocalCluster(scratch, 1);
+        AppendRun load = load(cluster)) {
+      cluster.awaitEnd(0, keptBytes / PAYLOAD_BYTES);
+      catchUp(cluster, load, setting, "unbounded");
+    }
+    Directories.delete(scratch);
+  }
+
   private void emptyFollower(LocalCluster cluster, Setting setting, String tables)
       throws Exception {
     try (AppendRun load = load(cluster)) {
@@ -135,26 +147,31 @@ public final class RetentionScenario implements Scenario {
       observations.add(
           setting.observed(
               tables + ", all well", new FigureMap().putLoad(load.measure(setting.duration()))));
-      RaftLog leader = cluster.log(cluster.awaitLeader(LocalCluster.LOG));
-      int node = cluster.awaitFollower();
-      cluster.close(node);
-      Directories.delete(cluster.directory(node));
-      long start = leader.status().startOffset();
-      cluster.open(node);
-      AppendRun.Window window = load.measure(() -> awaitReady(cluster.log(node)));
-      long fetched = (cluster.log(node).status().endOffset() - start) * PAYLOAD_BYTES;
-      load.stop();
-      observations.add(
-          setting.observed(
-              tables + ", an empty follower catches up",
-              new FigureMap()
-                  .putLoad(window)
-                  .put("trimmed MiB", start / MIB * PAYLOAD_BYTES)
-                  .put("until it is ready, ms", FigureMap.millis(window.used().nanos()))
-                  .put(
-                      "MiB/s of progress",
-                      FigureMap.perSecond(fetched, window.used().nanos()) / MIB)));
+      catchUp(cluster, load, setting, tables);
     }
+  }
+
+  private void catchUp(LocalCluster cluster, AppendRun load, Setting setting, String tables)
+      throws Exception {
+    RaftLog leader = cluster.log(cluster.awaitLeader(LocalCluster.LOG));
+    int node = cluster.awaitFollower();
+    cluster.close(node);
+    Directories.delete(cluster.directory(node));
+    long start = leader.status().startOffset();
+    cluster.open(node);
+    AppendRun.Window window = load.measure(() -> awaitReady(cluster.log(node)));
+    long fetched = (cluster.log(node).status().endOffset() - start) * PAYLOAD_BYTES;
+    load.stop();
+    observations.add(
+        setting.observed(
+            tables + ", an empty follower catches up",
+            new FigureMap()
+                .putLoad(window)
+                .put("trimmed MiB", start / MIB * PAYLOAD_BYTES)
+                .put("until it is ready, ms", FigureMap.millis(window.used().nanos()))
+                .put(
+                    "MiB/s of progress",
+                    FigureMap.perSecond(fetched, window.used().nanos()) / MIB)));
   }
 
   private static void awaitReady(RaftLog log) throws InterruptedException {

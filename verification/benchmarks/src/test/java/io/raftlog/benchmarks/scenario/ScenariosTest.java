@@ -36,6 +36,14 @@ class ScenariosTest {
   }
 
   @Test
+  void shouldFindTheWholeMapAfterAStart() throws Exception {
+    List<Observation> observations = new StateScenario().run(setting("state"));
+
+    assertThat(observations).hasSize(7);
+    assertThat(observations.get(4).figures()).containsEntry("state MB", 0.03);
+  }
+
+  @Test
   void shouldCatchUpWithWhatWasMissed() throws Exception {
     List<Observation> observations = new CatchUpScenario().run(setting("catch-up"));
 
