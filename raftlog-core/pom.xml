@@ -19,7 +19,7 @@
     <generated.sources>${project.build.directory}/generated-sources/protobuf</generated.sources>
     <module.classes>${project.build.directory}/module-classes</module.classes>
     <!-- Surefire's: most of what the tests of the contract do is wait, for elections and expiries. -->
-    <forkCount>9</forkCount>
+    <forkCount>11</forkCount>
   </properties>
 
   <dependencies>

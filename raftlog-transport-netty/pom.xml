@@ -22,6 +22,7 @@
       (JEP 165) limit it to such methods: for the others it costs more time than the tests gain.
     -->
     <test.jit.flags>-XX:+UnlockDiagnosticVMOptions -XX:-DisplayVMOutput -XX:CompilerDirectivesFile=src/test/jit.json -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.02</test.jit.flags>
+    <forkCount>2</forkCount>
     <!-- The tests of what differs in Netty 4.1: event loops, buffers, TLS. -->
     <netty-4.1.tests>NettyVersionTest,Frame*Test,*ExchangeTest,*LifecycleTest,*TlsTest</netty-4.1.tests>
   </properties>

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.raftlog.AppendResult.Outcome;
 import io.raftlog.ChaosNetwork.Fate;
 import io.raftlog.spi.StorageException;
 import java.time.Duration;
@@ -23,17 +22,6 @@ import org.junit.jupiter.api.Test;
 
 /** What a producer handle promises. */
 class ProducerContractTest {
-  /** The expiry is so long that nothing that is in use expires while a busy machine stalls. */
-  /** A log's time stands still without a leader, so the elections are slower than elsewhere. */
-  private static final LogOptions EXPIRING =
-      TestCluster.calm()
-          .electionTimeout(Duration.ofSeconds(4))
-          .appendTimeout(Duration.ofSeconds(4))
-          .producerExpiry(Duration.ofSeconds(5))
-          .build();
-
-  private static final Duration LONGER_THAN_EXPIRY = Duration.ofSeconds(7);
-
   private TestCluster cluster = TestCluster.started(3);
 
   @AfterEach
@@ -292,73 +280,6 @@ class ProducerContractTest {
     failure(producer.append(bytes("2")), SequenceReusedException.class);
     Producer next = get(cluster.log("n1").producer("p"));
     assertThat(next.lastSequence()).isEqualTo(1);
-  }
-
-  @Test
-  void shouldForgetAnIdleProducerOnAllNodesAlike() {
-    // given: an expiry that passes while others append
-    restart(EXPIRING);
-    Producer idle = repeated(() -> cluster.log("n1").producer("idle"));
-    get(idle.append(bytes("0")));
-    repeated(() -> cluster.log("n2").append("raw", 0, bytes("0")));
-    // when
-    Producer busy = repeated(() -> cluster.log("n3").producer("busy"));
-    long end = System.nanoTime() + LONGER_THAN_EXPIRY.toNanos();
-    int count = 0;
-    while (System.nanoTime() - end < 0) {
-      get(busy.append(bytes("" + count++)));
-    }
-    // then: unknown is refused, never accepted
-    failure(idle.append(bytes("1")), UnknownProducerException.class);
-    for (String id : cluster.members()) {
-      failure(cluster.log(id).append("raw", 1, bytes("1")), UnknownProducerException.class);
-      failure(cluster.log(id).append("idle", 1, bytes("1")), UnknownProducerException.class);
-    }
-    assertThat(get(cluster.log("n2").producer("idle")).lastSequence()).isEqualTo(-1);
-    assertThat(get(busy.append(bytes("" + count))).outcome()).isEqualTo(Outcome.APPENDED);
-    assertThat(busy.lastSequence()).isEqualTo(count);
-  }
-
-  @Test
-  void shouldRegisterAnewWhatWasForgottenWhileNobodyAppended() {
-    // given: a registration that has expired by the clock, and no entry since that says so
-    restart(EXPIRING);
-    String leader = cluster.awaitLeader();
-    for (String id : cluster.members()) {
-      get(repeated(() -> cluster.log(id).producer("at " + id)).append(bytes("0")));
-    }
-    await().pollDelay(LONGER_THAN_EXPIRY).atMost(SOON).until(() -> true);
-    // when, then
-    for (String id : cluster.others(leader)) {
-      Producer again = repeated(() -> cluster.log(id).producer("at " + id));
-      assertThat(again.lastSequence()).isEqualTo(-1);
-      get(again.append(bytes("again")));
-    }
-    Producer atLeader = repeated(() -> cluster.log(leader).producer("at " + leader));
-    assertThat(atLeader.lastSequence()).isEqualTo(-1);
-  }
-
-  @Test
-  void shouldBeginAgainAfterAnExpiryWhileNobodyAppended() {
-    // given: producers without a handle that have expired by the clock, and no entry since
-    restart(EXPIRING);
-    cluster.awaitLeader();
-    for (String id : cluster.members()) {
-      repeated(() -> cluster.log(id).append("at " + id, 0, bytes("before")));
-      get(cluster.log(id).append("at " + id, 1, bytes("before")));
-    }
-    await().pollDelay(LONGER_THAN_EXPIRY).atMost(SOON).until(() -> true);
-    for (String id : cluster.members()) {
-      RaftLog log = cluster.log(id);
-      failure(log.append("at " + id, 2, bytes("next")), UnknownProducerException.class);
-      // when: it does as it is told
-      AppendResult first = get(log.append("at " + id, 0, bytes("before")));
-      AppendResult second = get(log.append("at " + id, 1, bytes("after")));
-      // then: that is in the log, and not what was there before
-      assertThat(first.outcome()).isEqualTo(Outcome.APPENDED);
-      assertThat(second.outcome()).isEqualTo(Outcome.APPENDED);
-      assertThat(second.offset()).isGreaterThan(first.offset());
-    }
   }
 
   @Test

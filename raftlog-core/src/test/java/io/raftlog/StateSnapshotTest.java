@@ -7,11 +7,14 @@ import static io.raftlog.TestCluster.bytes;
 import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -91,6 +94,26 @@ class StateSnapshotTest {
       assertThat(log.subscriptions()).isEmpty();
       assertThat(thrown(log.trimBefore(snapshot + 1))).hasMessageContaining("state machine needs");
       assertThat(get(log.trimBefore(snapshot))).isEqualTo(snapshot);
+    }
+  }
+
+  @Test
+  void shouldMoveToANewClusterWithABackupOfTheLog(@TempDir Path folder) throws IOException {
+    try (MachineCluster cluster = new MachineCluster(1, needed(), StateOptions.DEFAULT)) {
+      Answer first = get(cluster.on("n1").submit("r", bytes("a")));
+      get(cluster.nodes.log("n1").trimBefore(get(cluster.on("n1").snapshot())));
+      cluster.submit("n1", "b");
+      LogBackup.export(cluster.nodes.node("n1"), TestCluster.LOG, folder.resolve("backup"));
+      cluster.nodes.stop("n1");
+      cluster.nodes.wipe("n1");
+
+      LogBackup.importInto(
+          cluster.nodes.disk("n1").storage(), "test", "n1", folder.resolve("backup"));
+      cluster.start("n1");
+
+      assertThat(get(cluster.on("n1").submit("r", bytes("a")))).isEqualTo(first);
+      assertThat(get(cluster.on("n1").snapshot())).isGreaterThan(first.offset());
+      cluster.assertLines("a", "b");
     }
   }
 

@@ -11,12 +11,15 @@ import org.jspecify.annotations.Nullable;
  * otherwise stop the loop for hundreds of milliseconds. Owned by the loop thread.
  */
 public final class CheckpointEncoder {
-  /** A step has this share of the checkpoint interval: 128 KiB, about a millisecond. */
+  /** A step has at least this share of the checkpoint interval: 128 KiB. */
   private static final int STEPS_PER_INTERVAL = 256;
 
   private final byte[] head;
   private final ProducerTableEncoder producers;
   private final long baseIndex;
+
+  /** {@link LogApplier#appliedBytes} at the last step. */
+  private long appliedBytes = Long.MAX_VALUE;
 
   CheckpointEncoder(byte[] head, ProducerTableEncoder producers, long baseIndex) {
     this.head = head;
@@ -33,7 +36,11 @@ public final class CheckpointEncoder {
    * Returns the checkpoint after the last step. Before that, returns null and wakes the loop again.
    */
   public @Nullable ByteBuffer step(ReplicaParts replica) {
-    List<byte[]> parts = producers.step(replica.config().checkpointBytes() / STEPS_PER_INTERVAL);
+    // Steps grow with the load, so that a checkpoint is finished before the next one is due.
+    long pace = (replica.applier().appliedBytes() - appliedBytes) / 2;
+    appliedBytes = replica.applier().appliedBytes();
+    List<byte[]> parts =
+        producers.step(Math.max(pace, replica.config().checkpointBytes() / STEPS_PER_INTERVAL));
     if (parts == null) {
       replica.loop().wakeUp();
       return null;
