@@ -3,6 +3,7 @@ package io.raftlog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * The state of a log's replica on one node, for people and health checks. A snapshot: all values
@@ -31,6 +32,9 @@ import java.util.Optional;
  * @param disk the room on this node's disk; empty if its storage does not measure that
  * @param fullDisks the members whose full disks make this node refuse appends of records, ordered
  *     by id; empty while it takes them. Does not affect {@link #isReady}: reads and trims go on
+ * @param formationId the random id that the log got when it was formed, the same on all nodes;
+ *     empty until this node knows it. A log that is formed again, also from a backup, gets another.
+ *     Store it with offsets that are kept outside the log
  */
 public record LogStatus(
     Role role,
@@ -45,7 +49,8 @@ public record LogStatus(
     Duration storageDelay,
     List<PeerStatus> peers,
     Optional<DiskSpace> disk,
-    List<NodeId> fullDisks) {
+    List<NodeId> fullDisks,
+    Optional<UUID> formationId) {
   /**
    * The {@link #storageDelay} from which on a node is not ready. 5 s: a working disk is faster,
    * even under load.
@@ -73,6 +78,54 @@ public record LogStatus(
   public LogStatus {
     peers = List.copyOf(peers);
     fullDisks = List.copyOf(fullDisks);
+  }
+
+  /**
+   * Creates the status of a replica that has no formation id.
+   *
+   * @param role the replica's current role; for details of each parameter see the record
+   * @param term the Raft term
+   * @param formed whether the log is formed
+   * @param leader the known leader
+   * @param voting whether this replica votes
+   * @param startOffset the first offset that is retained
+   * @param endOffset the end of what is committed, exclusive
+   * @param failure why the replica has stopped for good, if it has
+   * @param caughtUp whether this node has what is committed
+   * @param storageDelay how long the oldest write has been waiting
+   * @param peers the other members
+   * @param disk the room on this node's disk
+   * @param fullDisks the members whose full disks make this node refuse records
+   */
+  public LogStatus(
+      Role role,
+      long term,
+      boolean formed,
+      Optional<NodeId> leader,
+      boolean voting,
+      long startOffset,
+      long endOffset,
+      Optional<String> failure,
+      boolean caughtUp,
+      Duration storageDelay,
+      List<PeerStatus> peers,
+      Optional<DiskSpace> disk,
+      List<NodeId> fullDisks) {
+    this(
+        role,
+        term,
+        formed,
+        leader,
+        voting,
+        startOffset,
+        endOffset,
+        failure,
+        caughtUp,
+        storageDelay,
+        peers,
+        disk,
+        fullDisks,
+        Optional.empty());
   }
 
   /**

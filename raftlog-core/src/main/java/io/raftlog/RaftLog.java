@@ -1,10 +1,12 @@
 package io.raftlog;
 
+import io.raftlog.internal.node.RecordFeed;
 import io.raftlog.internal.node.Room;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -214,6 +216,19 @@ public interface RaftLog {
   CompletableFuture<Long> offsetAt(Instant time);
 
   /**
+   * Finds the end of the log without reading a record. Fails as a {@link #read(long, ReadOptions)
+   * read} with this consistency does.
+   *
+   * @param consistency {@code LINEARIZABLE} includes every append that was acknowledged on any node
+   *     before the call
+   * @return the end of the committed records, exclusive; this node can read up to there
+   */
+  default CompletableFuture<Long> endOffset(Consistency consistency) {
+    ReadOptions options = ReadOptions.DEFAULT.withMaxRecords(1).withConsistency(consistency);
+    return read(status().endOffset(), options).thenApply(ReadResult::endOffset);
+  }
+
+  /**
    * Publishes records as they are committed; see {@link #subscribe(StartAt, SubscribeOptions)}.
    *
    * @param start the first record to deliver
@@ -255,6 +270,20 @@ public interface RaftLog {
    * @return the publisher
    */
   Flow.Publisher<LogRecord> subscribe(StartAt start, SubscribeOptions options);
+
+  /**
+   * Calls a consumer with each committed record, once and in order. Threads and failures are those
+   * of {@link #subscribe(StartAt, SubscribeOptions)}.
+   *
+   * @param start the first record to deliver
+   * @param consumer may block; if it throws, it gets no further record
+   * @return the handle that ends the calls, and shows a failure
+   */
+  default Feed subscribe(StartAt start, Consumer<? super LogRecord> consumer) {
+    RecordFeed feed = new RecordFeed(id(), consumer);
+    subscribe(start).subscribe(feed);
+    return feed;
+  }
 
   /**
    * Claims a durable subscription. A new one begins at the earliest record; see {@link
@@ -354,4 +383,21 @@ public interface RaftLog {
    * @return a snapshot
    */
   LogStatus status();
+
+  /**
+   * Calls a listener with the present status, and then whenever role, term, leader or {@link
+   * LogStatus#isReady readiness} changes. The calls come in order and one at a time, on the threads
+   * of subscribers; on the calling thread if the node is closed already. The last status has the
+   * role {@code CLOSED} or {@code FAILED}. The feed then ends with {@link NodeClosedException} or
+   * {@link LogFailedException}.
+   *
+   * <p>The role is not a lock: a node may learn late that it no longer leads.
+   *
+   * @param listener may block. If it is 1,024 changes behind, it misses some, but never the newest.
+   *     If it throws, it gets no further status
+   * @return the handle that ends the calls, and shows a failure
+   */
+  default Feed watchStatus(Consumer<? super LogStatus> listener) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no status listeners");
+  }
 }

@@ -2,13 +2,13 @@ package io.raftlog.internal.node;
 
 import io.raftlog.AppendResult;
 import io.raftlog.Consistency;
+import io.raftlog.Feed;
 import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.LogStatus;
 import io.raftlog.Message;
 import io.raftlog.NodeId;
 import io.raftlog.OffsetOutOfRangeException;
-import io.raftlog.OffsetTrimmedException;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
 import io.raftlog.ReadOptions;
@@ -40,13 +40,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements the API of one log: checks arguments, then calls the replica. Any thread. */
 final class NodeLog implements RaftLog, ProducerLog {
   private static final ReadOptions LINEARIZABLE =
-      ReadOptions.DEFAULT.withMaxRecords(1).withConsistency(Consistency.LINEARIZABLE);
+      ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE);
 
   /** Pause before a producer repeats appends that were refused for want of room: 50 ms. */
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -267,6 +268,12 @@ final class NodeLog implements RaftLog, ProducerLog {
     return Math.max(0, endOffset() - position);
   }
 
+  @Override
+  public CompletableFuture<Long> endOffset(Consistency consistency) {
+    return Futures.unwrapped(
+        readEnd(ReadOptions.DEFAULT.withConsistency(consistency)).thenApply(ReadResult::endOffset));
+  }
+
   /** The end offset of the records that this node knows to be committed. */
   long endOffset() {
     return replica.reader().endOffset();
@@ -280,7 +287,14 @@ final class NodeLog implements RaftLog, ProducerLog {
   CompletableFuture<?> awaitEnd(long offset) {
     return offset <= endOffset()
         ? CompletableFuture.completedFuture(offset)
-        : confirm(offset, LINEARIZABLE);
+        : readEnd(LINEARIZABLE)
+            .thenAccept(
+                found -> {
+                  if (offset > found.endOffset()) {
+                    throw new OffsetOutOfRangeException(
+                        offset, found.startOffset(), found.endOffset());
+                  }
+                });
   }
 
   /**
@@ -295,17 +309,11 @@ final class NodeLog implements RaftLog, ProducerLog {
    * </ol>
    */
   private CompletableFuture<?> caughtUp() {
-    return confirm(endOffset(), LINEARIZABLE.withTimeout(options.appendTimeout()));
+    return readEnd(LINEARIZABLE.withTimeout(options.appendTimeout()));
   }
 
-  /** Reads only for the leader's confirmation, so the record may have been trimmed meanwhile. */
-  private CompletableFuture<?> confirm(long offset, ReadOptions readOptions) {
-    return read(offset, readOptions)
-        .exceptionallyCompose(
-            thrown ->
-                thrown instanceof OffsetTrimmedException
-                    ? CompletableFuture.completedFuture(null)
-                    : CompletableFuture.failedFuture(thrown));
+  private CompletableFuture<ReadResult> readEnd(ReadOptions readOptions) {
+    return replica.reader().readEnd(readOptions, System.nanoTime());
   }
 
   /** A new group of the node's subscriptions, which can be closed without the others. */
@@ -406,5 +414,22 @@ final class NodeLog implements RaftLog, ProducerLog {
   @Override
   public LogStatus status() {
     return replica.status();
+  }
+
+  @Override
+  public Feed watchStatus(Consumer<? super LogStatus> listener) {
+    Objects.requireNonNull(listener, "listener must not be null");
+    StatusFeed feed =
+        new StatusFeed(
+            "node=" + node + " log=" + id,
+            this::status,
+            subscriptions.threads()::execute,
+            listener);
+    Runnable refresh = feed::refresh;
+    replica.statusListeners().add(refresh);
+    var unused =
+        feed.ended().whenComplete((closed, thrown) -> replica.statusListeners().remove(refresh));
+    feed.refresh();
+    return feed;
   }
 }

@@ -156,8 +156,6 @@ public final class Replica {
     log.recovered(recovery, applier.view().endOffset());
   }
 
-  // ---- what any thread may call
-
   /** Accepts appends and control runs; any thread. */
   public AppendAccumulator appends() {
     return accumulator;
@@ -192,6 +190,10 @@ public final class Replica {
     return status.current();
   }
 
+  public StatusListeners statusListeners() {
+    return status.listeners;
+  }
+
   /**
    * Queues a received message for the loop; any thread.
    *
@@ -216,8 +218,6 @@ public final class Replica {
   public boolean isClosed() {
     return state == State.CLOSED || isFailureTold;
   }
-
-  // ---- the loop
 
   /**
    * Runs one round: does all the work that is due now. Never blocks. Any failure stops this replica

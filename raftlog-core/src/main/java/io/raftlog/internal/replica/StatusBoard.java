@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Publishes the status of a replica. Written by the loop thread, read by any thread. */
 final class StatusBoard {
+  final StatusListeners listeners = new StatusListeners();
+
   private final RaftCore core;
   private final LogApplier applier;
   private final Journal journal;
@@ -83,7 +85,8 @@ final class StatusBoard {
         last.storageDelay(),
         last.peers().stream().map(peer -> connected(peer, known.get(peer.node()))).toList(),
         last.disk(),
-        last.fullDisks());
+        last.fullDisks(),
+        last.formationId());
   }
 
   private static PeerStatus connected(PeerStatus peer, @Nullable PeerConnection connection) {
@@ -93,7 +96,9 @@ final class StatusBoard {
   }
 
   void refresh(long nowNanos) {
+    LogStatus last = current;
     current = snapshot(nowNanos);
+    listeners.published(last, current);
   }
 
   void stopped(LogStatus.Role role, Optional<String> why) {
@@ -112,7 +117,9 @@ final class StatusBoard {
             last.storageDelay(),
             List.of(),
             last.disk(),
-            List.of());
+            List.of(),
+            last.formationId());
+    listeners.published(last, current);
   }
 
   /**
@@ -148,7 +155,10 @@ final class StatusBoard {
         storageDelayNanos == 0 ? Duration.ZERO : Duration.ofNanos(storageDelayNanos),
         peers,
         disks.space(),
-        disks.fullDisks());
+        disks.fullDisks(),
+        formed && core.hardState().isFormed()
+            ? Optional.of(core.hardState().formation())
+            : Optional.empty());
   }
 
   /**

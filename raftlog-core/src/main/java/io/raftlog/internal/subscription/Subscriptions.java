@@ -37,7 +37,7 @@ public final class Subscriptions {
     return new Subscriptions(threads, numbers, this);
   }
 
-  DeliveryThreads threads() {
+  public DeliveryThreads threads() {
     return threads;
   }
 
