@@ -188,11 +188,13 @@ final class MessageDecoder {
 
   private static ProducerId producer(ByteString utf8) {
     int length = utf8.size();
-    if (length == 0 || length > EntryLayout.MAX_PRODUCER_ID_BYTES || !utf8.isValidUtf8()) {
+    ByteBuffer buffer = utf8.asReadOnlyByteBuffer();
+    ProducerId id = ProducerId.copyOf(buffer, buffer.position(), length);
+    ByteString name = id.isInternal() ? utf8.substring(1) : utf8;
+    if (name.isEmpty() || length > EntryLayout.MAX_PRODUCER_ID_BYTES || !name.isValidUtf8()) {
       throw new MalformedFrameException("producer with " + length + " bytes is not a producer id");
     }
-    ByteBuffer buffer = utf8.asReadOnlyByteBuffer();
-    return ProducerId.copyOf(buffer, buffer.position(), length);
+    return id;
   }
 
   private static ReadIndexRequest readIndexRequest(Header.ReadIndexRequest wire) {

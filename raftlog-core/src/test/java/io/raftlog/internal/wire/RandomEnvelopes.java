@@ -148,7 +148,8 @@ final class RandomEnvelopes {
   private ProducerId producer() {
     String character = any(new String[] {"a", "é", "漢", "😀"});
     int most = EntryLayout.MAX_PRODUCER_ID_BYTES / 4;
-    return ProducerId.of(character.repeat(1 + random.nextInt(most)));
+    String name = character.repeat(1 + random.nextInt(most));
+    return random.nextBoolean() ? ProducerId.of(name) : ProducerId.internal(name);
   }
 
   private NodeId node() {
