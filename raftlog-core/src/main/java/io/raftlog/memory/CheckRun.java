@@ -1,0 +1,238 @@
+package io.raftlog.memory;
+
+import io.raftlog.LogRecord;
+import io.raftlog.StateMachine;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TimeZone;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes one instance through the steps of a {@link StateMachineCheck}, by a node's rules for timers
+ * and snapshots. The first run records its results, and repetitions compare theirs. Owned by the
+ * check's thread.
+ */
+final class CheckRun {
+  /** A record of the log; without a command it only moves the time. */
+  record Step(String name, long timestamp, @Nullable LogRecord command) {}
+
+  /** How a repetition differs from the first run. The first one's causes affect all others too. */
+  enum Variation {
+    LATER(
+        "ran later",
+        "the wall clock, random numbers, identity hash codes or their order, or a static field"),
+    LOCALE("had another locale", "the default locale, as in toUpperCase() or String.format()"),
+    ZONE("had another time zone", "the default time zone, as in ZoneId.systemDefault()"),
+    UNSAVED("was not saved before", "save() changes the state"),
+    RELOADED(
+        "went through save() and load()",
+        "a field that is not saved or not loaded, or the order of a HashMap or HashSet");
+
+    private final String difference;
+    private final String cause;
+
+    Variation(String difference, String cause) {
+      this.difference = difference;
+      this.cause = cause;
+    }
+  }
+
+  private record Point(int step, String subject) {}
+
+  /** Has a dotless i, other digits and other separators. */
+  private static final Locale OTHER_LOCALE = Locale.forLanguageTag("tr-TR-u-nu-arab");
+
+  /** The two zones are more than a day apart, so date, hour and minute always differ. */
+  private static final String FIRST_ZONE = "GMT-11:00";
+
+  private static final String OTHER_ZONE = "GMT+13:45";
+
+  /** A run saves this many bytes, and {@link #STEP_BYTES} more for each step. */
+  private static final int INITIAL_BYTES = 1 << 20;
+
+  private static final int STEP_BYTES = 1 << 10;
+  private static final int EXCERPT_BYTES = 80;
+  private static final String SAVED = "the saved bytes";
+
+  private final Supplier<? extends StateMachine> factory;
+  private final List<Step> steps;
+  private final Map<Point, Object> results;
+
+  /** Null in the first run. */
+  private final @Nullable Variation variation;
+
+  /** The present step; -1 for the empty state. */
+  private int index = -1;
+
+  private long budgetBytes = INITIAL_BYTES;
+  private long wakeAt;
+
+  CheckRun(Supplier<? extends StateMachine> factory, List<Step> steps) {
+    this(factory, steps, new HashMap<>(), null);
+  }
+
+  private CheckRun(
+      Supplier<? extends StateMachine> factory,
+      List<Step> steps,
+      Map<Point, Object> results,
+      @Nullable Variation variation) {
+    this.factory = factory;
+    this.steps = steps;
+    this.results = results;
+    this.variation = variation;
+  }
+
+  void repeat(Variation other) {
+    new CheckRun(factory, steps, results, other).run();
+  }
+
+  /** Returns the answers. Leaves the JVM's default locale and time zone changed. */
+  List<byte[]> run() {
+    Locale.setDefault(variation == Variation.LOCALE ? OTHER_LOCALE : Locale.US);
+    TimeZone.setDefault(
+        TimeZone.getTimeZone(variation == Variation.ZONE ? OTHER_ZONE : FIRST_ZONE));
+    List<byte[]> answers = new ArrayList<>();
+    try {
+      StateMachine machine = create();
+      noteWakeAt(machine, "wakeAt()");
+      machine = maybeSave(machine);
+      for (Step step : steps) {
+        index++;
+        runTimers(machine, step.timestamp());
+        LogRecord command = step.command();
+        if (command != null) {
+          byte[] answer =
+              Objects.requireNonNull(
+                      machine.apply(command), "apply returned null instead of an empty array")
+                  .clone();
+          note("the answer", answer);
+          answers.add(answer);
+        }
+        noteWakeAt(machine, "wakeAt()");
+        machine = maybeSave(machine);
+      }
+    } catch (IOException | RuntimeException e) {
+      throw new AssertionError("the machine fails at " + place() + ": " + e + explanation(), e);
+    }
+    return answers;
+  }
+
+  private StateMachine create() {
+    return Objects.requireNonNull(factory.get(), "the factory returned null");
+  }
+
+  private void runTimers(StateMachine machine, long now) {
+    if (wakeAt > now) {
+      return;
+    }
+    machine.onTime(now);
+    noteWakeAt(machine, "wakeAt() after onTime()");
+    if (wakeAt <= now) {
+      throw new IllegalStateException(
+          "onTime(" + now + ") must handle all due timers, but left wakeAt() at " + wakeAt);
+    }
+  }
+
+  /**
+   * Returns the instance that goes on. Equal runs have equal budgets, so they save at equal steps.
+   */
+  private StateMachine maybeSave(StateMachine machine) throws IOException {
+    budgetBytes += STEP_BYTES;
+    if (index < steps.size() - 1 && (budgetBytes < 0 || variation == Variation.UNSAVED)) {
+      return machine;
+    }
+    byte[] saved = save(machine);
+    budgetBytes -= saved.length;
+    note(SAVED, saved);
+    if (variation != Variation.RELOADED) {
+      return machine;
+    }
+    StateMachine loaded = create();
+    ByteArrayInputStream in = new ByteArrayInputStream(saved);
+    loaded.load(new DataInputStream(in));
+    if (in.available() > 0) {
+      throw new IOException(
+          "load() has not read the last " + in.available() + " bytes that save() wrote");
+    }
+    noteWakeAt(loaded, "wakeAt()");
+    note(SAVED, save(loaded));
+    return loaded;
+  }
+
+  private static byte[] save(StateMachine machine) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    machine.save(new DataOutputStream(bytes));
+    return bytes.toByteArray();
+  }
+
+  private void noteWakeAt(StateMachine machine, String subject) {
+    wakeAt = machine.wakeAt();
+    note(subject, wakeAt == StateMachine.NEVER ? "NEVER" : Long.toString(wakeAt));
+  }
+
+  private void note(String subject, Object value) {
+    Object expected = results.putIfAbsent(new Point(index, subject), value);
+    if (expected == null || Objects.deepEquals(expected, value)) {
+      return;
+    }
+    if (expected instanceof byte[] first && value instanceof byte[] second) {
+      int at = Arrays.mismatch(first, second);
+      throw difference(subject + ", from byte " + at, excerpt(first, at), excerpt(second, at));
+    }
+    throw difference(subject, expected, value);
+  }
+
+  private AssertionError difference(String subject, Object first, Object second) {
+    return new AssertionError(
+        "two instances differ at "
+            + place()
+            + " in "
+            + subject
+            + "\n  first:  "
+            + first
+            + "\n  second: "
+            + second
+            + explanation());
+  }
+
+  private String place() {
+    return index < 0 ? "the empty state" : steps.get(index).name();
+  }
+
+  private String explanation() {
+    return variation == null
+        ? ""
+        : "\nThe second instance "
+            + variation.difference
+            + ". Likely cause: "
+            + variation.cause
+            + ".";
+  }
+
+  /** Quotes the bytes around a position: ASCII as text, other bytes in hexadecimal. */
+  static String excerpt(byte[] bytes, int position) {
+    int from = Math.max(0, position - EXCERPT_BYTES / 2);
+    int to = Math.min(bytes.length, from + EXCERPT_BYTES);
+    StringBuilder text = new StringBuilder(from > 0 ? "...\"" : "\"");
+    for (int i = from; i < to; i++) {
+      if (bytes[i] >= ' ' && bytes[i] <= '~' && bytes[i] != '\\') {
+        text.append((char) bytes[i]);
+      } else {
+        text.append("\\x").append(HexFormat.of().toHexDigits(bytes[i]));
+      }
+    }
+    return text.append(to < bytes.length ? "\"..." : "\"").toString();
+  }
+}

@@ -1,0 +1,186 @@
+package io.raftlog.memory;
+
+import io.raftlog.LogRecord;
+import io.raftlog.Message;
+import io.raftlog.StateMachine;
+import io.raftlog.memory.CheckRun.Step;
+import io.raftlog.memory.CheckRun.Variation;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.TimeZone;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+
+/**
+ * Tests that a {@link StateMachine} is deterministic, without a node. For use by one thread.
+ *
+ * <pre>{@code
+ * StateMachineCheck.of(Shop::new).command(reserve).pass(Duration.ofHours(1)).command(buy).run();
+ * }</pre>
+ *
+ * <p>One instance runs the commands. Others repeat them, each with one difference, so that a
+ * failure can name its likely cause: a later wall clock, another default locale, another default
+ * time zone, no snapshots, or many restarts through {@code save} and {@code load}. Each has new
+ * objects, and so other identity hash codes. Answers, {@code wakeAt} and saved bytes must be equal.
+ *
+ * <p>The check cannot find:
+ *
+ * <ul>
+ *   <li>a fault that the given commands do not show. The order of a {@code HashMap} often survives
+ *       {@code load}, unless the map was larger once;
+ *   <li>what is fixed within a JVM: the order of {@code Set.of} and {@code Map.of}, hash codes of
+ *       enums and classes, a locale or zone kept in a static field, the default charset,
+ *       configuration, files, and the versions of the JDK and of libraries;
+ *   <li>a wall clock that is only compared with a deadline, or rounded to more than {@link
+ *       #clockGap};
+ *   <li>a query that changes the state.
+ * </ul>
+ *
+ * <p>{@link io.raftlog.StateOptions#compareInterval} finds their effects on the states of running
+ * nodes.
+ */
+public final class StateMachineCheck {
+  /** The timestamp of commands before the first {@link #pass}: 2030-01-01, 00:00 UTC. */
+  public static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
+
+  /** Longer than one step of a coarse system clock. */
+  private static final Duration DEFAULT_CLOCK_GAP = Duration.ofMillis(20);
+
+  /** Keeps concurrent checks from restoring each other's locale and time zone. */
+  private static final ReentrantLock DEFAULTS = new ReentrantLock();
+
+  private final Supplier<? extends StateMachine> factory;
+  private final List<Step> steps = new ArrayList<>();
+  private long nowMillis = START.toEpochMilli();
+  private long commandCount;
+  private long clockGapNanos = DEFAULT_CLOCK_GAP.toNanos();
+
+  private StateMachineCheck(Supplier<? extends StateMachine> factory) {
+    this.factory = Objects.requireNonNull(factory, "factory must not be null");
+  }
+
+  /**
+   * Begins a check.
+   *
+   * @param factory creates a new, empty state each time
+   * @return a check without commands
+   */
+  public static StateMachineCheck of(Supplier<? extends StateMachine> factory) {
+    return new StateMachineCheck(factory);
+  }
+
+  /**
+   * Adds a command. Failures number the commands from 0.
+   *
+   * @param command copied
+   * @return this check
+   */
+  public StateMachineCheck command(byte[] command) {
+    return command(Message.of(command.clone()));
+  }
+
+  /**
+   * Adds a command with a key or headers, as if it was appended to the log directly.
+   *
+   * @param command the record's content
+   * @return this check
+   */
+  public StateMachineCheck command(Message command) {
+    LogRecord record =
+        new LogRecord(
+            steps.size(),
+            nowMillis,
+            "check",
+            commandCount,
+            command.key(),
+            command.headers(),
+            command.payload());
+    steps.add(
+        new Step(
+            "command " + commandCount + " " + CheckRun.excerpt(record.payloadBytes(), 0),
+            nowMillis,
+            record));
+    commandCount++;
+    return this;
+  }
+
+  /**
+   * Lets the log's time pass, without waiting. Due timers run in one call of {@link
+   * StateMachine#onTime} at the end of that time. This takes one offset, as it does in a log.
+   *
+   * @param time not negative; counts in whole milliseconds
+   * @return this check
+   */
+  public StateMachineCheck pass(Duration time) {
+    nowMillis = Math.addExact(nowMillis, notNegative(time).toMillis());
+    steps.add(new Step("pass(" + time + ") before command " + commandCount, nowMillis, null));
+    return this;
+  }
+
+  /**
+   * Sets how long {@link #run} really waits after the first instance. A gap of one second finds a
+   * machine that reads the wall clock in seconds.
+   *
+   * @param gap not negative; 20 ms by default
+   * @return this check
+   */
+  public StateMachineCheck clockGap(Duration gap) {
+    clockGapNanos = notNegative(gap).toNanos();
+    return this;
+  }
+
+  private static Duration notNegative(Duration time) {
+    if (time.isNegative()) {
+      throw new IllegalArgumentException("the time must not be negative, is " + time);
+    }
+    return time;
+  }
+
+  /**
+   * Runs the check on the calling thread. A small state is saved after every step, a large one less
+   * often, so time and memory grow linearly with the commands.
+   *
+   * <p>The JVM's default locale and time zone are changed, and restored at the end. Do not run
+   * tests that depend on them in parallel.
+   *
+   * @return the answer to each command, for the test's own assertions
+   * @throws AssertionError at the first difference, or at what would stop the machine on a node
+   */
+  public List<byte[]> run() {
+    DEFAULTS.lock();
+    try {
+      return runAndRestoreDefaults();
+    } finally {
+      DEFAULTS.unlock();
+    }
+  }
+
+  private List<byte[]> runAndRestoreDefaults() {
+    Locale locale = Locale.getDefault();
+    Locale display = Locale.getDefault(Locale.Category.DISPLAY);
+    Locale format = Locale.getDefault(Locale.Category.FORMAT);
+    TimeZone zone = TimeZone.getDefault();
+    try {
+      CheckRun first = new CheckRun(factory, steps);
+      List<byte[]> answers = first.run();
+      long endNanos = System.nanoTime() + clockGapNanos;
+      for (long left = clockGapNanos; left > 0; left = endNanos - System.nanoTime()) {
+        LockSupport.parkNanos(left);
+      }
+      for (Variation variation : Variation.values()) {
+        first.repeat(variation);
+      }
+      return answers;
+    } finally {
+      Locale.setDefault(locale);
+      Locale.setDefault(Locale.Category.DISPLAY, display);
+      Locale.setDefault(Locale.Category.FORMAT, format);
+      TimeZone.setDefault(zone);
+    }
+  }
+}
