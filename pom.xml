@@ -32,6 +32,7 @@
     <module>verification/benchmarks</module>
     <module>examples/quickstart</module>
     <module>examples/outbox</module>
+    <module>examples/shop</module>
     <module>verification/trials</module>
     <module>examples/spring-boot</module>
     <module>examples/deploy</module>
@@ -84,7 +85,8 @@
     <junit.version>5.14.4</junit.version>
     <netty-4.1.version>4.1.137.Final</netty-4.1.version>
     <reactive-streams.version>1.0.4</reactive-streams.version>
-    <!-- Not in dependencyManagement, where it would replace the version that Spring brings to its examples. -->
+    <!-- Not in dependencyManagement, where these two would replace the versions that Spring brings to its examples. -->
+    <jackson.version>2.21.4</jackson.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
@@ -124,6 +126,11 @@
       <dependency>
         <groupId>io.raftlog</groupId>
         <artifactId>raftlog-outbox</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftlog</groupId>
+        <artifactId>raftlog-shop</artifactId>
         <version>${project.version}</version>
       </dependency>
 
@@ -537,6 +544,19 @@
     <profile>
       <!-- mvn -q -Poutbox: the same for the outbox. See verification/trials/pom.xml. -->
       <id>outbox</id>
+      <properties>
+        <compile.phase>none</compile.phase>
+        <enforce.phase>none</enforce.phase>
+        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
+      </properties>
+      <build>
+        <defaultGoal>process-classes</defaultGoal>
+      </build>
+    </profile>
+
+    <profile>
+      <!-- mvn -q -Pshop: the same for the shop. See verification/trials/pom.xml. -->
+      <id>shop</id>
       <properties>
         <compile.phase>none</compile.phase>
         <enforce.phase>none</enforce.phase>

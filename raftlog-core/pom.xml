@@ -243,6 +243,13 @@
     </profile>
 
     <profile>
+      <id>shop</id>
+      <properties>
+        <compile.phase>compile</compile.phase>
+      </properties>
+    </profile>
+
+    <profile>
       <id>simulate</id>
       <properties>
         <compile.phase>compile</compile.phase>

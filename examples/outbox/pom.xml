@@ -97,5 +97,12 @@
         <compile.phase>compile</compile.phase>
       </properties>
     </profile>
+
+    <profile>
+      <id>shop</id>
+      <properties>
+        <compile.phase>compile</compile.phase>
+      </properties>
+    </profile>
   </profiles>
 </project>

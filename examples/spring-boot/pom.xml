@@ -49,6 +49,9 @@
       <id>outbox</id>
     </profile>
     <profile>
+      <id>shop</id>
+    </profile>
+    <profile>
       <id>simulate</id>
     </profile>
     <profile>

@@ -44,6 +44,18 @@
       <groupId>io.raftlog</groupId>
       <artifactId>raftlog-outbox</artifactId>
     </dependency>
+    <!-- Optional, to keep Jackson off the class path of the benchmarks. -->
+    <dependency>
+      <groupId>io.raftlog</groupId>
+      <artifactId>raftlog-shop</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson.version}</version>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
@@ -182,6 +194,36 @@
                   <workingDirectory>${user.dir}</workingDirectory>
                   <inheritIo>true</inheritIo>
                   <commandlineArgs>${program.jvm.flags} ${given.input} ${given.records} ${given.kills} -classpath %classpath io.raftlog.trials.outbox.OutboxTrial</commandlineArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <profile>
+      <id>shop</id>
+      <properties>
+        <compile.phase>compile</compile.phase>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>shop</id>
+                <phase>process-classes</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${java.home}/bin/java</executable>
+                  <workingDirectory>${user.dir}</workingDirectory>
+                  <inheritIo>true</inheritIo>
+                  <commandlineArgs>${program.jvm.flags} -classpath %classpath io.raftlog.trials.shop.ShopTrial</commandlineArgs>
                 </configuration>
               </execution>
             </executions>

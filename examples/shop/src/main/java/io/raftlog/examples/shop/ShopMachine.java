@@ -1,0 +1,40 @@
+package io.raftlog.examples.shop;
+
+import io.raftlog.LogRecord;
+import io.raftlog.StateMachine;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+
+/** All the code between the domain and the log. Owned by raftlog's thread for this machine. */
+public final class ShopMachine implements StateMachine {
+  final Shop shop = new Shop();
+
+  @Override
+  public byte[] apply(LogRecord record) {
+    return Json.bytes(
+        Reply.of(() -> Json.command(record.payloadBytes()).applyTo(shop, record.timestamp())));
+  }
+
+  @Override
+  public long wakeAt() {
+    return shop.nextExpiry().orElse(NEVER);
+  }
+
+  @Override
+  public void onTime(long nowMillis) {
+    shop.expireCarts(nowMillis);
+  }
+
+  @Override
+  public void save(DataOutputStream out) throws IOException {
+    Json.MAPPER.writeValue((OutputStream) out, shop.contents());
+  }
+
+  @Override
+  public void load(DataInputStream in) throws IOException {
+    shop.restore(Json.MAPPER.readValue((InputStream) in, Shop.Contents.class));
+  }
+}
