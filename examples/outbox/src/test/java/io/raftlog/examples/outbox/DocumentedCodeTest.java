@@ -8,9 +8,13 @@ import io.raftlog.Producer;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.ReadOptions;
+import io.raftlog.Replicated;
 import io.raftlog.StartAt;
+import io.raftlog.StateMachine;
+import io.raftlog.StateOptions;
 import io.raftlog.SubscribeOptions;
 import io.raftlog.Subscription;
+import io.raftlog.memory.StateMachineCheck;
 import io.raftlog.testkit.FreePorts;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -31,15 +35,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The program in README.md, and the blocks of docs/api.md and docs/guide.md in their order, run as
- * they stand there. Those of the guide are also code of this module, between {@code // snippet
- * NAME} and {@code // end}, where tests look at what they do; only white space may differ.
+ * The program in README.md, and the blocks of docs/api.md, docs/guide.md and docs/keeping-state.md
+ * in their order, run as they stand there. Those of the guide are also code of this module, between
+ * {@code // snippet NAME} and {@code // end}, where tests look at what they do; only white space
+ * may differ.
  */
 class DocumentedCodeTest {
   private static final Path PROJECT = Path.of("..", "..");
   private static final Path README = PROJECT.resolve("README.md");
   private static final Path GUIDE = PROJECT.resolve("docs").resolve("guide.md");
   private static final Path TOUR = PROJECT.resolve("docs").resolve("api.md");
+  private static final Path STATE = PROJECT.resolve("docs").resolve("keeping-state.md");
   private static final Path SOURCES = Path.of("src");
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```java\\n(.*?)^```$");
   private static final Pattern SNIPPET =
@@ -47,12 +53,24 @@ class DocumentedCodeTest {
 
   /** Of these, every method. */
   private static final List<Class<?>> API =
-      List.of(RaftLogNode.class, RaftLog.class, Producer.class, Subscription.class);
+      List.of(
+          RaftLogNode.class,
+          RaftLog.class,
+          Producer.class,
+          Subscription.class,
+          StateMachine.class,
+          Replicated.class,
+          StateMachineCheck.class);
 
   /** Of these, what one begins with and what makes another one of one. */
   private static final List<Class<?>> VALUES =
       List.of(
-          LogBackup.class, ReadOptions.class, SubscribeOptions.class, StartAt.class, Message.class);
+          LogBackup.class,
+          ReadOptions.class,
+          SubscribeOptions.class,
+          StartAt.class,
+          Message.class,
+          StateOptions.class);
 
   @Test
   void shouldRunTheProgramInTheReadmeTwice(@TempDir Path directory) throws Exception {
@@ -126,6 +144,23 @@ class DocumentedCodeTest {
       blocks(GUIDE).forEach(shell::paste);
       shell.paste("node.close(); single.close();"); // settles every future
       assertThat(shell.failedFutures()).containsExactly("late");
+    }
+  }
+
+  @Test
+  void shouldRunKeepingState() throws IOException {
+    List<String> blocks = blocks(STATE);
+    String claims =
+        """
+        String seen = List.of(new String(added.value(), UTF_8), held.equals(again), left,
+            paidOrExpired.get(30, TimeUnit.SECONDS), new String(answers.get(2), UTF_8)).toString();
+        node.close();
+        if (!seen.equals("[stock 10, true, 7, Optional[7], no such hold]")) throw new Error(seen);
+        """;
+    try (JavaShell shell = new JavaShell()) {
+      shell.paste(blocks.get(0));
+      // In braces the statements are compiled together, which is quicker.
+      shell.paste("{" + String.join("", blocks.subList(1, blocks.size())) + claims + "}");
     }
   }
 
