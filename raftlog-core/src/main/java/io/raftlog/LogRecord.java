@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param timestamp when the leader appended the record, by its wall clock, in milliseconds since
  *     1970. Does not decrease along the log while the nodes' clocks differ by less than 10 seconds.
  *     After a leader whose clock was further ahead, timestamps return to the correct time
- * @param producerId the id of the producer that appended the record
- * @param sequence the producer's number for the record
+ * @param producerId the id of the producer that appended the record; for a result of {@link
+ *     Subscription#commit(long, List)}, the subscription's name
+ * @param sequence the producer's number for the record; {@link #NO_SEQUENCE} for such a result
  * @param key read-only, from position 0 to its limit; null when the record has no key
  * @param headers in the order in which they were added; unmodifiable
  * @param payload read-only, from position 0 to its limit. It shares memory with raftlog's cache, so
@@ -28,6 +29,9 @@ public record LogRecord(
     @Nullable ByteBuffer key,
     List<Header> headers,
     ByteBuffer payload) {
+  /** The sequence of a record that was appended with the commit of a subscription. */
+  public static final long NO_SEQUENCE = -1;
+
   /**
    * A view of the key with a position of its own.
    *

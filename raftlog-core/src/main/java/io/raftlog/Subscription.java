@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 
@@ -81,8 +82,45 @@ public interface Subscription extends AutoCloseable {
   CompletableFuture<Void> commit(long nextOffset);
 
   /**
+   * Commits a position, and appends the results of the records before it to the same log: both or
+   * neither. So each record's results are in the log exactly once, whichever owners have processed
+   * it. The future completes when both are durable on a majority, and visible on this node.
+   *
+   * <p>The results get consecutive offsets, this subscription's name as their producer id, and
+   * {@link LogRecord#NO_SEQUENCE}. This subscription delivers them too.
+   *
+   * <p>Call in the order of the offsets; the caller need not wait for one call before the next. An
+   * accepted call has no timeout: it is repeated until it has an outcome, and all later commits
+   * wait for it. The future fails
+   *
+   * <ul>
+   *   <li>at once with {@link BackpressureException} when too much waits, when disks are full, or,
+   *       before the log's first results, when a member is not known to run a version that supports
+   *       them. Repeat the call, as {@link RaftLog#whenRoom} does. A commit that would skip refused
+   *       results closes this object instead;
+   *   <li>at once with {@link IllegalStateException} when there are results, and the offset is not
+   *       beyond the position and all accepted calls: a repeated call appends nothing;
+   *   <li>with {@link SubscriptionFencedException}, {@link NodeClosedException} or {@link
+   *       LogFailedException} when nothing was appended, and with {@link
+   *       AppendOutcomeUnknownException} when that is unknown. Every later commit fails too. Claim
+   *       the subscription again, and continue at its position.
+   * </ul>
+   *
+   * @param nextOffset the offset of the first record that is not done
+   * @param results within the limits of {@link RaftLog#appendMessages}; copied before this method
+   *     returns. An empty list commits only the position, and gives up refused results for this
+   *     offset
+   * @return completes when the position and the results are durable
+   * @throws IllegalArgumentException when the offset is negative or beyond the end that this node
+   *     knows, or the results are over a limit; the results count as refused
+   */
+  default CompletableFuture<Void> commit(long nextOffset, List<Message> results) {
+    throw new UnsupportedOperationException(getClass().getName() + " cannot commit results");
+  }
+
+  /**
    * Removes the subscription and its position from the log. This object is of no use afterwards. A
-   * later claim of the same name creates a new subscription. Fails as {@link #commit} does.
+   * later claim of the same name creates a new subscription. Fails as {@link #commit(long)} does.
    *
    * @return completes when the removal is durable
    */

@@ -191,7 +191,7 @@ public final class Admission {
 
   private static boolean hasRecords(ByteBuffer draft) {
     for (RunCursor run = new RunCursor(draft); run.nextRun(); ) {
-      if (!run.isControl()) {
+      if (run.count() > 0) {
         return true;
       }
     }

@@ -133,6 +133,7 @@ final class AdmissionBatch {
       leaveOutFromHere();
     } else {
       tables.apply(control, core.nextIndex());
+      takenRecords += run.count();
       tookAny = true;
       keep(run);
     }

@@ -8,8 +8,11 @@ import io.raftlog.internal.entry.ControlRun;
 import io.raftlog.internal.entry.EntryDraft;
 import io.raftlog.internal.entry.ProducerId;
 import io.raftlog.internal.entry.RecordBodies;
+import io.raftlog.internal.entry.RunKind;
 import io.raftlog.internal.log.ControlOutcome;
+import io.raftlog.internal.log.ReplicatedTables;
 import io.raftlog.internal.port.CacheRoom;
+import io.raftlog.internal.port.FeatureLevels;
 import io.raftlog.internal.port.InFlightShare;
 import io.raftlog.internal.port.MemoryBudget;
 import io.raftlog.internal.port.ReplicaConfig;
@@ -22,6 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +44,7 @@ public final class AppendAccumulator {
 
   private volatile Runnable onRelease = () -> {};
   private volatile List<NodeId> fullDisks = List.of();
+  private volatile Supplier<List<NodeId>> olderMembers = List::of;
 
   /** Guarded by the lock; the last one is open. */
   private final ArrayDeque<AppendBatch> batches = new ArrayDeque<>();
@@ -69,16 +74,9 @@ public final class AppendAccumulator {
   /** Appends records under a registration of their producer, or without one if that is 0. */
   public CompletableFuture<AppendResult> append(
       ProducerId producer, long registration, long firstSequence, RecordBodies records) {
-    List<NodeId> full = fullDisks;
-    if (!full.isEmpty() && closed == null) {
-      return CompletableFuture.failedFuture(
-          new BackpressureException(
-              "log "
-                  + config.logId()
-                  + ": the disks of "
-                  + full
-                  + " are full, and nothing was appended. Trim the log, shorten its retention, or"
-                  + " make room on these disks; then retry. No restart is needed"));
+    BackpressureException refused = refusalOfRecords();
+    if (refused != null) {
+      return CompletableFuture.failedFuture(refused);
     }
     long bytes = EntryDraft.bytesFor(producer, records);
     return add(
@@ -87,6 +85,10 @@ public final class AppendAccumulator {
 
   /** Appends a control run; it does not get into the log if another one has come first. */
   public CompletableFuture<ControlOutcome> append(ControlRun run) {
+    BackpressureException refused = run.kind() == RunKind.RESULTS ? refusalOfResults() : null;
+    if (refused != null) {
+      return CompletableFuture.failedFuture(refused);
+    }
     PendingAppend.Control control = new PendingAppend.Control(run);
     return add(
         control.reservedBytes,
@@ -94,6 +96,44 @@ public final class AppendAccumulator {
           batch.add(control);
           return control.future;
         });
+  }
+
+  private @Nullable BackpressureException refusalOfRecords() {
+    List<NodeId> full = fullDisks;
+    if (full.isEmpty() || closed != null) {
+      return null;
+    }
+    return new BackpressureException(
+        "log "
+            + config.logId()
+            + ": the disks of "
+            + full
+            + " are full, and nothing was appended. Trim the log, shorten its retention, or"
+            + " make room on these disks; then retry. No restart is needed");
+  }
+
+  /** Why a position with records is refused now, whatever its size; null if it is not. */
+  public @Nullable BackpressureException refusalOfResults() {
+    List<NodeId> older = olderMembers.get();
+    if (older.isEmpty() || closed != null) {
+      return refusalOfRecords();
+    }
+    return new BackpressureException(
+        "log "
+            + config.logId()
+            + ": the first commit with results waits for members "
+            + older
+            + ", which are not known to run a version that supports it. Nothing was appended;"
+            + " start or upgrade them, then retry");
+  }
+
+  /** Refuses the log's first position with records until all members can parse it. */
+  public void guardResults(FeatureLevels levels, ReplicatedTables committed) {
+    olderMembers =
+        () ->
+            committed.positions().hasResults()
+                ? List.of()
+                : levels.below(FeatureLevels.STATE_MACHINES);
   }
 
   private <T> CompletableFuture<T> add(

@@ -96,7 +96,7 @@ public final class AppendFailures {
       return switch (control.run.kind()) {
         case REGISTRATION -> "ask for the producer again";
         case CLAIM -> "ask for the subscription again";
-        case POSITION -> "commit again";
+        case POSITION, RESULTS -> "commit again";
         case REMOVAL -> "remove it again";
         case RECORDS -> throw new IllegalArgumentException("records are not a control run");
       };

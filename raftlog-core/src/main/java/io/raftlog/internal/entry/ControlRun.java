@@ -1,9 +1,11 @@
 package io.raftlog.internal.entry;
 
+import java.nio.ByteBuffer;
+import java.util.List;
+
 /**
- * A run without records, which changes the state of a producer or of a durable subscription. The
- * leader checks each one against the tables before it enters the log, so a repeated one has no
- * effect.
+ * A run that changes the state of a producer or of a durable subscription. The leader checks each
+ * one against the tables before it enters the log, so a repeated one has no effect.
  */
 public sealed interface ControlRun {
   /**
@@ -82,17 +84,42 @@ public sealed interface ControlRun {
   }
 
   /**
-   * Moves a subscription's position forward.
+   * Moves a subscription's position forward, and appends the records that its owner has made up to
+   * there. They are part of this run, so no batch can separate them from the position.
    *
    * @param subscription the subscription
    * @param generation the owner's generation
    * @param position the offset of the first record that is not processed
+   * @param count the number of records, 0 for none
+   * @param records their encoded form, from index 0 to the limit; never changed
    */
-  record Position(SubscriptionId subscription, long generation, long position)
+  record Position(
+      SubscriptionId subscription, long generation, long position, int count, ByteBuffer records)
       implements OfSubscription {
+    private static final ByteBuffer NO_RECORDS = ByteBuffer.allocate(0);
+
+    /** A position without records. */
+    public Position(SubscriptionId subscription, long generation, long position) {
+      this(subscription, generation, position, 0, NO_RECORDS);
+    }
+
+    /** This position with a copy of the records of several calls. */
+    public Position with(List<RecordBodies> results) {
+      long bytes = results.stream().mapToLong(RecordBodies::encodedBytes).sum();
+      ByteBuffer encoded = ByteBuffer.allocate(Math.toIntExact(bytes));
+      results.forEach(bodies -> bodies.put(encoded));
+      int all = results.stream().mapToInt(RecordBodies::count).sum();
+      return new Position(subscription, generation, position, all, encoded.flip());
+    }
+
+    @Override
+    public int encodedBytes() {
+      return OfSubscription.super.encodedBytes() + records.limit();
+    }
+
     @Override
     public RunKind kind() {
-      return RunKind.POSITION;
+      return count == 0 ? RunKind.POSITION : RunKind.RESULTS;
     }
   }
 

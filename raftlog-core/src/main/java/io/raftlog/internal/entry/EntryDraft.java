@@ -52,11 +52,7 @@ public final class EntryDraft {
    * @return bytes, a run's header included
    */
   public static long bytesFor(ProducerId producer, RecordBodies records) {
-    long sum = (long) EntryLayout.RUN_ID + producer.length();
-    for (byte[] body : records.bodies()) {
-      sum += EntryLayout.RECORD_HEADER_BYTES + body.length;
-    }
-    return sum;
+    return EntryLayout.RUN_ID + producer.length() + records.encodedBytes();
   }
 
   /**
@@ -73,18 +69,13 @@ public final class EntryDraft {
     reserve(bytesFor(producer, records));
     beginOrContinueRun(producer, registration, firstSequence, records.count());
     int recordsFrom = buffer.position();
-    for (int i = 0; i < records.count(); i++) {
-      byte[] body = records.bodies().get(i);
-      int attributes = records.isStructured(i) ? EntryLayout.STRUCTURED : 0;
-      buffer.putInt(body.length).putInt(records.crcs()[i]);
-      buffer.put((byte) (i == 0 ? attributes : attributes | EntryLayout.CONTINUES_LIST)).put(body);
-    }
+    records.put(buffer);
     endRun();
     return recordsFrom;
   }
 
   /**
-   * Adds a run without records.
+   * Adds a control run.
    *
    * @param run the run
    */
@@ -98,6 +89,9 @@ public final class EntryDraft {
       buffer.putLong(claim.position());
     } else if (run instanceof ControlRun.Position moved) {
       beginRun(run.kind(), name, moved.generation(), moved.position());
+      buffer.put(moved.records().duplicate());
+      runCount = moved.count();
+      recordCount += moved.count();
     } else if (run instanceof ControlRun.Removal removal) {
       beginRun(run.kind(), name, removal.generation(), 0);
     }

@@ -35,9 +35,9 @@ import java.util.zip.CRC32C;
  *          records
  * </pre>
  *
- * A control run ({@link ControlRun}) has a record count of 0. A registration is identified by the
- * index of the entry that holds it. A subscription's generation is the index of the entry that
- * holds its owner's claim:
+ * A control run ({@link ControlRun}) has a record count of 0, except for kind 5. A registration is
+ * identified by the index of the entry that holds it. A subscription's generation is the index of
+ * the entry that holds its owner's claim:
  *
  * <pre>
  * kind               8  u64                        16  u64     behind the name
@@ -45,6 +45,7 @@ import java.util.zip.CRC32C;
  *  2  claim          generation that it replaces   nonce       u64 position of a new subscription
  *  3  position       position                      generation
  *  4  removal        0                             generation
+ *  5  results        position                      generation  records, at least 1
  * </pre>
  *
  * A record is

@@ -1,6 +1,7 @@
 package io.raftlog.internal.entry;
 
 import io.raftlog.Message;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -123,8 +124,23 @@ public final class RecordBodies {
     return crcs;
   }
 
-  List<byte[]> bodies() {
-    return bodies;
+  /** The length of the records in a run, their headers included. */
+  public long encodedBytes() {
+    long sum = 0;
+    for (byte[] body : bodies) {
+      sum += EntryLayout.RECORD_HEADER_BYTES + body.length;
+    }
+    return sum;
+  }
+
+  /** Writes the records as one atomic list, at the buffer's position. */
+  void put(ByteBuffer to) {
+    for (int i = 0; i < crcs.length; i++) {
+      byte[] body = bodies.get(i);
+      int attributes = isStructured(i) ? EntryLayout.STRUCTURED : 0;
+      to.putInt(body.length).putInt(crcs[i]);
+      to.put((byte) (i == 0 ? attributes : attributes | EntryLayout.CONTINUES_LIST)).put(body);
+    }
   }
 
   boolean isStructured(int number) {

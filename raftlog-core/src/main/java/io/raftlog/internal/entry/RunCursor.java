@@ -66,6 +66,9 @@ public final class RunCursor {
   }
 
   private boolean isControlWellFormed() {
+    if (kind == RunKind.RESULTS) {
+      return count > 0 && registration != 0;
+    }
     int behind = runEnd - recordsFrom;
     boolean claim = kind == RunKind.CLAIM;
     return count == 0
@@ -83,7 +86,7 @@ public final class RunCursor {
   }
 
   /**
-   * Whether the run has no records.
+   * Whether the run is not a producer's records.
    *
    * @return whether it is a {@link ControlRun}
    */
@@ -106,6 +109,13 @@ public final class RunCursor {
         yield new ControlRun.Claim(new SubscriptionId(producer), first, second, position);
       }
       case POSITION -> new ControlRun.Position(new SubscriptionId(producer), second, first);
+      case RESULTS ->
+          new ControlRun.Position(
+              new SubscriptionId(producer),
+              second,
+              first,
+              count,
+              entry.slice(recordsFrom, runEnd - recordsFrom));
       case REMOVAL -> new ControlRun.Removal(new SubscriptionId(producer), second);
       case RECORDS -> throw new IllegalStateException("a run of records");
     };
@@ -132,7 +142,7 @@ public final class RunCursor {
   /**
    * How many records the run has.
    *
-   * @return at least 1, or 0 for a control run
+   * @return at least 1, or 0 for a control run without results
    */
   public int count() {
     return count;
@@ -177,12 +187,12 @@ public final class RunCursor {
   /**
    * The checksums of all the run's records, in order.
    *
-   * @return one CRC32C per record, none for a control run
+   * @return one CRC32C per record
    * @throws MalformedEntryException when the records do not fill the run exactly
    */
   public int[] crcs() {
     int[] crcs = new int[count];
-    int at = isControl() ? runEnd : recordsFrom;
+    int at = count == 0 ? runEnd : recordsFrom;
     for (int i = 0; i < count; i++) {
       int following = after(at);
       crcs[i] = entry.getInt(at + EntryLayout.RECORD_CRC);

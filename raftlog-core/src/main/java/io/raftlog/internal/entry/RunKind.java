@@ -11,7 +11,9 @@ public enum RunKind {
   /** See {@link ControlRun.Position}. */
   POSITION(3),
   /** See {@link ControlRun.Removal}. */
-  REMOVAL(4);
+  REMOVAL(4),
+  /** A {@link ControlRun.Position} with records. Feature level 3. */
+  RESULTS(5);
 
   private final byte code;
 
@@ -30,6 +32,7 @@ public enum RunKind {
       case 2 -> CLAIM;
       case 3 -> POSITION;
       case 4 -> REMOVAL;
+      case 5 -> RESULTS;
       default -> throw new MalformedEntryException("malformed run of unknown kind " + code);
     };
   }

@@ -11,6 +11,9 @@ public record SubscriptionId(ProducerId name) implements Subject {
    */
   public static final SubscriptionId SNAPSHOT = new SubscriptionId(ProducerId.internal("snapshot"));
 
+  /** Exists once the log has a run of {@link RunKind#RESULTS}. It keeps no records from a trim. */
+  public static final SubscriptionId RESULTS = new SubscriptionId(ProducerId.internal("results"));
+
   /**
    * Checks and encodes a name.
    *

@@ -53,7 +53,7 @@ final class RecordIndex {
     int runs = 0;
     int records = 0;
     for (RunCursor run = entry.runs(); run.nextRun(); ) {
-      if (run.isControl()) {
+      if (run.count() == 0) {
         continue; // it has the same first record as the run after it
       }
       if (runs == runFirst.length) {
@@ -63,7 +63,7 @@ final class RecordIndex {
       }
       runFirst[runs] = records;
       runProducer[runs] = run.producer().toString();
-      runSequence[runs] = run.firstSequence();
+      runSequence[runs] = run.isControl() ? LogRecord.NO_SEQUENCE : run.firstSequence();
       int next = run.recordsFrom();
       for (int i = 0; i < run.count(); i++) {
         if (records == at.length) {
@@ -112,7 +112,9 @@ final class RecordIndex {
         entry.header().firstOffset() + number,
         entry.header().timestamp(),
         runProducer[run],
-        runSequence[run] + number - runFirst[run],
+        runSequence[run] == LogRecord.NO_SEQUENCE
+            ? LogRecord.NO_SEQUENCE
+            : runSequence[run] + number - runFirst[run],
         parts.key(),
         parts.headers(),
         parts.payload());

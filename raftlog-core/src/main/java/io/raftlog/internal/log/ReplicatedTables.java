@@ -78,9 +78,9 @@ public final class ReplicatedTables {
         afterRun.accept(control.subject());
       } else {
         producers.apply(run, offset, entry.header().timestamp());
-        offset += run.count();
         afterRun.accept(run.producer());
       }
+      offset += run.count();
     }
   }
 

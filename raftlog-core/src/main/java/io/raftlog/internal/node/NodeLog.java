@@ -1,6 +1,7 @@
 package io.raftlog.internal.node;
 
 import io.raftlog.AppendResult;
+import io.raftlog.BackpressureException;
 import io.raftlog.Consistency;
 import io.raftlog.Feed;
 import io.raftlog.LogOptions;
@@ -34,8 +35,8 @@ import io.raftlog.internal.subscription.Subscriptions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
@@ -62,8 +63,10 @@ final class NodeLog implements RaftLog, ProducerLog {
   private final NodeTimer timer;
   private final Room room;
 
-  /** Producers that wait for room, to repeat refused appends. */
-  private final Set<ProducerHandle> waitingForRoom = ConcurrentHashMap.newKeySet();
+  /**
+   * Producers and subscriptions that wait for room, each with the task that repeats its appends.
+   */
+  private final Map<Object, Runnable> waitingForRoom = new ConcurrentHashMap<>();
 
   NodeLog(
       NodeId node,
@@ -155,22 +158,36 @@ final class NodeLog implements RaftLog, ProducerLog {
 
   @Override
   public void sendLater(ProducerHandle producer) {
-    if (waitingForRoom.add(producer)) {
-      timer.execute(() -> sendNow(producer), RETRY_NANOS);
+    sendLater(producer, producer::sendWaiting);
+  }
+
+  /** Runs a sender's task after a pause, or when the node closes; one task for each sender. */
+  void sendLater(Object sender, Runnable send) {
+    if (waitingForRoom.putIfAbsent(sender, send) == null) {
+      timer.execute(() -> sendNow(sender), RETRY_NANOS);
     }
   }
 
-  private void sendNow(ProducerHandle producer) {
-    if (waitingForRoom.remove(producer)) {
-      complete(producer::sendWaiting);
+  private void sendNow(Object sender) {
+    Runnable send = waitingForRoom.remove(sender);
+    if (send != null) {
+      complete(send);
     }
+  }
+
+  @Nullable BackpressureException refusalOfResults() {
+    return replica.appends().refusalOfResults();
+  }
+
+  int maxBatchBytes() {
+    return options.maxBatchBytes();
   }
 
   /**
    * Called when the replica is closed. Lets waiting producers send at once: their appends fail now.
    */
   void closed() {
-    waitingForRoom.forEach(this::sendNow);
+    waitingForRoom.keySet().forEach(this::sendNow);
   }
 
   @Override

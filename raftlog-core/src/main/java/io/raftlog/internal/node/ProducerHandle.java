@@ -292,7 +292,7 @@ final class ProducerHandle implements Producer {
    * The failure for appends that were never sent because another one has failed: they are
    * definitely not in the log.
    */
-  private static RaftLogException reasonForOthers(Throwable thrown) {
+  static RaftLogException reasonForOthers(Throwable thrown) {
     return thrown instanceof RaftLogException known
             && known.fate() == RaftLogException.Fate.NOT_APPENDED
         ? known

@@ -1,7 +1,10 @@
 package io.raftlog.internal.node;
 
+import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.BackpressureException;
+import io.raftlog.LogFailedException;
 import io.raftlog.LogRecord;
+import io.raftlog.Message;
 import io.raftlog.NodeClosedException;
 import io.raftlog.RaftLogException;
 import io.raftlog.ReadOptions;
@@ -11,14 +14,20 @@ import io.raftlog.Subscription;
 import io.raftlog.SubscriptionFencedException;
 import io.raftlog.TooManySubscriptionsException;
 import io.raftlog.internal.entry.ControlRun;
+import io.raftlog.internal.entry.EntryDraft;
+import io.raftlog.internal.entry.EntryLayout;
+import io.raftlog.internal.entry.RecordBodies;
 import io.raftlog.internal.entry.SubscriptionId;
 import io.raftlog.internal.log.ControlOutcome;
 import io.raftlog.internal.position.PositionTable;
 import io.raftlog.internal.position.Subscribed;
 import io.raftlog.internal.subscription.RecordSource;
 import io.raftlog.internal.subscription.Subscriptions;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.ThreadLocalRandom;
@@ -27,16 +36,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Implements a claimed subscription. At most one commit is under way; all calls that come meanwhile
- * become the next one. Guarded by its lock, except futures, which complete outside of it.
+ * become the next one, or several if their results exceed a batch. Guarded by its lock, except
+ * futures, which complete outside of it.
+ *
+ * <p>A commit with results is repeated unchanged until it has an outcome, and no later commit is
+ * sent before it has succeeded. So a position that has reached it under this generation proves that
+ * its records are in the log, and the leader leaves out every further copy.
  */
 final class SubscriptionHandle implements Subscription, RecordSource {
-  /** Most calls that become one commit: each has a future that waits. */
+  /** Most calls that wait behind the commit under way: each has a future. */
   static final int MAX_CALLS = 65_536;
 
   /** Calls of {@link #commit} that are sent as one commit. */
   private static final class Wave {
     final List<CompletableFuture<Void>> calls = new ArrayList<>();
+    final List<RecordBodies> results = new ArrayList<>();
+    long bytes;
     long position;
+
+    /** Whether an attempt may have got it into the log. */
+    volatile boolean doubtful;
   }
 
   private final NodeLog log;
@@ -49,7 +68,16 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   private final Subscriptions subscribers;
 
   private @Nullable Wave underWay;
-  private @Nullable Wave next;
+  private final ArrayDeque<Wave> waiting = new ArrayDeque<>();
+  private int waitingCalls;
+  private long waitingBytes;
+
+  /** The highest offset of an accepted call. */
+  private long acceptedOffset;
+
+  /** The offsets of refused calls with results. No commit may pass one until it is repeated. */
+  private final TreeSet<Long> refusedOffsets = new TreeSet<>();
+
   private volatile long position;
 
   /** Why it is over; null while it is not. */
@@ -61,6 +89,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     this.id = id;
     this.generation = claimed.inForce();
     this.position = claimed.next();
+    this.acceptedOffset = claimed.next();
     this.options = options;
     this.subscribers = log.someSubscriptions();
   }
@@ -142,49 +171,135 @@ final class SubscriptionHandle implements Subscription, RecordSource {
 
   @Override
   public CompletableFuture<Void> commit(long nextOffset) {
-    if (nextOffset < 0) {
-      throw new IllegalArgumentException("the position must not be negative, is " + nextOffset);
-    }
+    checkNotNegative(nextOffset);
     if (nextOffset > log.endOffset()) {
       return Futures.unwrapped(log.awaitEnd(nextOffset).thenCompose(reached -> commit(nextOffset)));
     }
-    CompletableFuture<Void> told = new CompletableFuture<>();
-    Wave wave;
-    boolean send;
+    return submit(nextOffset, null);
+  }
+
+  @Override
+  public CompletableFuture<Void> commit(long nextOffset, List<Message> results) {
+    checkNotNegative(nextOffset);
+    return submit(nextOffset, Objects.requireNonNull(results, "results must not be null"));
+  }
+
+  private static void checkNotNegative(long nextOffset) {
+    if (nextOffset < 0) {
+      throw new IllegalArgumentException("the position must not be negative, is " + nextOffset);
+    }
+  }
+
+  /** Takes a call; the results of a plain commit are null. */
+  private CompletableFuture<Void> submit(long nextOffset, @Nullable List<Message> results) {
+    CompletableFuture<Void> told;
+    RaftLogException over;
+    Wave first;
     lock.lock();
     try {
-      if (ended != null) {
-        return CompletableFuture.failedFuture(ended);
-      }
-      if (nextOffset <= position) {
-        return CompletableFuture.completedFuture(null);
-      }
-      send = underWay == null;
-      wave = next == null ? new Wave() : next;
-      if (wave.calls.size() == MAX_CALLS) {
-        return CompletableFuture.failedFuture(
-            new BackpressureException(
+      Long passed =
+          results == null ? refusedOffsets.floor(nextOffset) : refusedOffsets.lower(nextOffset);
+      if (passed != null && ended == null) {
+        ended =
+            new NodeClosedException(
                 "subscription \""
                     + id
-                    + "\": "
-                    + MAX_CALLS
-                    + " commits wait for the one under way; the position was not moved by this one,"
-                    + " commit again when some have completed"));
+                    + "\" is closed: a commit would have skipped the results for offset "
+                    + passed
+                    + ", which were refused. Claim it again; repeat refused calls, as whenRoom does");
       }
-      wave.calls.add(told);
-      wave.position = Math.max(wave.position, nextOffset);
-      if (send) {
-        underWay = wave;
-      } else {
-        next = wave;
-      }
+      over = ended;
+      told = over == null ? tryQueue(nextOffset, results) : CompletableFuture.failedFuture(over);
+      first = underWay == null ? nextWave() : null;
     } finally {
       lock.unlock();
     }
-    if (send) {
-      send(wave);
+    if (over != null) {
+      subscribers.close(over);
+    }
+    if (first != null) {
+      send(first);
     }
     return told;
+  }
+
+  private CompletableFuture<Void> tryQueue(long nextOffset, @Nullable List<Message> results) {
+    RecordBodies records = null;
+    if (results != null && !results.isEmpty()) {
+      if (nextOffset <= acceptedOffset) {
+        return CompletableFuture.failedFuture(
+            new IllegalStateException(
+                "subscription \""
+                    + id
+                    + "\": results for offset "
+                    + nextOffset
+                    + " come after a commit of "
+                    + acceptedOffset
+                    + "; this call has appended nothing"));
+      }
+      refusedOffsets.add(nextOffset); // until it is queued: whatever throws below refuses it too
+      records = RecordBodies.ofMessages(results);
+      log.checkLimits(id.name(), 0, records);
+    }
+    if (nextOffset <= position) {
+      return CompletableFuture.completedFuture(null);
+    }
+    if (nextOffset > log.endOffset()) {
+      throw new IllegalArgumentException(
+          "the position " + nextOffset + " is beyond this node's end offset " + log.endOffset());
+    }
+    BackpressureException refused = refusal(records);
+    return refused == null ? queue(nextOffset, records) : CompletableFuture.failedFuture(refused);
+  }
+
+  private @Nullable BackpressureException refusal(@Nullable RecordBodies records) {
+    boolean fits =
+        records == null
+            || waitingBytes == 0
+            || waitingBytes + records.encodedBytes() <= log.maxWaitingBytes();
+    if (waitingCalls < MAX_CALLS && fits) {
+      return records == null ? null : log.refusalOfResults();
+    }
+    return new BackpressureException(
+        "subscription \""
+            + id
+            + "\": "
+            + waitingCalls
+            + " commits wait for the one under way; the position was not moved by this one,"
+            + " commit again when some have completed");
+  }
+
+  private CompletableFuture<Void> queue(long nextOffset, @Nullable RecordBodies records) {
+    long alone =
+        records == null ? 0 : EntryLayout.HEADER_BYTES + EntryDraft.bytesFor(id.name(), records);
+    long bytes = records == null ? 0 : records.encodedBytes();
+    Wave wave = waiting.peekLast();
+    if (wave == null || wave.bytes + alone > log.maxBatchBytes()) {
+      wave = new Wave();
+      waiting.add(wave);
+    }
+    CompletableFuture<Void> told = new CompletableFuture<>();
+    wave.calls.add(told);
+    waitingCalls++;
+    if (records != null) {
+      wave.results.add(records);
+    }
+    wave.bytes += bytes;
+    waitingBytes += bytes;
+    wave.position = Math.max(wave.position, nextOffset);
+    acceptedOffset = Math.max(acceptedOffset, nextOffset);
+    refusedOffsets.remove(nextOffset);
+    return told;
+  }
+
+  /** Makes the first waiting wave the one under way, which the caller must send. */
+  private @Nullable Wave nextWave() {
+    underWay = waiting.poll();
+    if (underWay != null) {
+      waitingCalls -= underWay.calls.size();
+      waitingBytes -= underWay.bytes;
+    }
+    return underWay;
   }
 
   private void send(Wave wave) {
@@ -192,7 +307,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     // that would also send and complete the commits of other callers.
     CompletableFuture<ControlOutcome> sent;
     try {
-      sent = log.append(new ControlRun.Position(id, generation, wave.position));
+      sent = log.append(new ControlRun.Position(id, generation, wave.position).with(wave.results));
     } catch (OutOfMemoryError e) {
       sent = CompletableFuture.failedFuture(e);
     }
@@ -201,31 +316,68 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   }
 
   private void sent(Wave wave, @Nullable ControlOutcome outcome, @Nullable Throwable thrown) {
-    if (outcome != null && !outcome.isDone()) {
+    if (outcome != null && outcome.isDone()) {
+      position = Math.max(position, outcome.next());
+      finish(wave, null);
+    } else if (thrown == null) {
       end(fenced());
+      finish(wave, fenced());
+    } else if (wave.results.isEmpty()) {
+      finish(wave, Futures.cause(thrown));
+    } else {
+      resultsFailed(wave, Futures.cause(thrown));
     }
+  }
+
+  /** Repeats a commit with results, unless this node or this owner has stopped. */
+  private void resultsFailed(Wave wave, Throwable cause) {
+    if (cause instanceof RaftLogException known && known.fate() == RaftLogException.Fate.UNKNOWN) {
+      wave.doubtful = true;
+    }
+    if (cause instanceof NodeClosedException || cause instanceof LogFailedException) {
+      end(ProducerHandle.reasonForOthers(cause));
+    }
+    // A wave that is refused for a full disk never reaches the tables that would fence it.
+    RaftLogException over = over();
+    if (over != null) {
+      finish(wave, over);
+    } else if (cause instanceof AppendOutcomeUnknownException) {
+      send(wave);
+    } else {
+      log.sendLater(this, () -> send(wave));
+    }
+  }
+
+  private void finish(Wave wave, @Nullable Throwable failure) {
     RaftLogException over;
+    List<Wave> dropped = List.of();
     Wave following;
     lock.lock();
     try {
-      if (outcome != null && outcome.isDone()) {
-        position = Math.max(position, outcome.next());
-      }
       over = ended;
-      following = next;
-      underWay = over == null ? following : null;
-      next = null;
+      if (over != null) {
+        dropped = List.copyOf(waiting);
+        waiting.clear();
+      }
+      following = nextWave();
     } finally {
       lock.unlock();
     }
-    if (following != null && over == null) {
+    if (following != null) {
       send(following); // first: a callback of this wave may wait for the next
     }
-    boolean done = outcome != null && outcome.isDone();
-    tell(wave, done ? null : thrown == null ? fenced() : Futures.cause(thrown));
-    if (following != null && over != null) {
-      tell(following, over);
-    }
+    log.room().freed();
+    tell(wave, failure != null && wave.doubtful ? unknown(failure) : failure);
+    dropped.forEach(unsent -> tell(unsent, over));
+  }
+
+  private AppendOutcomeUnknownException unknown(Throwable cause) {
+    return new AppendOutcomeUnknownException(
+        "subscription \""
+            + id
+            + "\": the commit and its results may be in the log; claim it again, and continue at"
+            + " its position: "
+            + cause.getMessage());
   }
 
   private void tell(Wave wave, @Nullable Throwable failure) {

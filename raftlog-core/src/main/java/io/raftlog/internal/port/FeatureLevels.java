@@ -4,12 +4,13 @@ import io.raftlog.NodeId;
 import io.raftlog.internal.core.state.CoreConfig;
 import io.raftlog.internal.message.AppendRequest;
 import io.raftlog.internal.message.Envelope;
-import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
  * Knows which kinds of entries and messages the other members understand. A leader uses a feature
- * for the first time only when all members have its level. Owned by the loop thread.
+ * for the first time only when all members have its level. Changed by the loop thread; any thread
+ * may ask.
  *
  * <p>Each message has its sender's level. Append requests have the lowest level of all members
  * instead, so that the next leader knows it even if a member is down by then.
@@ -21,7 +22,7 @@ public final class FeatureLevels {
   /** Trim entries, snapshots, and checkpoints of version 3. */
   public static final int TRIMMING = 2;
 
-  /** Internal records and snapshots of state machines. */
+  /** Internal records and snapshots of state machines, and commits with results. */
   public static final int STATE_MACHINES = 3;
 
   /** The level of this version. */
@@ -30,12 +31,18 @@ public final class FeatureLevels {
   private final List<NodeId> peers;
 
   /** In the order of {@link #peers}; 0 for a version that sends no level. */
-  private final int[] levels;
+  private final AtomicIntegerArray levels;
 
   public FeatureLevels(CoreConfig config) {
     peers = config.members().stream().filter(id -> !id.equals(config.self())).toList();
-    levels = new int[peers.size()];
-    Arrays.fill(levels, BASIC);
+    levels = new AtomicIntegerArray(peers.size());
+    setAll(BASIC);
+  }
+
+  private void setAll(int level) {
+    for (int i = 0; i < levels.length(); i++) {
+      levels.setRelease(i, level);
+    }
   }
 
   /** Notes the level in a message that is not of an earlier term. */
@@ -45,17 +52,17 @@ public final class FeatureLevels {
       return;
     }
     if (envelope.message() instanceof AppendRequest) {
-      Arrays.fill(levels, Math.max(BASIC, envelope.featureLevel()));
+      setAll(Math.max(BASIC, envelope.featureLevel()));
     }
-    levels[sender] = envelope.featureLevel();
+    levels.setRelease(sender, envelope.featureLevel());
   }
 
   /** Adds the level to a message that leaves. */
   public Envelope stamp(Envelope envelope) {
     int level = OWN;
     if (envelope.message() instanceof AppendRequest) {
-      for (int ofPeer : levels) {
-        level = Math.min(level, Math.max(BASIC, ofPeer));
+      for (int i = 0; i < levels.length(); i++) {
+        level = Math.min(level, Math.max(BASIC, levels.get(i)));
       }
     }
     return envelope.with(envelope.message(), level);
@@ -65,6 +72,6 @@ public final class FeatureLevels {
    * The members that are not known to have a level. Below {@link #BASIC} are those that send none.
    */
   public List<NodeId> below(int level) {
-    return peers.stream().filter(peer -> levels[peers.indexOf(peer)] < level).toList();
+    return peers.stream().filter(peer -> levels.get(peers.indexOf(peer)) < level).toList();
   }
 }

@@ -62,7 +62,15 @@ public final class PositionTable {
 
   /** Whether the table has as many subscriptions as it may have. */
   public boolean isFull() {
-    return subscriptions.size() >= MAX_SUBSCRIPTIONS;
+    return subscriptions.size() - (hasResults() ? 1 : 0) >= MAX_SUBSCRIPTIONS;
+  }
+
+  /**
+   * Whether a commit has ever had results. That proves that all members understand them, even to a
+   * node that has not heard some of them since its start.
+   */
+  public boolean hasResults() {
+    return subscriptions.containsKey(SubscriptionId.RESULTS);
   }
 
   /** The lowest position of all subscriptions; {@code Long.MAX_VALUE} if there is none. */
@@ -140,6 +148,9 @@ public final class PositionTable {
       subscriptions.put(id, new Subscribed(index, claim.nonce(), position));
     } else if (run instanceof ControlRun.Position moved && known != null) {
       subscriptions.put(id, new Subscribed(known.generation(), known.nonce(), moved.position()));
+      if (moved.count() > 0 && !hasResults()) {
+        subscriptions.put(SubscriptionId.RESULTS, new Subscribed(index, 1, Long.MAX_VALUE));
+      }
     } else {
       subscriptions.remove(id);
     }

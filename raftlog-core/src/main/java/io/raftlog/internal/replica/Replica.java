@@ -130,6 +130,7 @@ public final class Replica {
     this.core = recovery.resume(config, tail, applier, pending, ports.random(), nowNanos);
     FollowerLags lags = new FollowerLags(core, tail, applier);
     FeatureLevels levels = new FeatureLevels(config.core());
+    accumulator.guardResults(levels, applier.tables());
     this.disks = new DiskGuard(core, storage, tail, accumulator, log);
     this.replicator = new Replicator(config, codec, ports, loop, core, lags, levels, disks);
 

@@ -9,6 +9,7 @@ import io.raftlog.Consistency;
 import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.LogStatus;
+import io.raftlog.Message;
 import io.raftlog.OnTrimmed;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
@@ -203,6 +204,22 @@ class ConsumingGuideTest {
       log.read(0, RECORDS).join().records().forEach(this::applyOnce);
     }
     assertThat(database.orders).isEqualTo(RECORDS);
+  }
+
+  @Test
+  void shouldCommitResults() throws InterruptedException {
+    // snippet results
+    Subscription invoicing = log.subscription("invoicing").join();
+    ReadResult batch = log.read(invoicing.position(), 500).join();
+    List<Message> invoices =
+        batch.records().stream()
+            .filter(record -> !record.producerId().equals("invoicing")) // not its own results
+            .map(record -> Message.of(("invoice " + record.offset()).getBytes(UTF_8)))
+            .toList();
+    log.whenRoom(() -> invoicing.commit(batch.nextOffset(), invoices)).join();
+    // end
+    assertThat(invoicing.position()).isEqualTo(RECORDS);
+    assertThat(log.read(RECORDS, 500).join().records()).hasSize(RECORDS);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.raftlog.simulation.clients;
 
+import io.raftlog.LogRecord;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.internal.entry.ControlRun;
 import io.raftlog.internal.entry.EntryKind;
@@ -20,8 +21,10 @@ import io.raftlog.simulation.cluster.World;
 import io.raftlog.simulation.invariants.CommittedLog;
 import io.raftlog.spi.StoredEntry;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The simulated clients of one log, and the history of their calls. */
@@ -210,6 +213,9 @@ public final class LogClients {
     checkTrims();
     registered.forEach(registrations::check);
     toldOfPositions.forEach(positions::check);
+    Set<RecordKey> present = new HashSet<>(log);
+    positioned.forEach(
+        client -> client.withResults().forEach(sent -> positions.checkResults(sent, present)));
     world.counters.add("log.records", log.size());
     world.counters.add("log.entries", committed.lastIndex());
     world.counters.add(
@@ -248,15 +254,13 @@ public final class LogClients {
       StoredEntry entry, List<RecordKey> into, Registrations registrations, Positions positions) {
     for (RunCursor run = new RunCursor(entry.bytes().duplicate()); run.nextRun(); ) {
       registrations.add(entry.index(), run);
-      if (run.isControl()) {
-        if (run.control() instanceof ControlRun.OfSubscription control) {
-          positions.add(entry.index(), control);
-        }
-        continue;
+      if (run.isControl() && run.control() instanceof ControlRun.OfSubscription control) {
+        positions.add(entry.index(), control);
       }
       int at = run.recordsFrom();
       for (int i = 0; i < run.count(); i++) {
-        into.add(payloads.keyOf(run.body(at), run.producer().toString(), run.firstSequence() + i));
+        long sequence = run.isControl() ? LogRecord.NO_SEQUENCE : run.firstSequence() + i;
+        into.add(payloads.keyOf(run.body(at), run.producer().toString(), sequence));
         at = run.after(at);
       }
     }

@@ -1,5 +1,7 @@
 package io.raftlog.simulation.clients;
 
+import io.raftlog.LogRecord;
+import io.raftlog.internal.entry.ControlRun;
 import io.raftlog.internal.entry.RecordBodies;
 import io.raftlog.simulation.checkers.RecordKey;
 import io.raftlog.simulation.checkers.Violation;
@@ -26,6 +28,12 @@ public final class Payloads {
       payloads.add(bytes(new RecordKey(first.producer(), first.sequence() + i, first.version())));
     }
     return RecordBodies.of(payloads);
+  }
+
+  /** The key of a commit's first result. The history has each commit as a producer of its own. */
+  static RecordKey firstResult(ControlRun.Position commit) {
+    return new RecordKey(
+        commit.subscription() + "@" + commit.generation() + "-" + commit.position(), 0, 0);
   }
 
   private byte[] bytes(RecordKey key) {
@@ -55,7 +63,9 @@ public final class Payloads {
     Violation.unless(parts.length == 4, "BytesAsSent", () -> "not a payload: " + text);
     RecordKey key = new RecordKey(parts[0], Long.parseLong(parts[1]), Integer.parseInt(parts[2]));
     Violation.unless(
-        key.producer().equals(producer) && key.sequence() == sequence,
+        sequence == LogRecord.NO_SEQUENCE
+            ? key.producer().startsWith(producer + "@")
+            : key.producer().equals(producer) && key.sequence() == sequence,
         "BytesAsSent",
         () -> key + " stands where " + producer + "/" + sequence + " should");
     Violation.unless(

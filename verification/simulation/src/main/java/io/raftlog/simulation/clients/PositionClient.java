@@ -7,18 +7,22 @@ import io.raftlog.internal.entry.SubscriptionId;
 import io.raftlog.internal.log.ControlOutcome;
 import io.raftlog.internal.position.Subscribed;
 import io.raftlog.internal.replica.Replica;
+import io.raftlog.simulation.checkers.Append;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.Life;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.World;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One of several consumers that compete for a durable subscription. It claims the subscription
  * through any node, and commits positions for as long as it believes to be the owner, which can be
- * longer than it is.
+ * longer than it is. Some commits have results. Like the API's handle, it repeats such a commit
+ * until it has an outcome, and sends no later one before that.
  */
 final class PositionClient {
   /** The state that all consumers of a subscription share. */
@@ -51,6 +55,11 @@ final class PositionClient {
   private long position;
   private final Map<Life, Integer> waiting = new HashMap<>();
   private boolean stopped;
+  private final List<ControlRun.Position> withResults = new ArrayList<>();
+  private long highestSent;
+
+  /** The commit with results that has no outcome yet. */
+  private ControlRun.@Nullable Position unsettled;
 
   PositionClient(World world, LogClients log, SeededRandom random, Shared shared) {
     this.world = world;
@@ -76,6 +85,11 @@ final class PositionClient {
     return waiting.containsKey(life);
   }
 
+  /** All commits with results that this client has sent. */
+  List<ControlRun.Position> withResults() {
+    return withResults;
+  }
+
   private void step() {
     if (stopped) {
       return;
@@ -88,12 +102,29 @@ final class PositionClient {
       }
     } else if (random.chance(shared.removes)) {
       call(current, new ControlRun.Removal(shared.id, generation));
+    } else if (unsettled != null && unsettled.generation() == generation) {
+      if (!waitsFor(current)) {
+        call(current, unsettled);
+      }
     } else {
-      long end = current.replica(log.logId()).reader().endOffset();
-      long to = random.between(Math.min(position, end), end);
-      call(current, new ControlRun.Position(shared.id, generation, to));
+      commit(current);
     }
     start();
+  }
+
+  private void commit(Life life) {
+    long end = life.replica(log.logId()).reader().endOffset();
+    long to = random.between(Math.min(position, end), end);
+    ControlRun.Position run = new ControlRun.Position(shared.id, generation, to);
+    if (to > Math.max(position, highestSent) && random.chance(0.3)) {
+      run =
+          run.with(
+              List.of(log.payloads().of(Payloads.firstResult(run), (int) random.between(1, 3))));
+      unsettled = run;
+      withResults.add(run);
+    }
+    highestSent = Math.max(highestSent, to);
+    call(life, run);
   }
 
   private void claim(Life life) {
@@ -112,6 +143,10 @@ final class PositionClient {
     world.trace("position", life.session(), generation, run::toString);
     waiting.merge(life, 1, Integer::sum);
     long committedBefore = shared.committed;
+    Append results =
+        run instanceof ControlRun.Position moved && moved.count() > 0
+            ? log.history().invoke(life.session(), Payloads.firstResult(moved), moved.count())
+            : null;
     var unused =
         life.replica(log.logId())
             .appends()
@@ -121,8 +156,22 @@ final class PositionClient {
                     world.watch(
                         () -> {
                           waiting.merge(life, -1, (all, one) -> all + one == 0 ? null : all + one);
+                          if (results != null) {
+                            note(results, outcome, failure);
+                          }
                           completed(life, run, outcome, failure, committedBefore);
                         }));
+  }
+
+  private void note(Append results, @Nullable ControlOutcome outcome, @Nullable Throwable failure) {
+    if (outcome != null && outcome.isDone()) {
+      world.counters.add("client.positions.results.done");
+      log.history().acknowledged(results, -1, "committed");
+      return;
+    }
+    boolean unknown =
+        failure instanceof RaftLogException known && known.fate() == RaftLogException.Fate.UNKNOWN;
+    log.history().failed(results, !unknown, outcome + " " + failure);
   }
 
   private void completed(
@@ -161,6 +210,9 @@ final class PositionClient {
       generation = outcome.inForce();
       position = outcome.next();
     } else if (run instanceof ControlRun.Position moved) {
+      if (moved.equals(unsettled)) {
+        unsettled = null;
+      }
       position = Math.max(position, moved.position());
       if (shared.removes == 0) {
         shared.committed = Math.max(shared.committed, moved.position());

@@ -2,9 +2,11 @@ package io.raftlog.simulation.clients;
 
 import io.raftlog.internal.entry.ControlRun;
 import io.raftlog.internal.log.ControlOutcome;
+import io.raftlog.simulation.checkers.RecordKey;
 import io.raftlog.simulation.checkers.Violation;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +81,22 @@ final class Positions {
           position != null && position >= moved.position(),
           "CommittedPositionIsThere",
           () -> told + ", but the log has " + position);
+    }
+  }
+
+  /**
+   * Checks that a commit's results are in the log exactly if its owner has reached its position.
+   */
+  void checkResults(ControlRun.Position sent, Set<RecordKey> log) {
+    long position =
+        reached.getOrDefault(new Owner(sent.subscription().toString(), sent.generation()), -1L);
+    String producer = Payloads.firstResult(sent).producer();
+    for (int i = 0; i < sent.count(); i++) {
+      boolean present = log.contains(new RecordKey(producer, i, 0));
+      Violation.unless(
+          present == (position >= sent.position()),
+          "ResultsWithPosition",
+          () -> sent + ": the position is " + position + ", a result is in the log: " + present);
     }
   }
 

@@ -269,6 +269,18 @@ public final class Mutants {
               "return moved.position() <= known.position() ? Answer.DONE : Answer.NEXT;",
               "return Answer.DONE;"),
           Mutant.of(
+              "a commit loses its results when it is sent again",
+              "an offset was committed without its output",
+              "append/PendingAppend.java",
+              "draft.append(run);",
+              "draft.append(run instanceof ControlRun.Position p ? p.with(java.util.List.of()) : run);"),
+          Mutant.of(
+              "a former owner appends results",
+              "a zombie processor wrote its output",
+              "position/PositionTable.java",
+              "known.generation() != moved.generation()",
+              "(moved.count() == 0 && known.generation() != moved.generation())"),
+          Mutant.of(
               "a new leader does not know the producers of its uncommitted entries",
               "an overtaken append became a second record after a leader change",
               "log/LogApplier.java",
