@@ -30,8 +30,9 @@ public record Retention(Duration age, long bytes, long heldBytes) {
       new Retention(LONGEST_AGE, Long.MAX_VALUE, Long.MAX_VALUE);
 
   /**
-   * Keeps only what durable subscriptions have not committed. Without a durable subscription,
-   * records are trimmed within a second: create the subscriptions before the first append.
+   * Keeps only what durable subscriptions have not committed, and a state machine's newest snapshot
+   * with the commands after it. Without either, records are trimmed within a second: create them
+   * before the first append.
    */
   public static final Retention NEEDED = ofBytes(0);
 
