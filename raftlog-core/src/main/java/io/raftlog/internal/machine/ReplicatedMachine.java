@@ -245,7 +245,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     mailbox.run();
     showFailure(feed.failure());
     submissions.work(feed.nextOffset(), now);
-    skips.work();
+    skips.work(feed.failure());
     MachineState<S> state = feed.readyState();
     long pause = queries.work(state == null ? null : state.machine(), feed.nextOffset(), now);
     if (state != null && !writer.isSaving()) {

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Knows the skipped commands, and agrees on further ones. Owned by the machine's thread.
@@ -47,7 +48,11 @@ final class Skips {
       calls.add(new Call(offset, future, future));
     } else if (hasStoppedThere) {
       CompletableFuture<?> job =
-          calls.isEmpty() ? log.inBackground(() -> agree(offset)) : calls.get(0).job();
+          calls.stream()
+              .filter(call -> call.offset() == offset)
+              .<CompletableFuture<?>>map(Call::job)
+              .findFirst()
+              .orElseGet(() -> log.inBackground(() -> agree(offset)));
       calls.add(new Call(offset, future, job));
     } else {
       completions.fail(
@@ -84,12 +89,14 @@ final class Skips {
   }
 
   /** Completes the calls that are decided. */
-  void work() {
-    calls.removeIf(this::settle);
+  void work(MachineFeed.@Nullable Failure stop) {
+    calls.removeIf(call -> settle(call, stop != null && stop.offset() == call.offset()));
   }
 
-  private boolean settle(Call call) {
-    if (has(call.offset())) {
+  private boolean settle(Call call, boolean isStoppedThere) {
+    // A machine that continues from a later snapshot never reads the skip.
+    boolean isAgreed = call.job().isDone() && !call.job().isCompletedExceptionally();
+    if (has(call.offset()) || (isAgreed && !isStoppedThere)) {
       completions.add(() -> call.future().complete(null));
       return true;
     }
