@@ -26,6 +26,7 @@
     <given.threads/>
     <given.elections/>
     <given.forgetting/>
+    <given.machines/>
     <given.restoring/>
   </properties>
 
@@ -101,7 +102,7 @@
                   <executable>${java.home}/bin/java</executable>
                   <workingDirectory>${user.dir}</workingDirectory>
                   <inheritIo>true</inheritIo>
-                  <commandlineArgs>${jvm.flags} ${given.seeds} ${given.start} ${given.seconds} ${given.seed} ${given.trace} ${given.threads} ${given.elections} ${given.forgetting} ${given.restoring} -classpath %classpath io.raftlog.simulation.SimulateMain</commandlineArgs>
+                  <commandlineArgs>${jvm.flags} ${given.seeds} ${given.start} ${given.seconds} ${given.seed} ${given.trace} ${given.threads} ${given.elections} ${given.forgetting} ${given.machines} ${given.restoring} -classpath %classpath io.raftlog.simulation.SimulateMain</commandlineArgs>
                 </configuration>
               </execution>
             </executions>
@@ -186,6 +187,18 @@
       </activation>
       <properties>
         <given.forgetting>-Dforgetting</given.forgetting>
+      </properties>
+    </profile>
+
+    <profile>
+      <id>given-machines</id>
+      <activation>
+        <property>
+          <name>machines</name>
+        </property>
+      </activation>
+      <properties>
+        <given.machines>-Dmachines</given.machines>
       </properties>
     </profile>
 

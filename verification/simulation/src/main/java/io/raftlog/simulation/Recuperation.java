@@ -86,13 +86,14 @@ final class Recuperation {
     waitFor("subscribers at the end", CATCH_UP_NANOS, follow());
     if (!world.settings.trims().equals(TrimSettings.NEVER)
         && core.size() < cluster.nodes().size()) {
-      healTheRest();
+      healAll();
     }
     cluster.invariants().values().forEach(Invariants::atEnd);
     world.counters.add("liveness.checked");
   }
 
-  private void healTheRest() {
+  /** Repairs all nodes, and waits until they agree on the logs of the clients. */
+  void healAll() {
     core = cluster.nodes();
     world.trace("heal", "all", core.size(), () -> "");
     for (SimulatedNode node : core) {

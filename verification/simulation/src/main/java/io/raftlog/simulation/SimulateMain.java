@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * (default: one for each processor). For one: {@code seed}, and {@code trace=true}, which prints
  * each event. For both: {@code seconds}, the virtual time of each run (default 60); {@code
  * forgetting}, which runs {@link ForgettingTrial}; {@code restoring}, which runs {@link
- * RestoredDiskTrial}. With {@code elections}, the program only writes the report on elections into
- * docs.
+ * RestoredDiskTrial}; {@code machines}, which runs {@link MachineTrial}. With {@code elections},
+ * the program only writes the report on elections into docs.
  */
 public final class SimulateMain {
   private static final int MAX_FAILURES = 10;
@@ -64,6 +64,9 @@ public final class SimulateMain {
   }
 
   private SeededRun newRun(long seed, @Nullable PrintStream trace) {
+    if (System.getProperty("machines") != null) {
+      return new MachineTrial(seed, seconds, trace);
+    }
     if (System.getProperty("restoring") != null) {
       return new RestoredDiskTrial(seed, seconds, trace);
     }

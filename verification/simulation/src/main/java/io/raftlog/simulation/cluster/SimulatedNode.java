@@ -89,6 +89,14 @@ public final class SimulatedNode {
     return clock;
   }
 
+  public long wallMillis() {
+    return clock.wallMillis();
+  }
+
+  public void setWallClock(long millis) {
+    clock.jumpWallClock(millis - clock.wallMillis());
+  }
+
   /** The running process, or null. */
   public @Nullable Life life() {
     return life;

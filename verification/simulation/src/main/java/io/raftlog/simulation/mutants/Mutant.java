@@ -57,6 +57,11 @@ public record Mutant(String name, String bug, boolean slow, String run, List<Edi
     return new Mutant(name, bug, slow, "RestoredDiskTrial", edits);
   }
 
+  /** Returns this mutant for {@code MachineTrial}, the only run with state machines. */
+  Mutant andRunsMachines() {
+    return new Mutant(name, bug, slow, "MachineTrial", edits);
+  }
+
   @Override
   public String toString() {
     return name;

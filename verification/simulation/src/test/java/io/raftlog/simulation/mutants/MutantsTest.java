@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -27,6 +28,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @Tag("mutants")
 @Tag("scaled")
 class MutantsTest {
+  private static final List<Mutant> ALL =
+      Stream.concat(Mutants.ALL.stream(), MachineMutants.ALL.stream()).toList();
+
   private static final int THREADS = 2;
   private static final long SECONDS = 20;
   private static final int MAX_SEEDS = Integer.getInteger("mutant.seeds", 2_000);
@@ -48,7 +52,7 @@ class MutantsTest {
 
   @Test
   void shouldFindEveryPatternOnceInTheSources() throws IOException {
-    for (Mutant mutant : Mutants.ALL) {
+    for (Mutant mutant : ALL) {
       Map<String, String> edited = new HashMap<>();
       for (Mutant.Edit edit : mutant.edits()) {
         String source =
@@ -66,7 +70,7 @@ class MutantsTest {
   @Test
   @EnabledIfSystemProperty(named = "effort", matches = ".+", disabledReason = "needs -Deffort")
   void shouldCompileEveryMutant() throws Exception {
-    List<String> misfits = each(Mutants.ALL, MutantsTest::misfit);
+    List<String> misfits = each(ALL, MutantsTest::misfit);
 
     assertThat(misfits)
         .hasSizeGreaterThanOrEqualTo(25)
@@ -75,7 +79,9 @@ class MutantsTest {
 
   @Test
   void shouldKillQuickMutants() throws Exception {
-    List<Mutant> quick = Mutants.ALL.stream().filter(mutant -> !mutant.slow()).toList();
+    boolean isGate = Effort.choose(1, 0, 0) == 1;
+    List<Mutant> quick =
+        (isGate ? Mutants.ALL : ALL).stream().filter(mutant -> !mutant.slow()).toList();
     List<Mutant> share =
         quick.stream().filter(mutant -> quick.indexOf(mutant) % STRIDE == 0).toList();
 
@@ -91,7 +97,7 @@ class MutantsTest {
       disabledReason = "needs -Dmutants=true")
   void shouldKillEveryMutant() throws Exception {
     List<Mutant> chosen =
-        Mutants.ALL.stream().filter(mutant -> ONLY.matcher(mutant.name()).find()).toList();
+        ALL.stream().filter(mutant -> ONLY.matcher(mutant.name()).find()).toList();
 
     List<Killed> killed =
         each(
@@ -102,7 +108,7 @@ class MutantsTest {
               return one;
             });
 
-    if (chosen.size() == Mutants.ALL.size()) {
+    if (chosen.size() == ALL.size()) {
       report(killed);
     }
     assertThat(survivors(killed)).isEmpty();
@@ -178,7 +184,8 @@ class MutantsTest {
 
             Each mutant is raftlog's own code with one bug that other systems have shipped, or with what
             that bug comes down to here. The simulator must find every one of them. A mutant is compiled
-            from the present sources, in tests only.
+            from the present sources, in tests only. The mutants of state machines, at the end, are typical
+            mistakes and are not taken from bug reports.
 
             *seeds* is how many runs of %d virtual seconds it took, beginning with seed 1, until a check
             failed; the last column names that check. `mvn verify` checks that every mutant fits the sources,

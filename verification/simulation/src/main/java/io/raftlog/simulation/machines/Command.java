@@ -1,0 +1,37 @@
+package io.raftlog.simulation.machines;
+
+import io.raftlog.LogRecord;
+import java.nio.ByteBuffer;
+
+/**
+ * A command of the simulated application.
+ *
+ * @param number unique, except that a client repeats a command with a request id
+ * @param request the number in its request id; 0 without one
+ * @param timerMillis the delay of the timer that it sets; 0 for none
+ * @param poisons a bit for each node on which it throws
+ */
+record Command(int number, int request, int timerMillis, int poisons) {
+  static final int BYTES = 4 * Integer.BYTES;
+
+  /** Poisons all nodes, also those with corrected code. */
+  static final int ALL = -1;
+
+  static Command of(LogRecord record) {
+    ByteBuffer from = record.payload();
+    return new Command(from.getInt(), from.getInt(), from.getInt(), from.getInt());
+  }
+
+  byte[] encode() {
+    return ByteBuffer.allocate(BYTES)
+        .putInt(number)
+        .putInt(request)
+        .putInt(timerMillis)
+        .putInt(poisons)
+        .array();
+  }
+
+  String requestId() {
+    return "r" + request;
+  }
+}

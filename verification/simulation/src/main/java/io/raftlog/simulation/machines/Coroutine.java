@@ -1,0 +1,64 @@
+package io.raftlog.simulation.machines;
+
+import java.util.concurrent.Semaphore;
+
+/**
+ * Runs a job that blocks. The job has a real thread, but either that thread or the simulator's
+ * runs, never both. So a run stays deterministic.
+ */
+final class Coroutine {
+  /** Ends a job whose process has ended. An error, because the jobs handle exceptions. */
+  private static final class Unwound extends Error {
+    private static final long serialVersionUID = 1;
+  }
+
+  private final Semaphore jobsTurn = new Semaphore(0);
+  private final Semaphore simulatorsTurn = new Semaphore(0);
+  private boolean isUnwinding;
+  private boolean hasEnded;
+
+  /** Creates a suspended job. */
+  Coroutine(Runnable job) {
+    Thread thread = new Thread(() -> run(job), "simulated-background");
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private void run(Runnable job) {
+    jobsTurn.acquireUninterruptibly();
+    try {
+      if (!isUnwinding) {
+        job.run();
+      }
+    } finally {
+      hasEnded = true;
+      simulatorsTurn.release();
+    }
+  }
+
+  /** Runs the job until it suspends or ends. Returns whether it has ended. Simulator's thread. */
+  boolean resume() {
+    if (!hasEnded) {
+      jobsTurn.release();
+      simulatorsTurn.acquireUninterruptibly();
+    }
+    return hasEnded;
+  }
+
+  /** Blocks until the next {@link #resume}. Job's thread. */
+  void suspend() {
+    if (!isUnwinding) {
+      simulatorsTurn.release();
+      jobsTurn.acquireUninterruptibly();
+    }
+    if (isUnwinding) {
+      throw new Unwound();
+    }
+  }
+
+  /** Ends the job. Simulator's thread. */
+  void unwind() {
+    isUnwinding = true;
+    resume();
+  }
+}

@@ -1,0 +1,213 @@
+package io.raftlog.simulation.machines;
+
+import io.raftlog.BackpressureException;
+import io.raftlog.Consistency;
+import io.raftlog.LogRecord;
+import io.raftlog.RaftLogException;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.SequenceReusedException;
+import io.raftlog.StateMachineStoppedException;
+import io.raftlog.internal.read.LogReader;
+import io.raftlog.simulation.checkers.Violation;
+import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.SeededRandom;
+import io.raftlog.simulation.cluster.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Submits commands, asks questions and reads the log, on any node. Owned by the run's thread. */
+final class MachineClients {
+  private static final int MAX_TIMER_MILLIS = 3_000;
+
+  private final World world;
+  private final Transcript log;
+  private final Observations observations;
+  private final SeededRandom random;
+  private final double pillShare;
+  private final double timerShare;
+  private final List<Command> requests = new ArrayList<>();
+
+  /** The offset after the last command that each process has answered. */
+  private final Map<Life, Long> answered = new HashMap<>();
+
+  private int commands;
+
+  MachineClients(World world, Transcript log, Observations observations) {
+    this.world = world;
+    this.log = log;
+    this.observations = observations;
+    this.random = world.newRandom();
+    this.pillShare = random.chance(0.5) ? 0 : 0.03 * random.nextDouble();
+    this.timerShare = random.chance(0.2) ? 0 : 0.3 * random.nextDouble();
+  }
+
+  /** Makes a random call. */
+  void call(Host host) {
+    switch (random.nextInt(10)) {
+      case 0 ->
+          query(
+              host,
+              "local",
+              ReadOptions.DEFAULT.withConsistency(Consistency.LOCAL),
+              answered.getOrDefault(host.life, 0L));
+      case 1 ->
+          query(
+              host,
+              "linearizable",
+              ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE),
+              log.endOffset());
+      case 2 ->
+          query(host, "atLeast", ReadOptions.DEFAULT.withAtLeast(log.endOffset()), log.endOffset());
+      case 3 -> await(host);
+      case 4 -> read(host);
+      default -> {
+        for (long left = random.logUniform(1, 4); left > 0; left--) {
+          submit(host, nextCommand());
+        }
+      }
+    }
+  }
+
+  private Command nextCommand() {
+    if (!requests.isEmpty() && random.chance(0.35)) {
+      Command earlier = requests.get(requests.size() - (int) random.logUniform(1, requests.size()));
+      return random.chance(0.85) ? earlier : new Command(++commands, earlier.request(), 0, 0);
+    }
+    int poisons = 0;
+    if (random.chance(pillShare)) {
+      poisons = random.chance(0.4) ? Command.ALL : random.nextInt(1 << world.settings.nodes());
+    }
+    int timer = random.chance(timerShare) ? (int) random.logUniform(20, MAX_TIMER_MILLIS) : 0;
+    commands++;
+    Command command = new Command(commands, random.chance(0.6) ? commands : 0, timer, poisons);
+    if (command.request() != 0) {
+      requests.add(command);
+    }
+    return command;
+  }
+
+  /** Submits a new command without a request id. */
+  Observations.Submit submit(Host host, int timerMillis, int poisons) {
+    return submit(host, new Command(++commands, 0, timerMillis, poisons));
+  }
+
+  private Observations.Submit submit(Host host, Command command) {
+    Observations.Submit call = new Observations.Submit(host, command, log.endOffset(), world.now());
+    observations.submits.add(call);
+    world.trace("command", host.life.session(), command.number(), command::toString);
+    host.track(
+        "submit",
+        command.request() == 0
+            ? host.machine.submit(command.encode())
+            : host.machine.submit(command.requestId(), command.encode()),
+        answer -> {
+          call.outcome = answer;
+          call.completedNanos = world.now();
+          answered.merge(host.life, answer.offset() + 1, Math::max);
+        },
+        thrown -> call.outcome = outcomeOf(thrown));
+    return call;
+  }
+
+  private static Object outcomeOf(Throwable thrown) {
+    String message = String.valueOf(thrown.getMessage());
+    if (thrown instanceof SequenceReusedException) {
+      return Model.Refusal.REUSED;
+    } else if (thrown instanceof BackpressureException && message.contains("maxRequests")) {
+      return Model.Refusal.NO_ROOM;
+    } else if (thrown instanceof RaftLogException failure) {
+      return failure.fate();
+    } else if (thrown instanceof StateMachineStoppedException stopped) {
+      return stopped.fate();
+    }
+    Violation.unless(message.contains("was skipped"), "FailsAsDocumented", thrown::toString);
+    return Model.Refusal.SKIPPED;
+  }
+
+  private void query(Host host, String kind, ReadOptions options, long atLeast) {
+    host.track(
+        "query." + kind,
+        host.machine.query(options.withTimeout(timeout()), HashChain::hash),
+        hash -> saw(host, kind, hash, atLeast));
+  }
+
+  private void saw(Host host, String kind, long hash, long atLeast) {
+    observations.states.add(new Observations.Seen(kind, host.life.session(), hash, atLeast));
+  }
+
+  private Duration timeout() {
+    return Duration.ofMillis(random.logUniform(50, 5_000));
+  }
+
+  private void await(Host host) {
+    long offset = log.endOffset() + random.nextInt(5);
+    Duration limit = timeout();
+    long calledNanos = host.life.nowNanos();
+    host.track(
+        "await",
+        host.machine.await(
+            state ->
+                state.lastOffset() >= offset ? Optional.of(state.hash()) : Optional.<Long>empty(),
+            limit),
+        result -> {
+          result.ifPresent(hash -> saw(host, "await", hash, offset + 1));
+          Violation.unless(
+              result.isPresent() || host.life.nowNanos() - calledNanos >= limit.toNanos(),
+              "AwaitWaits",
+              () -> "empty before " + limit + " on " + host);
+        });
+  }
+
+  private void read(Host host) {
+    LogReader reader = host.replica.reader();
+    long from =
+        random.between(reader.startOffset(), Math.max(reader.startOffset(), reader.endOffset()));
+    host.track(
+        "read",
+        reader.read(from, ReadOptions.DEFAULT, host.life.nowNanos()),
+        result -> observations.atEnd.add(() -> checkRead(from, result)));
+  }
+
+  private void checkRead(long from, ReadResult result) {
+    List<Long> offsets = result.records().stream().map(LogRecord::offset).toList();
+    world.counters.add("machine.read.hiddenRecords", result.nextOffset() - from - offsets.size());
+    Violation.unless(
+        offsets.equals(log.commands(from, result.nextOffset())),
+        "ReadersSeeOnlyCommands",
+        () -> "a read from " + from + " to " + result.nextOffset() + " has " + offsets);
+  }
+
+  void snapshot(Host host) {
+    long atLeast = log.endOffset();
+    host.track(
+        "snapshot",
+        host.machine.snapshot(),
+        offset ->
+            observations.atEnd.add(
+                () ->
+                    Violation.unless(
+                        offset >= atLeast && log.hasSnapshotAt(offset),
+                        "AcknowledgedSnapshotIsThere",
+                        () -> "a call at offset " + atLeast + " returned " + offset)));
+  }
+
+  /** Asks to skip the command at which a machine has stopped. */
+  void skip(Host host) {
+    long offset = host.machine.status().nextOffset();
+    host.track(
+        "skip",
+        host.machine.skip(offset),
+        done ->
+            observations.atEnd.add(
+                () ->
+                    Violation.unless(
+                        log.isSkipped(offset),
+                        "AcknowledgedSkipIsThere",
+                        () -> "no skip of " + offset)));
+  }
+}

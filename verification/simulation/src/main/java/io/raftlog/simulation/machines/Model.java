@@ -1,0 +1,111 @@
+package io.raftlog.simulation.machines;
+
+import io.raftlog.Answer;
+import io.raftlog.LogRecord;
+import io.raftlog.StateOptions;
+import io.raftlog.simulation.cluster.Counters;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Computes all states and answers from the whole log, without snapshots and without the code of
+ * {@code internal.machine}.
+ *
+ * <p>A skip rewrites the states after its command. So there is one model for each number of known
+ * skips, and it ends at the first skip that it does not know.
+ */
+final class Model {
+  /** Why a command in the log has no answer. */
+  enum Refusal {
+    REUSED,
+    NO_ROOM,
+    SKIPPED
+  }
+
+  private record Kept(Command command, long untilNanos, Object outcome) {
+    long bytes() {
+      return (long) command.requestId().length() + (outcome instanceof Answer ? Long.BYTES : 0);
+    }
+  }
+
+  final Counters counters = new Counters();
+  final HashChain state = new HashChain(0, 0, new HashChain.Listener() {});
+
+  private final MachineSettings settings;
+  private final Set<Long> skipped = new HashSet<>();
+  private final ArrayDeque<Kept> kept = new ArrayDeque<>();
+
+  /** Each command's {@link Answer} or {@link Refusal}, by its offset. */
+  private final Map<Long, Object> outcomes = new HashMap<>();
+
+  /** For each state's hash, the largest number of records that lead to it. */
+  private final Map<Long, Long> reaches = new HashMap<>(Map.of(0L, 0L));
+
+  Model(Transcript log, MachineSettings settings, int knownSkips) {
+    this.settings = settings;
+    log.skips.subList(0, knownSkips).forEach(skip -> skipped.add(skip.commandOffset()));
+    long end =
+        knownSkips < log.skips.size() ? log.skips.get(knownSkips).offset() : log.lines.size();
+    try {
+      log.lines.subList(0, (int) end).forEach(this::take);
+    } catch (IllegalArgumentException pill) {
+      // No machine gets past this command without a further skip.
+    }
+  }
+
+  private void take(Transcript.Line line) {
+    while (!kept.isEmpty() && kept.element().untilNanos() < line.logTimeNanos()) {
+      counters.add("machine.requests.expired");
+      kept.remove();
+    }
+    if (state.wakeAt() <= line.record().timestamp()) {
+      counters.add("machine.timers.fired");
+      state.onTime(line.record().timestamp());
+    }
+    Command command = line.command();
+    if (command != null) {
+      outcomes.put(
+          line.record().offset(),
+          command.request() == 0 ? apply(line.record()) : applyOnce(line, command));
+    }
+    reaches.put(state.hash(), line.record().offset() + 1);
+  }
+
+  private Object applyOnce(Transcript.Line line, Command command) {
+    long bytes = 0;
+    for (Kept request : kept) {
+      if (request.command().request() == command.request()) {
+        boolean isRepeated = request.command().equals(command);
+        counters.add(isRepeated ? "machine.requests.repeated" : "machine.requests.reused");
+        return isRepeated ? request.outcome() : Refusal.REUSED;
+      }
+      bytes += request.bytes();
+    }
+    StateOptions limits = settings.of(line.node());
+    if (kept.size() >= limits.maxRequests() || bytes >= limits.maxRequestBytes()) {
+      counters.add("machine.requests.noRoom");
+      return Refusal.NO_ROOM;
+    }
+    Object outcome = apply(line.record());
+    kept.add(new Kept(command, line.logTimeNanos() + limits.requestExpiry().toNanos(), outcome));
+    return outcome;
+  }
+
+  private Object apply(LogRecord record) {
+    return skipped.contains(record.offset())
+        ? Refusal.SKIPPED
+        : new Answer(record.offset(), state.apply(record));
+  }
+
+  boolean gives(long offset, Object outcome) {
+    return outcome.equals(outcomes.get(offset));
+  }
+
+  /** The offset before which a state has all records; -1 if there is no such state. */
+  long reach(long hash) {
+    return reaches.getOrDefault(hash, -1L);
+  }
+}

@@ -1,0 +1,55 @@
+package io.raftlog.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.simulation.cluster.Counters;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** State machines agree with a model of the log, wherever their nodes crash. */
+@Tag("scaled")
+class MachineTrialTest {
+  private static final int SEEDS = Effort.choose(3, 20, 200);
+  private static final int MAX_SEEDS = 200;
+  private static final long SECONDS = Effort.choose(15, 20, 60);
+
+  private static final List<String> CASES =
+      List.of(
+          "machine.killed.SAVING",
+          "machine.crashes.atLoad",
+          "machine.log.snapshotsCommitted",
+          "machine.log.skips",
+          "machine.log.checksums",
+          "machine.requests.repeated",
+          "machine.requests.reused",
+          "machine.requests.expired",
+          "machine.requests.noRoom",
+          "machine.timers.fired",
+          "machine.query.linearizable.done",
+          "machine.read.hiddenRecords",
+          "snapshot.installed");
+
+  @Test
+  void shouldGiveTheAnswersAndStatesOfTheModel() {
+    Counters total = new Counters();
+    for (long seed = 1; seed <= SEEDS || (seed <= MAX_SEEDS && !missing(total).isEmpty()); seed++) {
+      SimulationResult result = new MachineTrial(seed, SECONDS, null).run();
+      assertThat(result.violation()).as(result::report).isNull();
+      total.addAll(result.counters());
+    }
+
+    assertThat(missing(total)).isEmpty();
+  }
+
+  private static List<String> missing(Counters total) {
+    return CASES.stream().filter(name -> total.of(name) == 0).toList();
+  }
+
+  @Test
+  void shouldDoTheSameForTheSameSeedDespiteRealThreads() {
+    long first = new MachineTrial(1, SECONDS / 3, null).run().traceHash();
+
+    assertThat(new MachineTrial(1, SECONDS / 3, null).run().traceHash()).isEqualTo(first);
+  }
+}
