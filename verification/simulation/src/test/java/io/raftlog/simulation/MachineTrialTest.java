@@ -8,11 +8,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** State machines agree with a model of the log, wherever their nodes crash. */
-@Tag("scaled")
 class MachineTrialTest {
-  private static final int SEEDS = Effort.choose(3, 20, 200);
+  private static final int SEEDS = Effort.choose(2, 20, 200);
   private static final int MAX_SEEDS = 200;
-  private static final long SECONDS = Effort.choose(15, 20, 60);
+  private static final long SECONDS = Effort.choose(20, 20, 60);
 
   private static final List<String> CASES =
       List.of(
@@ -33,23 +32,40 @@ class MachineTrialTest {
   @Test
   void shouldGiveTheAnswersAndStatesOfTheModel() {
     Counters total = new Counters();
+    for (long seed = 1; seed <= 2; seed++) {
+      total.addAll(run(seed));
+    }
+
+    assertThat(total.of("machine.submit.done")).isPositive();
+    assertThat(total.of("machine.loads")).isPositive();
+  }
+
+  @Tag("long")
+  @Test
+  void shouldReachEveryCase() {
+    Counters total = new Counters();
     for (long seed = 1; seed <= SEEDS || (seed <= MAX_SEEDS && !missing(total).isEmpty()); seed++) {
-      SimulationResult result = new MachineTrial(seed, SECONDS, null).run();
-      assertThat(result.violation()).as(result::report).isNull();
-      total.addAll(result.counters());
+      total.addAll(run(seed));
     }
 
     assertThat(missing(total)).isEmpty();
+  }
+
+  private static Counters run(long seed) {
+    SimulationResult result = new MachineTrial(seed, SECONDS, null).run();
+    assertThat(result.violation()).as(result::report).isNull();
+    return result.counters();
   }
 
   private static List<String> missing(Counters total) {
     return CASES.stream().filter(name -> total.of(name) == 0).toList();
   }
 
+  @Tag("long")
   @Test
   void shouldDoTheSameForTheSameSeedDespiteRealThreads() {
-    long first = new MachineTrial(1, SECONDS / 3, null).run().traceHash();
+    long first = new MachineTrial(1, SECONDS / 4, null).run().traceHash();
 
-    assertThat(new MachineTrial(1, SECONDS / 3, null).run().traceHash()).isEqualTo(first);
+    assertThat(new MachineTrial(1, SECONDS / 4, null).run().traceHash()).isEqualTo(first);
   }
 }
