@@ -111,7 +111,8 @@ public interface Replicated<S extends StateMachine> extends AutoCloseable {
    *
    * <p>The future fails with {@link IllegalStateException} when this node has not stopped at that
    * command, or another node has applied it. Other nodes have four election timeouts to say so. A
-   * node that was unreachable discards what the command did there.
+   * node that was unreachable discards what the command did there. The future may also fail as an
+   * append does; calling again is safe.
    *
    * @param offset the command's offset, see {@link StateMachineStoppedException#offset}
    * @return completes when the decision is committed, and this node accepts calls again

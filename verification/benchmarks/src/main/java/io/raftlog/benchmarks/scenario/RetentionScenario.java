@@ -106,7 +106,7 @@ public final class RetentionScenario implements Scenario {
     return observations;
   }
 
-  /** Each turn has a new unbounded log, since one for all turns would fill the disk. */
+  /** The unbounded turns are shorter, and each has a new log, so that they do not fill the disk. */
   private void compare(LocalCluster cluster, Setting setting) throws Exception {
     Turns kept = new Turns();
     Turns unbounded = new Turns();
@@ -114,7 +114,7 @@ public final class RetentionScenario implements Scenario {
     Path scratch = setting.directory().resolve("unbounded");
     while (kept.nanos < setting.sustained().toNanos()) {
       try (LocalCluster other = new LocalCluster(scratch, 1)) {
-        unbounded.take(other, setting.duration());
+        unbounded.take(other, setting.duration().dividedBy(3));
       }
       kept.take(cluster, setting.duration());
       Directories.delete(scratch);
