@@ -28,7 +28,7 @@ class StateSnapshotTest {
     return TestCluster.fast().retention(Retention.NEEDED.withHeldBytes(0));
   }
 
-  /** Submits a state of five parts, each line as a request. */
+  /** Submits a state of many parts, each line as a request. */
   private static List<Answer> fill(Replicated<Ledger> machine) {
     return IntStream.range(0, LINES)
         .mapToObj(i -> machine.submit("r" + i, bytes(i + "x".repeat(60_000))))

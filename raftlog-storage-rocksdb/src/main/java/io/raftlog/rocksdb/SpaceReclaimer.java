@@ -1,11 +1,11 @@
 package io.raftlog.rocksdb;
 
 import io.raftlog.rocksdb.files.DiskGauge;
+import io.raftlog.rocksdb.files.GradualDeletion;
 import io.raftlog.rocksdb.index.Database;
 import io.raftlog.rocksdb.index.Trim;
 import io.raftlog.rocksdb.wal.WalDirectory;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
 final class SpaceReclaimer implements Runnable {
   /** RocksDB's tables are compacted when the places of trimmed entries take up this many bytes. */
   private static final long COMPACT_FROM_BYTES = 16L << 20;
+
+  /** Bytes that are freed at once, for each unused file: a backlog makes deletion faster. */
+  private static final long DELETION_STEP_BYTES = 1L << 20;
 
   /** The pause while RocksDB writes its tables. */
   private static final long TABLES_PAUSE_MILLIS = 20;
@@ -203,7 +206,8 @@ final class SpaceReclaimer implements Runnable {
 
   /** Returns false when an unused file stays because RocksDB's tables lack some of its records. */
   private boolean deleteUnusedFiles(FileUsage usage) throws IOException {
-    for (long number : usage.unused()) {
+    List<Long> unused = usage.unused();
+    for (long number : unused) {
       if (ended) {
         break;
       }
@@ -212,7 +216,7 @@ final class SpaceReclaimer implements Runnable {
       }
       Path file = files.file(number);
       try {
-        Files.deleteIfExists(file);
+        GradualDeletion.delete(file, DELETION_STEP_BYTES * unused.size());
         usage.deleted(number);
       } catch (IOException e) {
         warn("delete unused file " + files.readable(file.toString()), e);

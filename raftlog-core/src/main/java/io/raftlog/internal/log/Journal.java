@@ -184,10 +184,13 @@ public final class Journal implements StorageListener {
    * @param interval least bytes of entries between two checkpoints
    */
   public boolean isCheckpointDue(long since, long interval) {
-    int ratio =
-        lastCheckpointBytes < LARGE_BYTES ? ENTRIES_PER_CHECKPOINT : ENTRIES_PER_LARGE_CHECKPOINT;
+    int ratio = areCheckpointsLarge() ? ENTRIES_PER_LARGE_CHECKPOINT : ENTRIES_PER_CHECKPOINT;
     return since >= Math.max(interval, ratio * lastCheckpointBytes)
         && durable.get() >= lastCheckpointWriteId;
+  }
+
+  public boolean areCheckpointsLarge() {
+    return lastCheckpointBytes >= LARGE_BYTES;
   }
 
   /** Why a write has failed; null as long as none has. */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Streams a snapshot into the log. Owned by the background thread. */
 final class SnapshotOutput extends OutputStream {
   /** Small, so that commands of other nodes do not queue up behind a snapshot. */
-  private static final int MAX_PART_BYTES = 256 << 10;
+  private static final int MAX_PART_BYTES = 64 << 10;
 
   private static final int MAX_PARTS_IN_FLIGHT = 2;
 

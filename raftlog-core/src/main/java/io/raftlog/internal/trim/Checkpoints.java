@@ -8,6 +8,7 @@ import io.raftlog.internal.log.Mark;
 import io.raftlog.internal.log.Marks;
 import io.raftlog.internal.log.ReplicaParts;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,8 +54,7 @@ final class Checkpoints {
   void writeIfDue(long nowNanos) {
     long applied = applier.appliedBytes() - writtenBytes;
     if (encoder == null
-        && (parts.journal().isCheckpointDue(applied, parts.config().checkpointBytes())
-            || isDeletionDue(nowNanos))) {
+        && (isDue(applied, parts.config().checkpointBytes()) || isDeletionDue(nowNanos))) {
       begin(nowNanos);
     }
     if (encoder != null) {
@@ -72,6 +72,18 @@ final class Checkpoints {
     }
   }
 
+  private boolean isDue(long bytes, long interval) {
+    return parts.journal().isCheckpointDue(bytes, interval)
+        && (!parts.journal().areCheckpointsLarge() || isOwnTurn());
+  }
+
+  /** Members take turns of one checkpoint interval, so that a large checkpoint delays no quorum. */
+  private boolean isOwnTurn() {
+    List<NodeId> members = core.config().members();
+    long turn = applier.marks().last().bytes() / parts.config().checkpointBytes();
+    return members.get(Math.floorMod(turn, members.size())).equals(core.config().self());
+  }
+
   private boolean isDeletionDue(long nowNanos) {
     long timeout = core.config().electionTimeoutNanos();
     if (nowNanos - checkedNanos < timeout) {
@@ -80,7 +92,8 @@ final class Checkpoints {
     checkedNanos = nowNanos;
     long freed = nextBase(nowNanos).bytes() - applier.marks().base().bytes();
     boolean isOverdue = (nowNanos - writtenNanos) / PATIENCE_TIMEOUTS >= timeout;
-    return freed > 0 && parts.journal().isCheckpointDue(isOverdue ? Long.MAX_VALUE : freed, 0);
+    return freed > 0
+        && (isOverdue ? parts.journal().isCheckpointDue(Long.MAX_VALUE, 0) : isDue(freed, 0));
   }
 
   private void begin(long nowNanos) {

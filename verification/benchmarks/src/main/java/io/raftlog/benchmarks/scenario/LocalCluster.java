@@ -41,6 +41,8 @@ final class LocalCluster implements AutoCloseable {
   private final List<Integer> ports = Loopback.freePorts(Contender.REPLICAS);
   private final @Nullable RaftLogNode[] nodes = new RaftLogNode[Contender.REPLICAS];
 
+  private int producerNode = -1;
+
   /** Starts the cluster. */
   LocalCluster(Path directory, int logCount) {
     this(directory, logCount, List.of());
@@ -126,9 +128,10 @@ final class LocalCluster implements AutoCloseable {
                 .findFirst());
   }
 
-  /** Returns a node that is not the leader of the first log. */
+  /** Returns a node that neither leads the first log nor has the last {@link #producer}. */
   int awaitFollower() throws InterruptedException, TimeoutException {
-    return (awaitLeader(LOG) + 1) % nodes.length;
+    int next = (awaitLeader(LOG) + 1) % nodes.length;
+    return next == producerNode ? (next + 1) % nodes.length : next;
   }
 
   /** Waits until the first log of a node has reached an end offset. */
@@ -143,7 +146,8 @@ final class LocalCluster implements AutoCloseable {
    * leader.
    */
   AppendTarget producer(String log) throws InterruptedException, TimeoutException {
-    Producer producer = log(awaitLeader(log), log).producer("load").join();
+    producerNode = awaitLeader(log);
+    Producer producer = log(producerNode, log).producer("load").join();
     return target(producer::append);
   }
 

@@ -101,6 +101,10 @@ public final class RetentionScenario implements Scenario {
       emptyUntrimmedFollower(setting);
       emptyFollower(cluster, setting, "one producer");
       fillTables(cluster.log(cluster.awaitLeader(LocalCluster.LOG)));
+      System
+          .gc(); // the first collection of all nodes' new tables takes longer than an election
+                 // timeout
+
       emptyFollower(cluster, setting, producers + " producers");
     }
     return observations;

@@ -1,0 +1,49 @@
+package io.raftlog.rocksdb.files;
+
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Deletes a large file without stalling the disk. On a file system that discards freed blocks,
+ * deleting 64 MiB at once can delay all syncs by 60 ms.
+ */
+public final class GradualDeletion {
+  private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
+
+  private GradualDeletion() {}
+
+  /**
+   * Removes the file's name, so that no crash leaves a shortened file. Then frees its blocks in
+   * steps, and leaves the disk to others for a moment after each. A reader that has the file open
+   * finds it cut off.
+   */
+  public static void delete(Path file, long stepBytes) throws IOException {
+    if (!isOnlyName(file)) {
+      Files.deleteIfExists(file);
+      return;
+    }
+    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+      Files.delete(file);
+      for (long length = open.length() - stepBytes; length > 0; length -= stepBytes) {
+        long start = System.nanoTime();
+        open.setLength(length);
+        LockSupport.parkNanos(Math.min(System.nanoTime() - start, MAX_PAUSE_NANOS));
+      }
+    } catch (FileNotFoundException e) {
+      Files.deleteIfExists(file); // needs no file descriptor
+    }
+  }
+
+  /** A file with another link, such as a backup's, must keep its content. */
+  private static boolean isOnlyName(Path file) throws IOException {
+    return file.getFileSystem().supportedFileAttributeViews().contains("unix")
+        && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+        && Files.getAttribute(file, "unix:nlink").equals(1);
+  }
+}
