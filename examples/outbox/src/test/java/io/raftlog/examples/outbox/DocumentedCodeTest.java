@@ -15,7 +15,6 @@ import io.raftlog.StateOptions;
 import io.raftlog.SubscribeOptions;
 import io.raftlog.Subscription;
 import io.raftlog.memory.StateMachineCheck;
-import io.raftlog.testkit.FreePorts;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -27,22 +26,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The program in README.md, and the blocks of docs/api.md, docs/guide.md and docs/keeping-state.md
- * in their order, run as they stand there. Those of the guide are also code of this module, between
- * {@code // snippet NAME} and {@code // end}, where tests look at what they do; only white space
- * may differ.
+ * The blocks of docs/api.md, docs/guide.md and docs/keeping-state.md in their order, run as they
+ * stand there. Those of the guide are also code of this module, between {@code // snippet NAME} and
+ * {@code // end}, where tests look at what they do; only white space may differ.
  */
 class DocumentedCodeTest {
   private static final Path PROJECT = Path.of("..", "..");
-  private static final Path README = PROJECT.resolve("README.md");
+
   private static final Path GUIDE = PROJECT.resolve("docs").resolve("guide.md");
   private static final Path TOUR = PROJECT.resolve("docs").resolve("api.md");
   private static final Path STATE = PROJECT.resolve("docs").resolve("keeping-state.md");
@@ -71,45 +67,6 @@ class DocumentedCodeTest {
           StartAt.class,
           Message.class,
           StateOptions.class);
-
-  @Test
-  void shouldRunTheProgramInTheReadmeTwice(@TempDir Path directory) throws Exception {
-    // given: the whole program, with ports that are free
-    String program = blocks(README).get(0);
-    for (String shown : List.of("127.0.0.1:7401", "127.0.0.1:7402", "127.0.0.1:7403")) {
-      assertThat(program).contains(shown);
-      program = program.replace(shown, "127.0.0.1:" + FreePorts.next());
-    }
-    Files.writeString(directory.resolve("Hello.java"), program);
-
-    // when, then
-    assertThat(runHello(directory)).containsExactly("0: order 0");
-    assertThat(runHello(directory)).containsExactly("0: order 0", "1: order 1");
-  }
-
-  private static List<String> runHello(Path directory) throws Exception {
-    Path output = directory.resolve("output.txt");
-    Path errors = directory.resolve("errors.txt");
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-classpath",
-                System.getProperty("java.class.path"),
-                "Hello.java")
-            .directory(directory.toFile())
-            .redirectOutput(output.toFile())
-            .redirectError(errors.toFile())
-            .start();
-    try {
-      assertThat(process.waitFor(2, TimeUnit.MINUTES)).as("ended in time").isTrue();
-    } finally {
-      process.destroyForcibly();
-    }
-    assertThat(process.exitValue()).as(Files.readString(errors)).isZero();
-    return Files.readAllLines(output);
-  }
 
   @Test
   void shouldShowOnlyCodeThatIsCompiled() throws IOException {
@@ -193,7 +150,7 @@ class DocumentedCodeTest {
                 missing.add(method.getDeclaringClass().getSimpleName() + "." + method.getName()));
   }
 
-  private static List<String> blocks(Path document) throws IOException {
+  static List<String> blocks(Path document) throws IOException {
     List<String> blocks = new ArrayList<>();
     Matcher matcher = BLOCK.matcher(Files.readString(document));
     while (matcher.find()) {

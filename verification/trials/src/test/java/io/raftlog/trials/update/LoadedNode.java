@@ -42,6 +42,10 @@ public final class LoadedNode implements AutoCloseable, BooleanSupplier, LongSup
     }
   }
 
+  RaftLogNode node() {
+    return node;
+  }
+
   RaftLog log() {
     return node.log("log");
   }

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.Consistency;
 import io.raftlog.LogRecord;
+import io.raftlog.Message;
 import io.raftlog.RaftLog;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
+import io.raftlog.Replicated;
+import io.raftlog.Subscription;
+import io.raftlog.examples.shop.ShopMachine;
 import io.raftlog.trials.FreePorts;
 import io.raftlog.trials.Waiting;
 import java.io.IOException;
@@ -67,6 +71,7 @@ class RollingUpdateIT {
         restart("n3", earlier);
       }
 
+      assertMachinesAndResultsWait(updated("n1"));
       CompletableFuture<Long> trim = updated("n1").log().trimBefore(1);
 
       assertThatThrownBy(() -> trim.get(500, TimeUnit.MILLISECONDS))
@@ -79,6 +84,17 @@ class RollingUpdateIT {
       for (AutoCloseable node : nodes.values()) {
         node.close();
       }
+    }
+  }
+
+  private static void assertMachinesAndResultsWait(LoadedNode on) throws InterruptedException {
+    try (Replicated<ShopMachine> machine = on.node().replicated("log", ShopMachine::new);
+        Subscription reader = on.log().subscription("reader").join()) {
+      assertThatThrownBy(() -> machine.submit(new byte[1]).get(300, TimeUnit.MILLISECONDS))
+          .isInstanceOf(TimeoutException.class);
+      assertThatThrownBy(() -> reader.commit(1, List.of(Message.of(new byte[1]))).join())
+          .hasMessageContainingAll("waits for members", "n3");
+      Waiting.until("readiness, so that the update goes on", LIMIT, on.node()::isReady);
     }
   }
 
