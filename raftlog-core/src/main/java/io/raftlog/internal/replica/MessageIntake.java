@@ -114,6 +114,9 @@ final class MessageIntake {
       return;
     }
     for (LogEntry entry : entries) {
+      if (entry.index() <= core.baseIndex()) {
+        continue; // trimmed here, so its term is unknown; the core has taken the entries after it
+      }
       if (core.termAt(entry.index()) != entry.term()) {
         return;
       }

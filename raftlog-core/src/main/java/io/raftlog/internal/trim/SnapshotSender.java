@@ -20,7 +20,12 @@ import org.jspecify.annotations.Nullable;
  * where it broke off, and a slow link is not filled with copies.
  */
 final class SnapshotSender {
-  private static final int MAX_PART_BYTES = 256 << 10;
+  private static final int FIRST_PART_BYTES = 256 << 10;
+
+  /**
+   * Parts double this often while they are answered quickly, or the log could outrun a transfer.
+   */
+  private static final int MAX_DOUBLINGS = 3;
 
   /** One checkpoint on its way to one follower. */
   private static final class Transfer {
@@ -32,7 +37,10 @@ final class SnapshotSender {
     /** The last request with a part; responses to earlier ones are outdated. */
     long partRequestId;
 
+    long partNanos;
+
     long sentNanos;
+    int doublings;
 
     Transfer(RaftCore core, long snapshotId, ByteBuffer bytes) {
       this.term = core.term();
@@ -104,14 +112,19 @@ final class SnapshotSender {
         && response.term() == transfer.term
         && response.requestId() >= transfer.partRequestId
         && response.receivedBytes() < transfer.bytes.limit()) {
+      boolean isQuick =
+          response.requestId() == transfer.partRequestId
+              && nowNanos - transfer.partNanos < core.config().heartbeatNanos() / 2;
+      transfer.doublings = isQuick ? Math.min(MAX_DOUBLINGS, transfer.doublings + 1) : 0;
       sendPart(follower, transfer, response.receivedBytes(), nowNanos);
     }
   }
 
   private void sendPart(NodeId follower, Transfer transfer, int position, long nowNanos) {
-    int most = Math.min(MAX_PART_BYTES, core.config().maxAppendBytes());
+    int most = Math.min(FIRST_PART_BYTES, core.config().maxAppendBytes()) << transfer.doublings;
     send(follower, transfer, position, Math.min(most, transfer.bytes.limit() - position), nowNanos);
     transfer.partRequestId = lastRequestId;
+    transfer.partNanos = nowNanos;
   }
 
   private void send(NodeId follower, Transfer transfer, int position, int length, long nowNanos) {

@@ -6,6 +6,7 @@ import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.state.CoreConfig;
 import io.raftlog.internal.log.Journal;
+import io.raftlog.internal.message.Envelope;
 import io.raftlog.internal.port.Callbacks;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.port.ReplicaPorts;
@@ -13,6 +14,7 @@ import io.raftlog.internal.wire.WireCodec;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.LogStorage;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,6 +31,13 @@ final class VirtualNodes {
   private final List<Loop> loops = new ArrayList<>();
   private final Queue<Runnable> network = new ArrayDeque<>();
   private long now;
+
+  Delivery delivery = Replica::receive;
+
+  /** Hands a message to its receiver. */
+  interface Delivery {
+    void deliver(Replica to, Envelope envelope, List<ByteBuffer> body);
+  }
 
   /** A node's loop: sleeps until the next deadline, or until it is woken. */
   final class Loop {
@@ -138,7 +147,7 @@ final class VirtualNodes {
         () -> {
           Loop loop = loops.get(receiver);
           if (loop != null) {
-            loop.replica.receive(codec.decode(frame.header()).envelope(), frame.body());
+            delivery.deliver(loop.replica, codec.decode(frame.header()).envelope(), frame.body());
           }
         });
   }
