@@ -101,9 +101,8 @@ public final class RetentionScenario implements Scenario {
       emptyUntrimmedFollower(setting);
       emptyFollower(cluster, setting, "one producer");
       fillTables(cluster.log(cluster.awaitLeader(LocalCluster.LOG)));
-      System
-          .gc(); // the first collection of all nodes' new tables takes longer than an election
-                 // timeout
+      // In one JVM, the first collection of all new tables takes longer than an election timeout.
+      System.gc();
 
       emptyFollower(cluster, setting, producers + " producers");
     }
