@@ -94,6 +94,9 @@ class RocksDbStorageContractTest extends StorageContract {
       for (long at = (from.length() - 1) / page * page; at >= 0; at -= page) {
         from.seek(at);
         int count = from.read(bytes);
+        if (count < 0) {
+          throw new NoSuchFileException(file + " was deleted, and is being freed");
+        }
         to.seek(at);
         to.write(bytes, 0, count);
       }

@@ -16,6 +16,9 @@ import java.util.concurrent.locks.LockSupport;
 public final class GradualDeletion {
   private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
 
+  /** A file of fewer steps is deleted at once. */
+  private static final int MIN_STEPS = 8;
+
   private GradualDeletion() {}
 
   /**
@@ -24,7 +27,7 @@ public final class GradualDeletion {
    * finds it cut off.
    */
   public static void delete(Path file, long stepBytes) throws IOException {
-    if (!isOnlyName(file)) {
+    if (!isOnlyName(file) || Files.size(file) < MIN_STEPS * stepBytes) {
       Files.deleteIfExists(file);
       return;
     }
