@@ -4,6 +4,7 @@ import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.BackpressureException;
 import io.raftlog.Consistency;
 import io.raftlog.NoLeaderException;
+import io.raftlog.NodeClosedException;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.ReadOptions;
 import io.raftlog.StaleReadException;
@@ -55,6 +56,8 @@ final class Restore<S extends StateMachine> {
           | OffsetTrimmedException
           | StaleReadException e) {
         log.info("begins its restore again: " + e.getMessage());
+      } catch (NodeClosedException e) {
+        log.close(e); // a node that closes refuses the claim; the machine has not failed
       }
       log.ports.sleep(log.heartbeatNanos() / 4);
     }
