@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -64,6 +65,15 @@ public final class RaftLogNode implements AutoCloseable {
           "log \"" + logId + "\" is not configured on node " + node.id());
     }
     return log;
+  }
+
+  /**
+   * The logs that this node has now. Does not block.
+   *
+   * @return their names, in order; a copy
+   */
+  public Set<String> logs() {
+    return node.logIds();
   }
 
   /**

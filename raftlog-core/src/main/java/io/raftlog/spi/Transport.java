@@ -1,6 +1,7 @@
 package io.raftlog.spi;
 
 import io.raftlog.NodeId;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -30,9 +31,12 @@ import java.util.concurrent.Executor;
  * a version for what it adds.
  *
  * <p>A transport serves one node, is started once and closed once. All logs of the node share it.
- * The members do not change between start and close.
+ * The members change only through {@link #setMembers}.
  */
 public interface Transport extends AutoCloseable {
+  /** The longest note of {@link #introduce}, in bytes: 64 KiB. */
+  int MAX_NOTE_BYTES = 64 << 10;
+
   /**
    * Starts to listen and to deliver frames. Called once, before {@link #send} and {@link
    * #frameThread}.
@@ -103,6 +107,32 @@ public interface Transport extends AutoCloseable {
   default Map<NodeId, PeerConnection> connections() {
     return Map.of();
   }
+
+  /**
+   * Replaces the members. The transport connects to new members and to changed addresses, closes
+   * the connections of nodes that are no longer listed, and keeps all others. The listening address
+   * stays. An address that cannot be parsed is that member's problem in {@link #connections}.
+   * Called by one thread at a time, after {@link #start}. Never blocks and never throws; may take
+   * effect a little later. A wrapper around a transport should pass this call on.
+   *
+   * @param addresses as in {@link TransportContext#addresses}, this node included, but up to 128
+   * @return whether the transport can do that; false by default, and then no node can be added
+   */
+  default boolean setMembers(Map<NodeId, String> addresses) {
+    return false;
+  }
+
+  /**
+   * Tries once to deliver a note to {@link TransportListener#onStranger} of a node of this cluster.
+   * Neither node need be among the other's members, but both are authenticated as members would be.
+   * So a node learns of members that were added or removed while it was down. Called from any
+   * thread, about once a second for a node. Never blocks and never throws; by default does nothing.
+   *
+   * @param to the node
+   * @param address where it listens
+   * @param note 1 to {@value #MAX_NOTE_BYTES} bytes, which the transport may keep but not change
+   */
+  default void introduce(NodeId to, String address, ByteBuffer note) {}
 
   /**
    * Stops listening, closes every connection and releases every thread that the transport created.

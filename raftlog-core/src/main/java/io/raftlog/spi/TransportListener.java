@@ -1,6 +1,7 @@
 package io.raftlog.spi;
 
 import io.raftlog.NodeId;
+import java.nio.ByteBuffer;
 
 /**
  * Receives frames and lost connections from a transport. Implemented by raftlog. Every method may
@@ -39,4 +40,13 @@ public interface TransportListener {
    * @param peer the member at the other end; never this node
    */
   void onDisconnected(NodeId peer);
+
+  /**
+   * Reports a node of this cluster that has sent a note with {@link Transport#introduce}, or that
+   * was refused only because it is not a member. Raftlog decides whether to believe the note.
+   *
+   * @param from the node, authenticated as a member would be
+   * @param note belongs to the receiver from now on; empty for a node that was refused
+   */
+  default void onStranger(NodeId from, ByteBuffer note) {}
 }

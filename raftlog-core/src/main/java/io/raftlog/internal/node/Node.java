@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -277,6 +278,10 @@ public final class Node {
   /** One of the node's logs, or null if no such log was configured. */
   public @Nullable RaftLog log(String logId) {
     return logs.get(logId);
+  }
+
+  public Set<String> logIds() {
+    return Collections.unmodifiableSet(new TreeSet<>(logs.keySet()));
   }
 
   /** Exports a configured log on the calling thread; see {@link LogBackup#export}. */
