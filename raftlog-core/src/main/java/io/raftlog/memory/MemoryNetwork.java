@@ -7,10 +7,13 @@ import io.raftlog.spi.PeerConnection;
 import io.raftlog.spi.Transport;
 import io.raftlog.spi.TransportContext;
 import io.raftlog.spi.TransportListener;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +30,18 @@ public final class MemoryNetwork {
    * call begins after close, and send never waits.
    */
   private record Endpoint(
-      TransportContext context, TransportListener listener, ReentrantReadWriteLock calls) {
+      TransportContext context,
+      TransportListener listener,
+      AtomicReference<Set<NodeId>> listed,
+      ReentrantReadWriteLock calls) {
+    Set<NodeId> members() {
+      return Objects.requireNonNull(listed.get());
+    }
+
+    boolean lists(Endpoint other) {
+      return members().contains(other.context.self());
+    }
+
     void call(Consumer<TransportListener> call) {
       if (calls.readLock().tryLock()) {
         try {
@@ -46,10 +60,12 @@ public final class MemoryNetwork {
     }
 
     boolean isPeerOf(Endpoint other) {
+      return sharesClusterWith(other) && lists(other) && other.lists(this);
+    }
+
+    boolean sharesClusterWith(Endpoint other) {
       return context.clusterId().equals(other.context.clusterId())
-          && !context.self().equals(other.context.self())
-          && context.addresses().containsKey(other.context.self())
-          && other.context.addresses().containsKey(context.self());
+          && !context.self().equals(other.context.self());
     }
   }
 
@@ -97,6 +113,11 @@ public final class MemoryNetwork {
     isolated.clear();
   }
 
+  private boolean reaches(Endpoint sender, Endpoint receiver) {
+    return sender.sharesClusterWith(receiver)
+        && !isCut(sender.context().self(), receiver.context().self());
+  }
+
   private boolean isCut(NodeId from, NodeId to) {
     return isolated.contains(from) || isolated.contains(to) || cut.contains(new Link(from, to));
   }
@@ -110,7 +131,12 @@ public final class MemoryNetwork {
         throw new IllegalStateException(
             "this transport belongs to another node; make one for each node");
       }
-      Endpoint endpoint = new Endpoint(context, listener, new ReentrantReadWriteLock());
+      Endpoint endpoint =
+          new Endpoint(
+              context,
+              listener,
+              new AtomicReference<>(context.addresses().keySet()),
+              new ReentrantReadWriteLock());
       if (endpoints.putIfAbsent(context.self(), endpoint) != null) {
         throw new NodeStartException(
             NodeStartException.Reason.ADDRESS_IN_USE,
@@ -124,12 +150,36 @@ public final class MemoryNetwork {
     public void send(NodeId to, Frame frame) {
       Endpoint sender = own;
       Endpoint receiver = endpoints.get(to);
-      if (sender == null || receiver == null || !receiver.isPeerOf(sender)) {
+      if (sender == null
+          || receiver == null
+          || !sender.lists(receiver)
+          || !reaches(sender, receiver)) {
         return;
       }
       NodeId from = sender.context().self();
-      if (!isCut(from, to)) {
+      if (receiver.lists(sender)) {
         receiver.call(listener -> listener.onFrame(from, frame));
+      } else {
+        receiver.call(listener -> listener.onStranger(from, ByteBuffer.allocate(0)));
+      }
+    }
+
+    @Override
+    public boolean setMembers(Map<NodeId, String> addresses) {
+      Endpoint endpoint = own;
+      if (endpoint != null) {
+        endpoint.listed().set(Set.copyOf(addresses.keySet()));
+      }
+      return true;
+    }
+
+    @Override
+    public void introduce(NodeId to, String address, ByteBuffer note) {
+      Endpoint sender = own;
+      Endpoint receiver = endpoints.get(to);
+      if (sender != null && receiver != null && reaches(sender, receiver)) {
+        ByteBuffer copy = ByteBuffer.allocate(note.remaining()).put(note.duplicate()).flip();
+        receiver.call(listener -> listener.onStranger(sender.context().self(), copy));
       }
     }
 
@@ -140,7 +190,7 @@ public final class MemoryNetwork {
         return Map.of();
       }
       Map<NodeId, PeerConnection> connections = new HashMap<>();
-      for (NodeId member : sender.context().addresses().keySet()) {
+      for (NodeId member : sender.members()) {
         if (!member.equals(sender.context().self())) {
           connections.put(member, connection(sender, member));
         }

@@ -40,6 +40,11 @@ class MemoryNetworkTest {
 
           @Override
           public void onDisconnected(NodeId peer) {}
+
+          @Override
+          public void onStranger(NodeId from, ByteBuffer note) {
+            arrived.add(from.value() + "?" + self.value() + note.remaining());
+          }
         });
     return transport;
   }
@@ -109,5 +114,20 @@ class MemoryNetworkTest {
     assertThat(a.connections()).containsEntry(B, PeerConnection.CONNECTED);
     a.close();
     assertThat(a.connections()).isEmpty();
+  }
+
+  @Test
+  void shouldReportStrangersOnlyOverLinksThatAreNotCut() {
+    // given
+    Transport a = start(A);
+    start(B).setMembers(Map.of(B, "b:1"));
+    // when
+    a.send(B, FRAME);
+    a.introduce(B, "b:1", ByteBuffer.allocate(3));
+    network.cut(A, B);
+    a.send(B, FRAME);
+    a.introduce(B, "b:1", ByteBuffer.allocate(4));
+    // then
+    assertThat(arrived).containsExactly("a?b0", "a?b3");
   }
 }

@@ -6,6 +6,7 @@ import io.raftlog.spi.PeerConnection;
 import io.raftlog.spi.Transport;
 import io.raftlog.spi.TransportContext;
 import io.raftlog.spi.TransportListener;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -43,6 +44,18 @@ final class FaultyTransport implements Transport {
   }
 
   @Override
+  public boolean setMembers(Map<NodeId, String> addresses) {
+    return transport.setMembers(addresses);
+  }
+
+  @Override
+  public void introduce(NodeId to, String address, ByteBuffer note) {
+    if (!killSwitch.isFlipped()) {
+      transport.introduce(to, address, note);
+    }
+  }
+
+  @Override
   public void close() {
     transport.close();
   }
@@ -53,6 +66,13 @@ final class FaultyTransport implements Transport {
     public void onFrame(NodeId from, Frame frame) {
       if (!killSwitch.isFlipped()) {
         listener.onFrame(from, frame);
+      }
+    }
+
+    @Override
+    public void onStranger(NodeId from, ByteBuffer note) {
+      if (!killSwitch.isFlipped()) {
+        listener.onStranger(from, note);
       }
     }
 
