@@ -37,7 +37,7 @@ final class Elections {
     if (!state.isHardStateDurable()) {
       return;
     }
-    if (state.cluster.standing() == Standing.AWAITING_READMISSION) {
+    if (!state.cluster.mayStand()) {
       if (state.role().leader() != null) {
         state.becomeFollower(state.term(), null, nowNanos); // silent leader; voters elect another
       }
@@ -53,7 +53,7 @@ final class Elections {
     PreVoteRequest request =
         new PreVoteRequest(
             state.term() + 1, state.log.lastIndex(), state.log.lastTerm(), membersIfUnformed());
-    for (NodeId peer : state.cluster.peers()) {
+    for (NodeId peer : state.cluster.otherVoters()) {
       state.outbox.sendNow(peer, request);
     }
   }
@@ -85,7 +85,7 @@ final class Elections {
             state.log.lastTerm(),
             transfer,
             membersIfUnformed());
-    for (NodeId peer : state.cluster.peers()) {
+    for (NodeId peer : state.cluster.otherVoters()) {
       state.outbox.sendWhenDurable(peer, request);
     }
   }
@@ -212,11 +212,11 @@ final class Elections {
   }
 
   private boolean isWon(VoteTally tally) {
-    return tally.isWon(state.log.membership(), state.config.members());
+    return tally.isWon(state.log.membership(), state.plan.voters());
   }
 
   private List<NodeId> membersIfUnformed() {
-    return state.cluster.standing() == Standing.UNFORMED ? state.config.members() : List.of();
+    return state.cluster.standing() == Standing.UNFORMED ? state.plan.voters() : List.of();
   }
 
   /** Whether a response counts: an unformed replica counts only responses of unformed replicas. */
@@ -240,10 +240,10 @@ final class Elections {
       return state.cluster.recognisesOrNotices(envelope)
           && (upToDate || state.cluster.isVoter(envelope));
     }
-    if (state.hardState().isFormed()) {
+    if (state.hardState().isFormed() || !state.plan.isSettled()) {
       return false;
     }
-    if (!members.equals(state.config.members())) {
+    if (!members.equals(state.plan.voters())) {
       state.outbox.notice(Notice.Kind.MEMBERS_DIFFER, envelope.from());
       return false;
     }

@@ -27,6 +27,10 @@ final class FollowerLogic {
   }
 
   void onAppendRequest(Envelope envelope, AppendRequest request, long nowNanos) {
+    if (request.isPlanned() && !state.plan.isAgreed() && state.log.membership() == null) {
+      return; // until the node has stored a plan, it would take the first members for a wrong
+              // configuration
+    }
     boolean isForThisIncarnation = state.cluster.recognisesOrNotices(envelope);
     if (request.term() < state.term()) {
       // The response has request id 0: the sender may lead in the newer term already, and would
@@ -130,7 +134,7 @@ final class FollowerLogic {
     for (Extent entry : request.entries()) {
       Membership membership = entry.membership();
       if (membership != null) {
-        MembersDifferException.check(membership, state.config.members());
+        MembersDifferException.check(membership, state.plan);
       }
     }
   }
@@ -179,7 +183,7 @@ final class FollowerLogic {
     if (hasBase || !(state.role() instanceof Follower)) {
       return 0;
     }
-    MembersDifferException.check(membership.membership(), state.config.members());
+    MembersDifferException.check(membership.membership(), state.plan);
     state.writes.truncate(state.commitIndex() + 1);
     state.log.restartAfter(baseIndex, baseTerm, membership);
     state.advanceCommitTo(baseIndex);

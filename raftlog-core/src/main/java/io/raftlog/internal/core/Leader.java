@@ -9,6 +9,7 @@ final class Leader implements Role {
   final ReplicationTracker tracker;
   final PendingReads reads = new PendingReads();
   final StorageLag lag;
+  final MembershipChanges changes;
   private final NodeId self;
 
   /** The first entry of this leader's term, 0 until it is proposed. */
@@ -29,10 +30,14 @@ final class Leader implements Role {
   /** When the current or last transfer is given up; initially the time of the election. */
   long transferDeadlineNanos;
 
+  /** Whether this leader was removed, and has begun to hand over. */
+  boolean isLeaving;
+
   Leader(RaftState state, VoteTally tally, long nowNanos) {
     this.self = state.config.self();
     this.tracker = new ReplicationTracker(state, tally, nowNanos);
     this.lag = new StorageLag(state, nowNanos);
+    this.changes = new MembershipChanges(state, this);
     this.leading = new LeaderLogic(state, this, tally);
     this.transferDeadlineNanos = nowNanos;
     this.catchUpMeasuredNanos = nowNanos;

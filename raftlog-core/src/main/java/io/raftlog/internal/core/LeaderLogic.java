@@ -32,34 +32,23 @@ final class LeaderLogic {
     this.leader = leader;
     this.formation =
         state.log.membership() == null
-            ? new Membership(tally.members(), List.of(), state.config.settings())
+            ? new Membership(
+                tally.members(),
+                List.of(),
+                state.config.settings(),
+                state.plan.isAgreed() ? state.plan.version() : 0)
             : null;
   }
 
   /**
    * The control entry that must be proposed next. A leader begins with a control entry of its own
-   * term, since it commits only entries of its term by counting replicas (§5.4.2). A membership may
-   * change only after the last change, and an entry of this term, are committed.
+   * term, since it commits only entries of its term by counting replicas (§5.4.2).
    */
   Optional<WantedControl> wantedControl() {
     if (leader.firstIndex == 0) {
       return Optional.of(new WantedControl(formation));
     }
-    Membership membership = state.log.membership();
-    long settledIndex = Math.max(leader.firstIndex, state.log.membershipIndex());
-    if (membership == null || state.commitIndex() < settledIndex) {
-      return Optional.empty();
-    }
-    if (membership.isJoint()) {
-      return Optional.of(new WantedControl(membership.settled()));
-    }
-    for (FollowerProgress p : leader.tracker.followers()) {
-      if (!membership.contains(p.member()) && p.isCaughtUp()) {
-        UUID incarnation = p.member().incarnation();
-        return Optional.of(new WantedControl(membership.readmitting(p.node(), incarnation)));
-      }
-    }
-    return Optional.empty();
+    return Optional.ofNullable(leader.changes.next()).map(WantedControl::new);
   }
 
   boolean hasCapacity(long bytesForOthers) {
@@ -212,6 +201,7 @@ final class LeaderLogic {
         state.commitIndex(),
         isDeferrable,
         p.matchIndex(),
+        state.isPlanned(),
         List.of());
   }
 
@@ -313,9 +303,11 @@ final class LeaderLogic {
   }
 
   void tick(long nowNanos) {
+    leader.tracker.followPeers(nowNanos);
+    leader.changes.tick(nowNanos);
     long silence = leader.tracker.silenceNanos(nowNanos);
     boolean isDeaf = silence >= state.config.electionTimeoutNanos();
-    if (isDeaf || isLeftOut()) {
+    if (isDeaf || (isLeftOut() && !handsOver(nowNanos))) {
       state.becomeFollower(state.term(), null, nowNanos);
       return;
     }
@@ -334,8 +326,22 @@ final class LeaderLogic {
   /** §6: a leader that is not among the new voters leads until the new membership is committed. */
   private boolean isLeftOut() {
     return state.log.membership() != null
-        && state.cluster.standing() == Standing.AWAITING_READMISSION
+        && state.cluster.standing() != Standing.VOTER
         && state.commitIndex() >= state.log.membershipIndex();
+  }
+
+  /**
+   * Whether a removed leader still tries its one transfer, which saves the log an election timeout.
+   */
+  private boolean handsOver(long nowNanos) {
+    if (state.cluster.standing() == Standing.LEARNER && !leader.isLeaving) {
+      leader.isLeaving = true;
+      leader.transferTarget = null;
+      startTransfer(node -> true, nowNanos);
+    }
+    return leader.isLeaving
+        && leader.transferTarget != null
+        && nowNanos - leader.transferDeadlineNanos < 0;
   }
 
   void startTransfer(Predicate<NodeId> isEligible, long nowNanos) {

@@ -2,10 +2,12 @@ package io.raftlog.internal.core;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.Effects.Notice;
+import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.entry.Member;
 import io.raftlog.internal.entry.Membership;
 import io.raftlog.internal.message.Envelope;
 import io.raftlog.internal.message.RaftMessage;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -26,12 +28,12 @@ final class PeerRecognition {
   private final RaftState state;
   private final Member self;
   private @Nullable Membership peersOf;
-  private Set<NodeId> peers;
+  private @Nullable MemberPlan peersPlan;
+  private List<NodeId> peers = List.of();
 
   PeerRecognition(RaftState state) {
     this.state = state;
     this.self = new Member(state.config.self(), state.config.incarnation());
-    this.peers = peersIn(null);
   }
 
   Member self() {
@@ -41,9 +43,33 @@ final class PeerRecognition {
   Standing standing() {
     Membership membership = state.log.membership();
     if (membership != null) {
-      return membership.contains(self) ? Standing.VOTER : Standing.AWAITING_READMISSION;
+      if (membership.contains(self)) {
+        return Standing.VOTER;
+      }
+      return membership.incarnationOf(self.node()).isPresent()
+          ? Standing.AWAITING_READMISSION
+          : Standing.LEARNER;
     }
     return state.hardState().isFormed() ? Standing.AWAITING_READMISSION : Standing.UNFORMED;
+  }
+
+  /**
+   * Whether this replica may stand for election. A voter that is being removed may, until its
+   * removal is committed (thesis §4.2.2). The failure otherwise: (1) n1 appends the membership that
+   * has n2 alone, and restarts before n2 gets it; (2) n2 needs the vote of n1, whose log is longer.
+   */
+  boolean mayStand() {
+    return switch (standing()) {
+      case VOTER -> true;
+      case AWAITING_READMISSION -> false;
+      case UNFORMED -> state.plan.isSettled() && state.plan.voters().contains(self.node());
+      case LEARNER -> {
+        Membership previous = state.log.previousMembership();
+        yield previous != null
+            && previous.contains(self)
+            && state.commitIndex() < state.log.membershipIndex();
+      }
+    };
   }
 
   /**
@@ -106,7 +132,7 @@ final class PeerRecognition {
    * the operator gets a notice.
    */
   boolean recognisesOrNotices(Envelope envelope) {
-    if (!recognises(envelope) && standing() != Standing.VOTER) {
+    if (!recognises(envelope) && hasLostItsVote()) {
       state.outbox.notice(Notice.Kind.AWAITING_READMISSION, envelope.from());
     }
     return recognises(envelope);
@@ -117,18 +143,27 @@ final class PeerRecognition {
    * may have sent.
    */
   void noticeUnlessVoter(NodeId peer) {
-    if (state.log.membership() != null && standing() != Standing.VOTER) {
+    if (state.log.membership() != null && hasLostItsVote()) {
       state.outbox.notice(Notice.Kind.AWAITING_READMISSION, peer);
     }
   }
 
+  private boolean hasLostItsVote() {
+    return standing() != Standing.VOTER
+        && standing() != Standing.LEARNER
+        && state.plan.voters().contains(self.node());
+  }
+
   Envelope envelope(NodeId to, RaftMessage message) {
+    return envelope(to, incarnationOf(to), message);
+  }
+
+  /** The incarnation under which a node votes, or {@link Envelope#NO_INCARNATION}. */
+  UUID incarnationOf(NodeId node) {
     Membership membership = state.log.membership();
-    UUID toIncarnation =
-        membership == null
-            ? Envelope.NO_INCARNATION
-            : membership.incarnationOf(to).orElse(Envelope.NO_INCARNATION);
-    return envelope(to, toIncarnation, message);
+    return membership == null
+        ? Envelope.NO_INCARNATION
+        : membership.incarnationOf(node).orElse(Envelope.NO_INCARNATION);
   }
 
   /** Addresses a response to the incarnation that sent the request. */
@@ -142,31 +177,41 @@ final class PeerRecognition {
   }
 
   /**
-   * All other members, by the membership in force or, before there is one, by the configuration.
+   * The other nodes of the membership in force and of the plan, sorted; the same list until one of
+   * the two changes.
    */
   @SuppressWarnings("ReferenceEquality") // only tells whether to compute the peers again
-  Set<NodeId> peers() {
+  List<NodeId> peers() {
     Membership membership = state.log.membership();
-    if (membership != peersOf) {
+    if (membership != peersOf || state.plan != peersPlan) {
       peersOf = membership;
-      peers = peersIn(membership);
+      peersPlan = state.plan;
+      Set<NodeId> nodes = otherVoters();
+      if (state.plan.isAgreed()) {
+        nodes.addAll(state.plan.voters());
+        nodes.addAll(state.plan.learners());
+        nodes.remove(self.node());
+      }
+      peers = List.copyOf(nodes);
     }
     return peers;
   }
 
   /**
-   * How many peers, not counting {@code without}, come before this node in the order of their ids.
+   * How many voters, not counting {@code without}, come before this node in the order of their ids.
    */
   long peersBeforeSelf(NodeId without) {
-    return peers().stream()
+    return otherVoters().stream()
         .filter(peer -> !peer.equals(without) && peer.compareTo(self.node()) < 0)
         .count();
   }
 
-  private Set<NodeId> peersIn(@Nullable Membership membership) {
+  /** The other voters of the membership in force or, before there is one, of the plan. */
+  Set<NodeId> otherVoters() {
+    Membership membership = state.log.membership();
     Set<NodeId> nodes = new TreeSet<>();
     if (membership == null) {
-      nodes.addAll(state.config.members());
+      nodes.addAll(state.plan.voters());
     } else {
       membership.voters().forEach(m -> nodes.add(m.node()));
       membership.outgoing().forEach(m -> nodes.add(m.node()));

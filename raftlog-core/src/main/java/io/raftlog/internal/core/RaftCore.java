@@ -7,6 +7,7 @@ import io.raftlog.internal.core.state.CoreConfig;
 import io.raftlog.internal.core.state.EntryLog;
 import io.raftlog.internal.core.state.HardState;
 import io.raftlog.internal.core.state.Invariants;
+import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.core.state.Recovered;
 import io.raftlog.internal.core.state.WantedControl;
 import io.raftlog.internal.entry.Extent;
@@ -19,6 +20,7 @@ import io.raftlog.internal.message.PreVoteResponse;
 import io.raftlog.internal.message.RaftMessage;
 import io.raftlog.internal.message.VoteRequest;
 import io.raftlog.internal.message.VoteResponse;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -55,7 +57,7 @@ public final class RaftCore {
     this.state = new RaftState(config, recovered, random);
     this.elections = new Elections(state);
     this.following = new FollowerLogic(state);
-    if (state.cluster.peers().isEmpty()) {
+    if (state.cluster.otherVoters().isEmpty()) {
       state.electionDeadlineNanos = nowNanos;
     } else if (recovered.hardState().isFormed()) {
       state.resetElectionDeadline(nowNanos);
@@ -316,6 +318,45 @@ public final class RaftCore {
   /** The membership in force. */
   public @Nullable Membership membership() {
     return state.log.membership();
+  }
+
+  /** The other voters and the learners, sorted. */
+  public List<NodeId> peers() {
+    return state.cluster.peers();
+  }
+
+  /**
+   * Sets the members that the log shall have; a leader acts on them from the next tick on. Ignores
+   * an older plan.
+   */
+  public void plan(MemberPlan plan) {
+    if (plan.version() >= state.plan.version()) {
+      state.plan = plan;
+    }
+  }
+
+  /** See {@link AppendRequest#isPlanned}. */
+  public boolean isPlanned() {
+    return state.isPlanned();
+  }
+
+  /** Whether the committed membership is not yet the planned one. */
+  public boolean isChangingMembers() {
+    Membership membership = membership();
+    return membership == null
+        || membership.isJoint()
+        || membership.planVersion() < state.plan.version()
+        || commitIndex() < state.log.membershipIndex();
+  }
+
+  /**
+   * Requests pre-votes at the next tick, if this replica knows no leader and has not voted in this
+   * term.
+   */
+  public void campaign(long nowNanos) {
+    if (role().leader() == null && hardState().votedFor() == null) {
+      state.electionDeadlineNanos = nowNanos;
+    }
   }
 
   /** Whether this replica has a vote. */

@@ -5,7 +5,9 @@ import io.raftlog.internal.core.state.CoreConfig;
 import io.raftlog.internal.core.state.EntryLog;
 import io.raftlog.internal.core.state.HardState;
 import io.raftlog.internal.core.state.Invariants;
+import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.core.state.Recovered;
+import io.raftlog.internal.entry.Membership;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,8 @@ final class RaftState {
   final RandomGenerator random;
   final Outbox outbox = new Outbox(this);
   long electionDeadlineNanos;
+
+  MemberPlan plan;
 
   /** The index of the last snapshot's tables. Entries up to it are committed when they arrive. */
   long snapshotIndex;
@@ -39,6 +43,7 @@ final class RaftState {
   RaftState(CoreConfig config, Recovered recovered, RandomGenerator random) {
     this.config = config;
     this.random = random;
+    this.plan = config.plan();
     this.hardState = recovered.hardState();
     this.log = new EntryLog(recovered);
     this.writes = new PendingWrites(recovered.lastIndex());
@@ -71,6 +76,15 @@ final class RaftState {
 
   long commitIndex() {
     return commitIndex;
+  }
+
+  /**
+   * Whether the log's members follow the cluster's catalog, which takes feature level 4 on all
+   * nodes.
+   */
+  boolean isPlanned() {
+    Membership membership = log.membership();
+    return plan.isAgreed() || (membership != null && membership.planVersion() > 0);
   }
 
   void becomeFollower(long newTerm, @Nullable NodeId leader, long nowNanos) {

@@ -20,16 +20,35 @@ final class ReplicationTracker {
   private final RaftState state;
   private final TreeMap<NodeId, FollowerProgress> followers = new TreeMap<>();
 
+  /** The peers for which {@link #followers} was made. */
+  private List<NodeId> peers = List.of();
+
   ReplicationTracker(RaftState state, VoteTally tally, long nowNanos) {
     this.state = state;
-    long next = state.log.lastIndex() + 1;
-    long never = nowNanos - state.config.heartbeatNanos();
-    Membership membership = state.log.membership();
-    List<Member> members = membership == null ? tally.members() : membership.voters();
-    for (Member member : members) {
-      if (!member.node().equals(state.config.self())) {
-        followers.put(member.node(), new FollowerProgress(member, next, nowNanos, never));
-      }
+    if (state.log.membership() == null) {
+      tally.members().forEach(member -> track(member, nowNanos));
+    }
+    followPeers(nowNanos);
+  }
+
+  /**
+   * Adds and drops followers when the peers have changed. A learner's first response tells its
+   * incarnation.
+   */
+  void followPeers(long nowNanos) {
+    boolean hasChanged = !peers.equals(state.cluster.peers());
+    peers = state.cluster.peers();
+    if (hasChanged) {
+      followers.keySet().retainAll(peers);
+      peers.forEach(peer -> track(new Member(peer, state.cluster.incarnationOf(peer)), nowNanos));
+    }
+  }
+
+  private void track(Member member, long nowNanos) {
+    if (!member.node().equals(state.config.self())) {
+      long never = nowNanos - state.config.heartbeatNanos();
+      followers.putIfAbsent(
+          member.node(), new FollowerProgress(member, state.log.lastIndex() + 1, nowNanos, never));
     }
   }
 

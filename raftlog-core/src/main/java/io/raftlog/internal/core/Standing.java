@@ -6,9 +6,11 @@ public enum Standing {
   UNFORMED,
   /** The replica votes and counts towards a quorum. */
   VOTER,
+  /** The membership does not have this node. The replica gets entries while the plan has it. */
+  LEARNER,
   /**
-   * A learner: the membership does not have this incarnation, since the storage was emptied. The
-   * replica gets entries, but neither votes nor counts towards a quorum until it is re-admitted.
+   * The membership does not have this incarnation, since the storage was emptied. The replica gets
+   * entries, but neither votes nor counts towards a quorum until it is re-admitted.
    */
   AWAITING_READMISSION
 }

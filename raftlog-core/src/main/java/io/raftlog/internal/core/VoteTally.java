@@ -6,6 +6,7 @@ import io.raftlog.internal.entry.Membership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,7 @@ final class VoteTally {
 
   boolean isWon(@Nullable Membership membership, List<NodeId> configured) {
     return membership == null
-        ? granted.keySet().containsAll(configured)
+        ? granted.keySet().equals(Set.copyOf(configured))
         : isMajority(granted, membership);
   }
 

@@ -15,10 +15,24 @@ import java.util.UUID;
  * @param voters the voters, or during a change the new voters; sorted by node id
  * @param outgoing during a change the old voters, else empty
  * @param settings the limits of the producer table
+ * @param planVersion the version of the cluster's plan that these voters carry out; 0 in a cluster
+ *     that has none
  */
-public record Membership(List<Member> voters, List<Member> outgoing, LogSettings settings) {
+public record Membership(
+    List<Member> voters, List<Member> outgoing, LogSettings settings, long planVersion) {
   /** Most voters of a log; more would make every write slower and nothing safer. */
   public static final int MAX_VOTERS = 31;
+
+  /**
+   * Set in the encoded number of outgoing voters if a plan version follows them. Older versions
+   * refuse it.
+   */
+  private static final int HAS_PLAN = 0x4000;
+
+  /** A membership of a cluster without a plan. */
+  public Membership(List<Member> voters, List<Member> outgoing, LogSettings settings) {
+    this(voters, outgoing, settings, 0);
+  }
 
   /** Copies the lists. */
   public Membership {
@@ -69,7 +83,17 @@ public record Membership(List<Member> voters, List<Member> outgoing, LogSettings
    * @return its incarnation, or nothing when the node is no voter
    */
   public Optional<UUID> incarnationOf(NodeId node) {
-    for (Member member : voters) {
+    Optional<UUID> incoming = incarnationIn(voters, node);
+    return incoming.isPresent() ? incoming : incarnationIn(outgoing, node);
+  }
+
+  /** The ids of {@link #voters}, in order. */
+  public List<NodeId> voterIds() {
+    return voters.stream().map(Member::node).sorted().toList();
+  }
+
+  private static Optional<UUID> incarnationIn(List<Member> members, NodeId node) {
+    for (Member member : members) {
       if (member.node().equals(node)) {
         return Optional.of(member.incarnation());
       }
@@ -119,7 +143,16 @@ public record Membership(List<Member> voters, List<Member> outgoing, LogSettings
     for (Member member : voters) {
       next.add(member.node().equals(node) ? new Member(node, incarnation) : member);
     }
-    return new Membership(next, voters, settings);
+    return changingTo(next);
+  }
+
+  /** Begins the change to other voters. */
+  public Membership changingTo(List<Member> next) {
+    return new Membership(next, voters, settings, planVersion);
+  }
+
+  public Membership withPlanVersion(long version) {
+    return new Membership(voters, outgoing, settings, version);
   }
 
   /**
@@ -128,7 +161,7 @@ public record Membership(List<Member> voters, List<Member> outgoing, LogSettings
    * @return the new voters alone
    */
   public Membership settled() {
-    return new Membership(voters, List.of(), settings);
+    return new Membership(voters, List.of(), settings, planVersion);
   }
 
   /**
@@ -137,7 +170,7 @@ public record Membership(List<Member> voters, List<Member> outgoing, LogSettings
    * @return bytes
    */
   public int encodedBytes() {
-    int bytes = LogSettings.BYTES + 2 + 2;
+    int bytes = LogSettings.BYTES + 2 + 2 + (planVersion == 0 ? 0 : Long.BYTES);
     for (List<Member> members : List.of(voters, outgoing)) {
       for (Member member : members) {
         bytes += 2 + member.node().value().length() + 16;
@@ -153,14 +186,20 @@ public record Membership(List<Member> voters, List<Member> outgoing, LogSettings
    */
   public void encode(ByteBuffer to) {
     settings.encode(to);
-    for (List<Member> members : List.of(voters, outgoing)) {
-      to.putShort((short) members.size());
-      for (Member member : members) {
-        byte[] id = member.node().value().getBytes(StandardCharsets.US_ASCII);
-        to.putShort((short) id.length).put(id);
-        to.putLong(member.incarnation().getMostSignificantBits());
-        to.putLong(member.incarnation().getLeastSignificantBits());
-      }
+    encode(voters, 0, to);
+    encode(outgoing, planVersion == 0 ? 0 : HAS_PLAN, to);
+    if (planVersion != 0) {
+      to.putLong(planVersion);
+    }
+  }
+
+  private static void encode(List<Member> members, int flags, ByteBuffer to) {
+    to.putShort((short) (members.size() | flags));
+    for (Member member : members) {
+      byte[] id = member.node().value().getBytes(StandardCharsets.US_ASCII);
+      to.putShort((short) id.length).put(id);
+      to.putLong(member.incarnation().getMostSignificantBits());
+      to.putLong(member.incarnation().getLeastSignificantBits());
     }
   }
 
@@ -174,15 +213,17 @@ public record Membership(List<Member> voters, List<Member> outgoing, LogSettings
   public static Membership decode(ByteBuffer from) {
     try {
       LogSettings settings = LogSettings.decode(from);
-      List<Member> voters = decodeMembers(from);
-      return new Membership(voters, decodeMembers(from), settings);
+      List<Member> voters = decodeMembers(from.getShort(), from);
+      int flagged = from.getShort();
+      List<Member> outgoing = decodeMembers(flagged & ~HAS_PLAN, from);
+      return new Membership(
+          voters, outgoing, settings, (flagged & HAS_PLAN) == 0 ? 0 : from.getLong());
     } catch (java.nio.BufferUnderflowException | IllegalArgumentException e) {
       throw new MalformedEntryException("not a membership: " + e);
     }
   }
 
-  private static List<Member> decodeMembers(ByteBuffer from) {
-    int count = from.getShort();
+  private static List<Member> decodeMembers(int count, ByteBuffer from) {
     if (count < 0 || count > MAX_VOTERS) {
       throw new MalformedEntryException("membership of " + count + " members");
     }

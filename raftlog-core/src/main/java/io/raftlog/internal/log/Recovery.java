@@ -120,7 +120,7 @@ public record Recovery(
     }
     try {
       Membership newest = memberships.get(memberships.size() - 1).membership();
-      MembersDifferException.check(newest, config.core().members());
+      MembersDifferException.check(newest, config.core().plan());
     } catch (MembersDifferException e) {
       throw new NodeStartException(
           NodeStartException.Reason.MEMBERS_DIFFER,

@@ -37,7 +37,7 @@ public final class ReplicaLogger {
     this.sinceNanos = nowNanos;
     this.node = config.core().self();
     this.logId = config.logId();
-    this.members = config.core().members();
+    this.members = config.core().plan().voters();
   }
 
   public void recovered(Recovery recovery, long endOffset) {
@@ -154,7 +154,7 @@ public final class ReplicaLogger {
       case MEMBERS_DIFFER ->
           LOG.error(
               "node={} log={} peer={}: was configured with other members, so the cluster cannot be"
-                  + " formed; configure the same members on every node",
+                  + " formed; configure the same members on every node, unless both wait to be added",
               node,
               logId,
               notice.peer());

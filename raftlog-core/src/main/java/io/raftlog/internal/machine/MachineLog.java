@@ -1,6 +1,7 @@
 package io.raftlog.internal.machine;
 
 import io.raftlog.BackpressureException;
+import io.raftlog.NodeId;
 import io.raftlog.RaftLogException;
 import io.raftlog.internal.entry.ControlRun;
 import io.raftlog.internal.entry.SubscriptionId;
@@ -9,6 +10,7 @@ import io.raftlog.internal.port.Callbacks;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.position.Subscribed;
 import io.raftlog.internal.replica.Replica;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -52,6 +54,10 @@ public final class MachineLog {
   long snapshotOffset() {
     Subscribed snapshot = replica.positions().get(SubscriptionId.SNAPSHOT);
     return snapshot == null ? UNCLAIMED : snapshot.position();
+  }
+
+  List<NodeId> peers() {
+    return replica.members().peers();
   }
 
   long electionNanos() {

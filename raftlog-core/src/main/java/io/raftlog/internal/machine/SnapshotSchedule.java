@@ -95,7 +95,7 @@ final class SnapshotSchedule {
 
   private long rank(NodeId leader) {
     NodeId self = log.config.core().self();
-    return log.config.core().members().stream()
+    return log.peers().stream()
         .filter(
             member -> !member.equals(leader) && (self.equals(leader) || member.compareTo(self) < 0))
         .count();

@@ -41,8 +41,7 @@ final class StateComparison {
    */
   void work(boolean leads, long nowNanos) {
     // A new comparison ends the open one, so slow nodes get time to answer that.
-    boolean isPrompt =
-        leads && (offset < 0 || checksums.size() == log.config.core().members().size());
+    boolean isPrompt = leads && (offset < 0 || checksums.size() > log.peers().size());
     long pause = intervalNanos + (isPrompt ? 0 : (leads ? 2 : 4) * log.electionNanos());
     if (intervalNanos > 0
         && hasNewCommands
@@ -86,7 +85,7 @@ final class StateComparison {
     }
     long reported = signal.body().getLong();
     checksums.put(StandardCharsets.UTF_8.decode(signal.body()).toString(), reported);
-    int members = log.config.core().members().size();
+    int members = log.peers().size() + 1;
     int agreeing = Collections.frequency(checksums.values(), own);
     if (2 * agreeing > members) {
       difference = null;

@@ -15,6 +15,7 @@ import java.util.List;
  *     news
  * @param acknowledgedIndex the last index that the receiver, in the addressed incarnation, has
  *     acknowledged to this leader in this term; 0 for none, and from versions that do not send it
+ * @param isPlanned whether the log's members follow the cluster's catalog
  * @param entries the entries, contiguous from prevIndex + 1; their bytes travel in the frame's
  *     body, so this is empty while a message is encoded
  */
@@ -26,8 +27,31 @@ public record AppendRequest(
     long commitIndex,
     boolean isDeferrable,
     long acknowledgedIndex,
+    boolean isPlanned,
     List<Extent> entries)
     implements RaftMessage {
+  /** A request in a cluster without a catalog. */
+  public AppendRequest(
+      long term,
+      long requestId,
+      long prevIndex,
+      long prevTerm,
+      long commitIndex,
+      boolean isDeferrable,
+      long acknowledgedIndex,
+      List<Extent> entries) {
+    this(
+        term,
+        requestId,
+        prevIndex,
+        prevTerm,
+        commitIndex,
+        isDeferrable,
+        acknowledgedIndex,
+        false,
+        entries);
+  }
+
   /** A request to a follower that has acknowledged nothing. */
   public AppendRequest(
       long term,
@@ -55,6 +79,7 @@ public record AppendRequest(
         commitIndex,
         isDeferrable,
         acknowledgedIndex,
+        isPlanned,
         attached);
   }
 

@@ -1,11 +1,12 @@
 package io.raftlog.internal.port;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.core.state.CoreConfig;
 import io.raftlog.internal.message.AppendRequest;
 import io.raftlog.internal.message.Envelope;
+import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * Knows which kinds of entries and messages the other members understand. A leader uses a feature
@@ -25,53 +26,67 @@ public final class FeatureLevels {
   /** Internal records and snapshots of state machines, and commits with results. */
   public static final int STATE_MACHINES = 3;
 
+  /** The catalog, and memberships with a plan version. */
+  public static final int MEMBERS = 4;
+
   /** The level of this version. */
-  public static final int OWN = STATE_MACHINES;
+  public static final int OWN = MEMBERS;
 
-  private final List<NodeId> peers;
+  /** Each peer's level; 0 for a version that sends none. */
+  private final Map<NodeId, Integer> levels = new ConcurrentSkipListMap<>();
 
-  /** In the order of {@link #peers}; 0 for a version that sends no level. */
-  private final AtomicIntegerArray levels;
+  /** The level that all peers must have, whether they were heard or not. */
+  private volatile int floor;
 
-  public FeatureLevels(CoreConfig config) {
-    peers = config.members().stream().filter(id -> !id.equals(config.self())).toList();
-    levels = new AtomicIntegerArray(peers.size());
-    setAll(BASIC);
-  }
+  /** The lowest of {@link #levels}, and whether all are equal to it. */
+  private int lowest = OWN;
 
-  private void setAll(int level) {
-    for (int i = 0; i < levels.length(); i++) {
-      levels.setRelease(i, level);
-    }
+  private boolean areEqual = true;
+
+  /** Sets the peers. In a cluster with a catalog, all of them have at least {@link #MEMBERS}. */
+  public void setPeers(List<NodeId> peers, boolean hasCatalog) {
+    floor = hasCatalog ? MEMBERS : 0;
+    peers.forEach(peer -> levels.putIfAbsent(peer, BASIC));
+    levels.keySet().retainAll(peers);
+    summarize();
   }
 
   /** Notes the level in a message that is not of an earlier term. */
   public void received(Envelope envelope) {
-    int sender = peers.indexOf(envelope.from());
-    if (sender < 0) {
+    int level = envelope.featureLevel();
+    if ((areEqual && level == lowest) || !levels.containsKey(envelope.from())) {
       return;
     }
     if (envelope.message() instanceof AppendRequest) {
-      setAll(Math.max(BASIC, envelope.featureLevel()));
+      levels.replaceAll((peer, old) -> Math.max(BASIC, level));
     }
-    levels.setRelease(sender, envelope.featureLevel());
+    levels.put(envelope.from(), level);
+    summarize();
+  }
+
+  private void summarize() {
+    lowest = levels.isEmpty() ? OWN : Collections.min(levels.values());
+    areEqual = Collections.frequency(levels.values(), lowest) == levels.size();
+  }
+
+  /** The lowest level of all members, this node included. Loop thread. */
+  public int common() {
+    return Math.min(OWN, Math.max(Math.max(BASIC, floor), lowest));
   }
 
   /** Adds the level to a message that leaves. */
   public Envelope stamp(Envelope envelope) {
-    int level = OWN;
-    if (envelope.message() instanceof AppendRequest) {
-      for (int i = 0; i < levels.length(); i++) {
-        level = Math.min(level, Math.max(BASIC, levels.get(i)));
-      }
-    }
-    return envelope.with(envelope.message(), level);
+    return envelope.with(
+        envelope.message(), envelope.message() instanceof AppendRequest ? common() : OWN);
   }
 
   /**
    * The members that are not known to have a level. Below {@link #BASIC} are those that send none.
    */
   public List<NodeId> below(int level) {
-    return peers.stream().filter(peer -> levels.get(peers.indexOf(peer)) < level).toList();
+    return levels.entrySet().stream()
+        .filter(peer -> Math.max(floor, peer.getValue()) < level)
+        .map(Map.Entry::getKey)
+        .toList();
   }
 }

@@ -5,15 +5,16 @@ import io.raftlog.NodeId;
 import io.raftlog.internal.append.Admission;
 import io.raftlog.internal.append.AppendAccumulator;
 import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.entry.Membership;
 import io.raftlog.internal.log.EntryTail;
 import io.raftlog.internal.log.ReplicaLogger;
 import io.raftlog.internal.message.AppendRequest;
 import io.raftlog.internal.message.DiskReport;
 import io.raftlog.internal.message.Envelope;
 import io.raftlog.spi.LogStorage;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,11 +33,16 @@ final class DiskGuard {
   private final EntryTail tail;
   private final AppendAccumulator accumulator;
   private final ReplicaLogger log;
-  private final List<NodeId> members;
-  private final int self;
+
+  /** The core's peers for which the next four fields were made. */
+  private @Nullable List<NodeId> peers;
+
+  private List<NodeId> members = List.of();
+  private int self;
+  private int voters;
 
   /** Each member's last report about itself. */
-  private final DiskReport[] reports;
+  private DiskReport[] reports = {};
 
   private Optional<DiskSpace> space = Optional.empty();
 
@@ -65,10 +71,30 @@ final class DiskGuard {
     this.tail = tail;
     this.accumulator = accumulator;
     this.log = log;
-    this.members = core.config().members().stream().sorted().toList();
-    this.self = members.indexOf(core.config().self());
-    this.reports = new DiskReport[members.size()];
-    Arrays.fill(reports, DiskReport.NONE);
+    followMembers();
+  }
+
+  /** Numbers the members again when the membership or the plan has changed. */
+  @SuppressWarnings("ReferenceEquality") // the core makes a new list for each change
+  private void followMembers() {
+    if (peers == core.peers()) {
+      return;
+    }
+    peers = core.peers();
+    List<NodeId> next =
+        Stream.concat(peers.stream(), Stream.of(core.config().self())).sorted().toList();
+    reports =
+        next.stream()
+            .map(members::indexOf)
+            .map(old -> old < 0 ? DiskReport.NONE : reports[old])
+            .toArray(DiskReport[]::new);
+    members = next;
+    self = members.indexOf(core.config().self());
+    Membership membership = core.membership();
+    voters = 0;
+    for (NodeId voter : membership == null ? members : membership.voterIds()) {
+      voters |= 1 << members.indexOf(voter);
+    }
   }
 
   Optional<DiskSpace> space() {
@@ -103,6 +129,7 @@ final class DiskGuard {
    * are taken. The admission is null unless this replica leads.
    */
   void work(@Nullable Admission admission, long nowNanos) {
+    followMembers();
     space = storage.space();
     DiskSpace.Level level = space.isPresent() ? space.get().level() : DiskSpace.Level.OK;
     boolean isExhausted = level == DiskSpace.Level.EXHAUSTED;
@@ -152,11 +179,11 @@ final class DiskGuard {
 
   /** Whether some of these members have to store a record for this leader to commit it. */
   private boolean isAnyNeeded(int these, int present) {
-    return (these & (1 << self)) != 0 || (these != 0 && !isMajority(present & ~these));
+    return (these & (1 << self)) != 0 || ((these & voters) != 0 && !isMajority(present & ~these));
   }
 
   private boolean isMajority(int these) {
-    return Integer.bitCount(these) > members.size() / 2;
+    return Integer.bitCount(these & voters) > Integer.bitCount(voters) / 2;
   }
 
   private boolean has(int these, NodeId node) {

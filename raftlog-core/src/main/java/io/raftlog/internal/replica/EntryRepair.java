@@ -66,9 +66,7 @@ final class EntryRepair {
 
   void add(FailedRead read) {
     boolean isRepairable =
-        LogEntry.isDamage(read.cause())
-            && parts.storage().canRepair()
-            && core.config().members().size() > 1;
+        LogEntry.isDamage(read.cause()) && parts.storage().canRepair() && !core.peers().isEmpty();
     if (read.index() <= core.baseIndex()) {
       read.retry().run();
     } else if (isRepairable) {
@@ -109,8 +107,8 @@ final class EntryRepair {
     }
     requestedNanos = nowNanos;
     List<NodeId> unable = parts.levels().below(FeatureLevels.BASIC);
-    for (NodeId member : core.config().members()) {
-      if (!member.equals(core.config().self()) && !unable.contains(member)) {
+    for (NodeId member : core.peers()) {
+      if (!unable.contains(member)) {
         parts.outbound().send(member, new RepairRequest(core.term(), first.index()), List.of());
       }
     }

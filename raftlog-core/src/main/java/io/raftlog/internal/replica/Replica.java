@@ -76,6 +76,7 @@ public final class Replica {
   private final DiskGuard disks;
   private final Trimming trimming;
   private final EntryRepair repair;
+  private final ReplicaMembers members;
 
   private State state = State.RUNNING;
 
@@ -124,12 +125,13 @@ public final class Replica {
             inbox, () -> failure == null && state != State.CLOSED, this::fail, this::repair);
     this.completions = new Completions(ports.callbacks());
     this.accumulator = new AppendAccumulator(config, ports.memory(), ports.wakeUp());
-    this.failures = new AppendFailures(config.logId(), config.core().members());
+    this.failures = new AppendFailures(config.logId(), config.core().plan().voters());
     this.pending = new PendingAppends(failures, checkpoint.tables(), accumulator, completions);
     this.applier = new LogApplier(tail, checkpoint, recovery.timeSteps());
     this.core = recovery.resume(config, tail, applier, pending, ports.random(), nowNanos);
     FollowerLags lags = new FollowerLags(core, tail, applier);
-    FeatureLevels levels = new FeatureLevels(config.core());
+    this.members = new ReplicaMembers(core, applier, loop);
+    FeatureLevels levels = members.levels;
     accumulator.guardResults(levels, applier.tables());
     this.disks = new DiskGuard(core, storage, tail, accumulator, log);
     this.replicator = new Replicator(config, codec, ports, loop, core, lags, levels, disks);
@@ -180,6 +182,10 @@ public final class Replica {
   /** The link to a state machine; any thread. */
   public MachineLink machine() {
     return applier.machine();
+  }
+
+  public ReplicaMembers members() {
+    return members;
   }
 
   public ReplicaConfig config() {
@@ -314,6 +320,7 @@ public final class Replica {
       log.roleChanged(change, core.standing(), nowNanos);
     }
     log.tellWithheld(core.standing(), nowNanos);
+    members.refresh();
     status.refresh(nowNanos);
   }
 

@@ -32,7 +32,7 @@ final class StatusBoard {
   private final Supplier<Map<NodeId, PeerConnection>> connections;
   private final CommitLag lag;
   private final Member self;
-  private final List<NodeId> others;
+  private List<NodeId> others = List.of();
 
   /** What the leader knows of the others, refreshed every half heartbeat interval. */
   private List<PeerStatus> peers = List.of();
@@ -56,8 +56,7 @@ final class StatusBoard {
     this.disks = disks;
     this.connections = ports.connections();
     this.self = new Member(core.config().self(), core.config().incarnation());
-    this.others =
-        core.config().members().stream().filter(id -> !id.equals(self.node())).sorted().toList();
+
     this.lag = new CommitLag(core.config().electionTimeoutNanos());
     this.current = snapshot(nowNanos);
   }
@@ -173,7 +172,9 @@ final class StatusBoard {
 
   private void refreshPeers(Role.Kind role, long nowNanos) {
     boolean isDue = nowNanos - peersNanos >= core.config().heartbeatNanos() / 2;
-    if (role != peersSeenAs || (role == Role.Kind.LEADER && isDue)) {
+    boolean areOthers = !others.equals(core.peers());
+    others = core.peers();
+    if (areOthers || role != peersSeenAs || (role == Role.Kind.LEADER && isDue)) {
       peersSeenAs = role;
       peersNanos = nowNanos;
       peers =

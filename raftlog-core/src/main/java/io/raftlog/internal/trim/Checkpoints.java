@@ -8,7 +8,6 @@ import io.raftlog.internal.log.Mark;
 import io.raftlog.internal.log.Marks;
 import io.raftlog.internal.log.ReplicaParts;
 import java.nio.ByteBuffer;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,9 +78,10 @@ final class Checkpoints {
 
   /** Members take turns of one checkpoint interval, so that a large checkpoint delays no quorum. */
   private boolean isOwnTurn() {
-    List<NodeId> members = core.config().members();
+    NodeId self = core.config().self();
+    long rank = core.peers().stream().filter(peer -> peer.compareTo(self) < 0).count();
     long turn = applier.marks().last().bytes() / parts.config().checkpointBytes();
-    return members.get(Math.floorMod(turn, members.size())).equals(core.config().self());
+    return Math.floorMod(turn, core.peers().size() + 1) == rank;
   }
 
   private boolean isDeletionDue(long nowNanos) {
@@ -137,7 +137,7 @@ final class Checkpoints {
     }
     Mark base = marks.floor(Mark::endOffset, startOffset);
     long heldFrom = base.bytes() - HELD_INTERVALS * parts.config().checkpointBytes();
-    for (NodeId member : core.config().members()) {
+    for (NodeId member : core.peers()) {
       if (!core.role().isPaused(member)
           && core.role().hasHeard(member, nowNanos - 2 * core.config().electionTimeoutNanos())) {
         Mark reached = marks.floor(Mark::index, core.role().matchIndex(member));

@@ -69,7 +69,8 @@ final class SnapshotSender {
       return;
     }
     ByteBuffer snapshot = encodeFurther();
-    for (NodeId member : core.config().members()) {
+    transfers.keySet().retainAll(core.peers());
+    for (NodeId member : core.peers()) {
       Transfer transfer = transfers.get(member);
       if (!core.role().needsSnapshot(member)) {
         transfers.remove(member);

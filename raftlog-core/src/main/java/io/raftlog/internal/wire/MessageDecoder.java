@@ -118,6 +118,7 @@ final class MessageDecoder {
         natural("commit_index", wire.getCommitIndex()),
         wire.getDeferrable(),
         natural("acknowledged_index", wire.getAcknowledgedIndex()),
+        wire.getPlanned(),
         List.of());
   }
 

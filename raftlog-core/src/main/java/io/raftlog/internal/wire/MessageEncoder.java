@@ -107,6 +107,7 @@ final class MessageEncoder {
         .setCommitIndex(message.commitIndex())
         .setDeferrable(message.isDeferrable())
         .setAcknowledgedIndex(message.acknowledgedIndex())
+        .setPlanned(message.isPlanned())
         .build();
   }
 

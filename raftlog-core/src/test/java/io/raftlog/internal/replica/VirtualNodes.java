@@ -119,7 +119,7 @@ final class VirtualNodes {
             new CoreConfig(
                 core.self(),
                 new UUID(8, number),
-                core.members(),
+                core.plan(),
                 core.electionTimeoutNanos(),
                 core.heartbeatNanos(),
                 core.maxAppendBytes(),

@@ -11,7 +11,7 @@ import java.util.UUID;
  *
  * @param self this node
  * @param incarnation this node's incarnation
- * @param members the configured members, sorted; they only matter until the log is formed
+ * @param plan the plan at the start of the replica
  * @param electionTimeoutNanos a follower starts an election after one to two of these without a
  *     message from its leader
  * @param heartbeatNanos the interval between an idle leader's heartbeats
@@ -25,7 +25,7 @@ import java.util.UUID;
 public record CoreConfig(
     NodeId self,
     UUID incarnation,
-    List<NodeId> members,
+    MemberPlan plan,
     long electionTimeoutNanos,
     long heartbeatNanos,
     int maxAppendBytes,
@@ -33,9 +33,29 @@ public record CoreConfig(
     int maxInflightRequests,
     long maxUncommittedBytes,
     LogSettings settings) {
-  /** Sorts the members. */
-  public CoreConfig {
-    members = members.stream().sorted().toList();
+  /** The settings of a node that knows only its configured members. */
+  public CoreConfig(
+      NodeId self,
+      UUID incarnation,
+      List<NodeId> members,
+      long electionTimeoutNanos,
+      long heartbeatNanos,
+      int maxAppendBytes,
+      long maxInflightBytes,
+      int maxInflightRequests,
+      long maxUncommittedBytes,
+      LogSettings settings) {
+    this(
+        self,
+        incarnation,
+        MemberPlan.configured(members),
+        electionTimeoutNanos,
+        heartbeatNanos,
+        maxAppendBytes,
+        maxInflightBytes,
+        maxInflightRequests,
+        maxUncommittedBytes,
+        settings);
   }
 
   /**

@@ -158,6 +158,11 @@ public final class EntryLog {
     return newest == null ? null : newest.membership();
   }
 
+  /** The membership before the one in force, if that may be uncommitted; else possibly null. */
+  public @Nullable Membership previousMembership() {
+    return memberships.stream().skip(1).findFirst().map(MembershipAt::membership).orElse(null);
+  }
+
   /** The index of the membership in force, 0 if there is none. */
   public long membershipIndex() {
     MembershipAt newest = memberships.peek();

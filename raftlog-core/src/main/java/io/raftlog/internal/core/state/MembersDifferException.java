@@ -1,7 +1,6 @@
 package io.raftlog.internal.core.state;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.entry.Member;
 import io.raftlog.internal.entry.Membership;
 import java.util.List;
 
@@ -19,21 +18,22 @@ public final class MembersDifferException extends IllegalStateException {
             + formedWith
             + ", but this node is configured with "
             + configured
-            + "; configure the same members. Members cannot be added or removed: to change them,"
-            + " export the log with LogBackup, and import it into a new cluster");
+            + "; configure the same members, and change them with RaftLogNode.members(). If that was"
+            + " done while this node was down, start it once with the old list");
   }
 
   /**
-   * Compares a membership of the log with the configuration.
+   * Compares a membership of the log with the configuration, unless the cluster has a catalog.
    *
    * @param membership the membership, from the storage or from a leader
-   * @param configured the members' ids, sorted
+   * @param plan this node's plan
    * @throws MembersDifferException if the membership has other nodes
    */
-  public static void check(Membership membership, List<NodeId> configured) {
-    List<NodeId> formedWith = membership.voters().stream().map(Member::node).sorted().toList();
-    if (!formedWith.equals(configured)) {
-      throw new MembersDifferException(formedWith, configured);
+  public static void check(Membership membership, MemberPlan plan) {
+    if (!plan.isAgreed()
+        && membership.planVersion() == 0
+        && !membership.voterIds().equals(plan.voters())) {
+      throw new MembersDifferException(membership.voterIds(), plan.voters());
     }
   }
 }

@@ -1,0 +1,108 @@
+package io.raftlog.internal.core;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.core.state.MemberPlan;
+import io.raftlog.internal.entry.Member;
+import io.raftlog.internal.entry.Membership;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses a leader's next membership: it ends a joint one, re-admits a voter whose storage was
+ * emptied, or carries out the plan (§6). Owned by the loop thread.
+ */
+final class MembershipChanges {
+  private final RaftState state;
+  private final Leader leader;
+
+  /** The newest plan version seen by {@link #tick}, and the last request before that. */
+  private long planVersion;
+
+  private long planRequestId;
+  private long nowNanos;
+
+  MembershipChanges(RaftState state, Leader leader) {
+    this.state = state;
+    this.leader = leader;
+  }
+
+  void tick(long now) {
+    nowNanos = now;
+    if (planVersion != state.plan.version()) {
+      planVersion = state.plan.version();
+      planRequestId = leader.lastRequestId;
+    }
+  }
+
+  /**
+   * The membership to propose now, or null. The last change, and an entry of this term, must be
+   * committed first.
+   */
+  @Nullable Membership next() {
+    Membership membership = state.log.membership();
+    long settledIndex = Math.max(leader.firstIndex, state.log.membershipIndex());
+    if (membership == null || state.commitIndex() < settledIndex) {
+      return null;
+    }
+    if (membership.isJoint()) {
+      return membership.settled();
+    }
+    if (membership.planVersion() == MemberPlan.FOUNDING) {
+      // Nodes found the catalog with these very incarnations, so they stay until it exists.
+      return state.plan.isAgreed() ? membership.withPlanVersion(MemberPlan.FIRST_AGREED) : null;
+    }
+    for (FollowerProgress p : leader.tracker.followers()) {
+      if (!membership.contains(p.member())
+          && p.isCaughtUp()
+          && membership.incarnationOf(p.node()).isPresent()) {
+        return membership.readmitting(p.node(), p.member().incarnation());
+      }
+    }
+    boolean isDue = planVersion == state.plan.version() && planVersion > membership.planVersion();
+    return isDue && state.cluster.standing() == Standing.VOTER ? planned(membership) : null;
+  }
+
+  /**
+   * The step towards the plan. Null while a new voter, or a majority of the planned ones, could not
+   * commit it.
+   */
+  private @Nullable Membership planned(Membership membership) {
+    if (membership.voterIds().equals(state.plan.voters())) {
+      return membership.withPlanVersion(
+          planVersion); // a leader with an older plan now leaves the voters alone
+    }
+    List<Member> next = new ArrayList<>();
+    for (NodeId node : state.plan.voters()) {
+      Optional<UUID> voting = membership.incarnationOf(node);
+      FollowerProgress p = leader.tracker.of(node);
+      if (voting.isPresent()) {
+        next.add(new Member(node, voting.get()));
+      } else if (p != null && isAble(p.member())) {
+        next.add(p.member());
+      } else {
+        return null;
+      }
+    }
+    long able = next.stream().filter(this::isAble).count();
+    return able > next.size() / 2 ? membership.changingTo(next).withPlanVersion(planVersion) : null;
+  }
+
+  /**
+   * Whether a node has caught up, and has answered recently and since this leader knows the plan.
+   */
+  private boolean isAble(Member member) {
+    FollowerProgress p = leader.tracker.of(member.node());
+    if (p == null) {
+      return member.equals(state.cluster.self());
+    }
+    return p.member().equals(member)
+        && p.isCaughtUp()
+        && !p.isPaused
+        && p.matchIndex() >= leader.firstIndex
+        && p.ackedRequestId > planRequestId
+        && nowNanos - p.lastContactNanos < state.config.electionTimeoutNanos();
+  }
+}

@@ -1,0 +1,78 @@
+package io.raftlog.internal.replica;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.core.state.MemberPlan;
+import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.log.LogApplier;
+import io.raftlog.internal.port.FeatureLevels;
+import io.raftlog.internal.port.LoopTasks;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shows a replica's members to other threads, and takes their plans to its core. Any thread, but
+ * for {@link #refresh}.
+ */
+public final class ReplicaMembers {
+  final FeatureLevels levels = new FeatureLevels();
+
+  private final RaftCore core;
+  private final LogApplier applier;
+  private final LoopTasks loop;
+  private volatile List<NodeId> peers = List.of();
+  private volatile @Nullable Membership committed;
+  private volatile Runnable listener = () -> {};
+  private boolean isPlanned;
+
+  ReplicaMembers(RaftCore core, LogApplier applier, LoopTasks loop) {
+    this.core = core;
+    this.applier = applier;
+    this.loop = loop;
+    refresh();
+  }
+
+  /** Follows the core; once a round, on the loop thread. */
+  @SuppressWarnings("ReferenceEquality") // a change always makes a new object
+  void refresh() {
+    if (peers != core.peers() || isPlanned != core.isPlanned()) {
+      peers = core.peers();
+      isPlanned = core.isPlanned();
+      levels.setPeers(peers, isPlanned);
+    }
+    if (committed != applier.membership()) {
+      committed = applier.membership();
+      listener.run();
+    }
+  }
+
+  /** The other voters and the learners, sorted. */
+  public List<NodeId> peers() {
+    return peers;
+  }
+
+  /** The last committed membership, null before the first. */
+  public @Nullable Membership committed() {
+    return committed;
+  }
+
+  /** Sets a task that runs when another membership is committed. It never blocks. */
+  public void onCommitted(Runnable task) {
+    listener = task;
+  }
+
+  /** The peers that are not known to support a catalog. */
+  public List<NodeId> olderPeers() {
+    return levels.below(FeatureLevels.MEMBERS);
+  }
+
+  /** See {@link RaftCore#plan}. */
+  public void plan(MemberPlan plan) {
+    loop.execute(() -> core.plan(plan));
+  }
+
+  /** See {@link RaftCore#campaign}. */
+  public void campaign(long nowNanos) {
+    loop.execute(() -> core.campaign(nowNanos));
+  }
+}
