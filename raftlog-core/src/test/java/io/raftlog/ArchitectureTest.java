@@ -55,6 +55,7 @@ class ArchitectureTest {
   private static final String CORE_STATE = CORE + ".state";
   private static final String ENTRY = INTERNAL + "entry";
   private static final String LOG = INTERNAL + "log";
+  private static final String LOOP = INTERNAL + "loop";
   private static final String MACHINE = INTERNAL + "machine";
   private static final String MESSAGE = INTERNAL + "message";
   private static final String NODE = INTERNAL + "node";
@@ -73,7 +74,7 @@ class ArchitectureTest {
   /** As the package-info files say: for each package the others, or single classes of others. */
   private static final Map<String, Set<String>> ALLOWED =
       Map.ofEntries(
-          Map.entry(API, Set.of(SPI, NODE, BACKUP)),
+          Map.entry(API, Set.of(SPI, NODE, LOOP, BACKUP)),
           Map.entry(SPI, Set.of(API)),
           Map.entry(MEMORY, Set.of(API, SPI)),
           // What an application appends is encoded in one place.
@@ -114,6 +115,7 @@ class ArchitectureTest {
           Map.entry(
               MACHINE, Set.of(API, ENTRY, POSITION, CORE_STATE, PORT, LOG, APPEND, READ, REPLICA)),
           Map.entry(BACKUP, Set.of(API, SPI, ENTRY, LOG, TRIM)),
+          Map.entry(LOOP, Set.of(API, SPI, ENTRY, MESSAGE, WIRE, PORT, REPLICA)),
           Map.entry(SUBSCRIPTION, Set.of(API)),
           Map.entry(
               NODE,
@@ -131,6 +133,7 @@ class ArchitectureTest {
                   READ,
                   TRIM,
                   REPLICA,
+                  LOOP,
                   BACKUP,
                   MACHINE,
                   SUBSCRIPTION)));

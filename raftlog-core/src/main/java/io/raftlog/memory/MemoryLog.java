@@ -39,6 +39,19 @@ final class MemoryLog implements LogStorage {
     }
   }
 
+  /** Closes the log and frees its contents: the application may still hold a reference to it. */
+  void delete() {
+    lock.lock();
+    try {
+      listener = null;
+      entries.clear();
+      indexByOffset.clear();
+      checkpoint = null;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   void close() {
     lock.lock();
     try {

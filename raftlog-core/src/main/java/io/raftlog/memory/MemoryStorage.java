@@ -8,6 +8,8 @@ import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageListener;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +91,30 @@ public final class MemoryStorage implements NodeStorage {
     disk.lock.lock();
     try {
       return disk.logs.computeIfAbsent(logId, id -> new MemoryLog()).open(listener);
+    } finally {
+      disk.lock.unlock();
+    }
+  }
+
+  @Override
+  public boolean deleteLog(String logId) {
+    disk.lock.lock();
+    try {
+      MemoryLog log = disk.logs.remove(logId);
+      if (log != null) {
+        log.delete();
+      }
+      return true;
+    } finally {
+      disk.lock.unlock();
+    }
+  }
+
+  @Override
+  public Optional<Set<String>> logIds() {
+    disk.lock.lock();
+    try {
+      return Optional.of(Set.copyOf(disk.logs.keySet()));
     } finally {
       disk.lock.unlock();
     }

@@ -2,6 +2,7 @@ package io.raftlog.spi;
 
 import io.raftlog.NodeId;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -59,8 +60,8 @@ public interface NodeStorage extends AutoCloseable {
    * recovered. Recovery drops a torn last write, which was never reported as durable. Any other
    * damage is an error.
    *
-   * <p>Each log is opened at most once, possibly while others are written. Logs that are stored but
-   * not opened are kept: a later start may open them.
+   * <p>Each log is opened at most once until it is deleted, possibly while others are written. Logs
+   * that are stored but not opened are kept: a later start may open them.
    *
    * @param logId the log's name, 1 to 64 ASCII letters, digits, dots, underscores and hyphens.
    *     Names are case-sensitive, and {@code .} and {@code ..} are valid names
@@ -72,6 +73,35 @@ public interface NodeStorage extends AutoCloseable {
    *     already open
    */
   LogStorage openLog(String logId, StorageListener listener);
+
+  /**
+   * Deletes a log, whether it is open or not, and frees its space soon. Blocks until the deletion
+   * is durable. After a crash the log is either whole or gone. Does nothing if there is no such
+   * log. Other logs may be written meanwhile.
+   *
+   * <p>Raftlog passes no write of the log once it has called this method, but earlier writes may be
+   * in progress. They need not be reported. Reads of the deleted log find nothing, or fail with a
+   * {@link StorageException}. {@link #openLog} with the same name creates an empty log. A wrapper
+   * around a storage should pass this call on.
+   *
+   * @param logId the log's name
+   * @return whether this storage can delete logs; by default false, and raftlog trims all entries
+   *     of the log instead
+   * @throws StorageException when the deletion cannot be stored
+   */
+  default boolean deleteLog(String logId) {
+    return false;
+  }
+
+  /**
+   * Lists the stored logs, open or not. May block. A wrapper around a storage should pass this call
+   * on.
+   *
+   * @return their names; by default empty, which means that this storage cannot list them
+   */
+  default Optional<Set<String>> logIds() {
+    return Optional.empty();
+  }
 
   /**
    * Provides an empty storage in the place of this one, whose data must be kept aside, not deleted.

@@ -12,6 +12,7 @@ import io.raftlog.SequenceReusedException;
 import io.raftlog.UnknownProducerException;
 import io.raftlog.internal.entry.RunKind;
 import io.raftlog.internal.message.Verdict;
+import io.raftlog.internal.port.LogDroppedException;
 import io.raftlog.internal.producer.Check;
 import java.util.List;
 
@@ -125,6 +126,9 @@ public final class AppendFailures {
 
   /** The replica has stopped for good. */
   public LogFailedException failed(RaftLogException.Fate fate, Throwable cause) {
+    if (cause instanceof LogDroppedException) {
+      return new LogFailedException(fate, "log " + logId + ": " + reason(cause), cause);
+    }
     return new LogFailedException(
         fate,
         "log "

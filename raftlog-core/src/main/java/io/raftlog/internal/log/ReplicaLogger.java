@@ -3,6 +3,7 @@ package io.raftlog.internal.log;
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.Effects;
 import io.raftlog.internal.core.Standing;
+import io.raftlog.internal.port.LogDroppedException;
 import io.raftlog.internal.port.ReplicaConfig;
 import java.time.Duration;
 import java.util.List;
@@ -191,6 +192,10 @@ public final class ReplicaLogger {
    * may be any exception.
    */
   public void failed(Throwable cause) {
+    if (cause instanceof LogDroppedException) {
+      closed();
+      return;
+    }
     try {
       LOG.error(
           "node={} log={} stopped for good: neither votes nor acknowledges any more; the other"

@@ -201,7 +201,12 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
 
   @Override
   public void close() {
-    log.close(closed());
+    close(closed());
+  }
+
+  /** Closes the machine; its calls fail with the cause. */
+  public void close(RaftLogException cause) {
+    log.close(cause);
     log.ports.awaitEnd();
   }
 

@@ -1,6 +1,7 @@
 package io.raftlog.internal.node;
 
 import io.raftlog.NodeId;
+import io.raftlog.internal.loop.LogLineLimiter;
 import io.raftlog.internal.port.Callbacks;
 import java.util.Deque;
 import java.util.List;

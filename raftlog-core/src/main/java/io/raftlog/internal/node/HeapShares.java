@@ -42,9 +42,12 @@ final class HeapShares {
    */
   private static final long MOST_ASKED_BYTES = 1L << 40;
 
-  private final MemoryBudget budget;
-  private final long maxFollowerBytes;
-  private final long inFlightBytesOfOne;
+  private final MemoryBudget budget = new MemoryBudget(1, 0, 0);
+  private final long heapBytes;
+  private int logs;
+  private long inFlightBytes;
+  private long cacheBytes;
+  private volatile long inFlightBytesOfOne;
 
   /**
    * The shares of a node.
@@ -52,18 +55,33 @@ final class HeapShares {
    * @param heapBytes the largest heap that the JVM takes
    */
   HeapShares(Collection<LogOptions> logs, long heapBytes) {
-    long inFlightBytes = Math.max(SMALLEST_SHARE_BYTES, heapBytes / IN_FLIGHT_PARTS);
-    long cacheBytes = Math.max(SMALLEST_SHARE_BYTES, heapBytes / CACHE_PARTS);
-    for (LogOptions options : logs) {
-      inFlightBytes += beyond(LogOptions.DEFAULT_MAX_IN_FLIGHT_BYTES, options.maxInFlightBytes());
-      cacheBytes += beyond(LogOptions.DEFAULT_CACHE_BYTES, options.cacheBytes());
-    }
-    this.inFlightBytesOfOne = inFlightBytes / logs.size();
-    this.budget = new MemoryBudget(logs.size(), inFlightBytes, cacheBytes);
-    this.maxFollowerBytes =
-        Math.max(
-            MIN_FOLLOWER_BYTES,
-            Math.min(MAX_FOLLOWER_BYTES, heapBytes / IN_FLIGHT_PARTS / logs.size()));
+    this.heapBytes = heapBytes;
+    inFlightBytes = Math.max(SMALLEST_SHARE_BYTES, heapBytes / IN_FLIGHT_PARTS);
+    cacheBytes = Math.max(SMALLEST_SHARE_BYTES, heapBytes / CACHE_PARTS);
+    divide();
+    logs.forEach(this::add);
+  }
+
+  /** Counts one more log; one thread at a time. */
+  void add(LogOptions options) {
+    count(1, options);
+  }
+
+  void remove(LogOptions options) {
+    count(-1, options);
+  }
+
+  private void count(int change, LogOptions options) {
+    logs += change;
+    inFlightBytes +=
+        change * beyond(LogOptions.DEFAULT_MAX_IN_FLIGHT_BYTES, options.maxInFlightBytes());
+    cacheBytes += change * beyond(LogOptions.DEFAULT_CACHE_BYTES, options.cacheBytes());
+    divide();
+  }
+
+  private void divide() {
+    inFlightBytesOfOne = inFlightBytes / Math.max(1, logs);
+    budget.resize(Math.max(1, logs), inFlightBytes, cacheBytes);
   }
 
   private static long beyond(long usual, long asked) {
@@ -79,7 +97,8 @@ final class HeapShares {
    * Most bytes of one log on their way to one follower, which holds them until they are durable.
    */
   long maxFollowerBytes() {
-    return maxFollowerBytes;
+    long share = heapBytes / IN_FLIGHT_PARTS / Math.max(1, logs);
+    return Math.max(MIN_FOLLOWER_BYTES, Math.min(MAX_FOLLOWER_BYTES, share));
   }
 
   /** Most bytes that one producer may hold while its log has no room for them. */

@@ -1,7 +1,9 @@
 package io.raftlog.internal.node;
 
+import io.raftlog.RaftLogException;
 import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
+import io.raftlog.internal.loop.NonBlockingThread;
 import io.raftlog.internal.machine.MachinePorts;
 import io.raftlog.internal.machine.ReplicatedMachine;
 import java.security.SecureRandom;
@@ -108,5 +110,12 @@ final class MachineThreads implements MachinePorts {
   @Override
   public void sleep(long nanos) {
     NodeThreads.uninterruptibly(() -> TimeUnit.NANOSECONDS.sleep(nanos));
+  }
+
+  void close(RaftLogException cause) {
+    ReplicatedMachine<?> running = machine;
+    if (running != null) {
+      running.close(cause);
+    }
   }
 }

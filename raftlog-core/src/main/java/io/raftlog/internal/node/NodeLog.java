@@ -12,6 +12,7 @@ import io.raftlog.NodeId;
 import io.raftlog.OffsetOutOfRangeException;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
+import io.raftlog.RaftLogException;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.Retention;
@@ -59,9 +60,10 @@ final class NodeLog implements RaftLog, ProducerLog {
   private final Replica replica;
   private final Subscriptions subscriptions;
   private final Callbacks callbacks;
-  private final long maxWaitingBytes;
+  private final HeapShares heap;
   private final NodeTimer timer;
   private final Room room;
+  private volatile @Nullable RaftLogException dropped;
 
   /**
    * Producers and subscriptions that wait for room, each with the task that repeats its appends.
@@ -75,7 +77,7 @@ final class NodeLog implements RaftLog, ProducerLog {
       Replica replica,
       Subscriptions subscriptions,
       Callbacks callbacks,
-      long maxWaitingBytes,
+      HeapShares heap,
       NodeTimer timer,
       Room room) {
     this.node = node;
@@ -84,7 +86,7 @@ final class NodeLog implements RaftLog, ProducerLog {
     this.replica = replica;
     this.subscriptions = subscriptions;
     this.callbacks = callbacks;
-    this.maxWaitingBytes = maxWaitingBytes;
+    this.heap = heap;
     this.timer = timer;
     this.room = room;
     replica.appends().onRelease(room::freed);
@@ -179,6 +181,12 @@ final class NodeLog implements RaftLog, ProducerLog {
     return replica.appends().refusalOfResults();
   }
 
+  /** Ends the subscriptions, before the replica is dropped. */
+  void drop(RaftLogException failure) {
+    dropped = failure;
+    subscriptions.close(failure);
+  }
+
   int maxBatchBytes() {
     return options.maxBatchBytes();
   }
@@ -197,7 +205,7 @@ final class NodeLog implements RaftLog, ProducerLog {
 
   @Override
   public long maxWaitingBytes() {
-    return maxWaitingBytes;
+    return heap.maxWaitingBytes(options);
   }
 
   @Override
@@ -442,6 +450,7 @@ final class NodeLog implements RaftLog, ProducerLog {
             this::status,
             subscriptions.threads()::execute,
             listener);
+    feed.whenDropped(() -> dropped);
     Runnable refresh = feed::refresh;
     replica.statusListeners().add(refresh);
     var unused =

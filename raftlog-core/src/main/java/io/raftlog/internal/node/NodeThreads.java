@@ -1,6 +1,7 @@
 package io.raftlog.internal.node;
 
 import io.raftlog.NodeId;
+import io.raftlog.internal.loop.NonBlockingThread;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;

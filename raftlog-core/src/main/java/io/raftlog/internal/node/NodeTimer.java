@@ -1,6 +1,7 @@
 package io.raftlog.internal.node;
 
 import io.raftlog.NodeId;
+import io.raftlog.internal.loop.NonBlockingThread;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;

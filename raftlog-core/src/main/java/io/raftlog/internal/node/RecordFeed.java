@@ -3,6 +3,7 @@ package io.raftlog.internal.node;
 import io.raftlog.Feed;
 import io.raftlog.LogRecord;
 import io.raftlog.NodeClosedException;
+import io.raftlog.internal.port.LogDroppedException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
@@ -52,7 +53,8 @@ public final class RecordFeed implements Feed, Flow.Subscriber<LogRecord> {
 
   @Override
   public void onError(Throwable failure) {
-    if (!(failure instanceof NodeClosedException)) {
+    if (!(failure instanceof NodeClosedException
+        || failure.getCause() instanceof LogDroppedException)) {
       LOG.error("log={} a feed of records has ended", logId, failure);
     }
     ended.completeExceptionally(failure);

@@ -1,5 +1,6 @@
 package io.raftlog.internal.node;
 
+import io.raftlog.internal.loop.NonBlockingThread;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

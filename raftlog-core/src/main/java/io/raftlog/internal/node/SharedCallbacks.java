@@ -1,5 +1,6 @@
 package io.raftlog.internal.node;
 
+import io.raftlog.internal.loop.LogLineLimiter;
 import io.raftlog.internal.port.Callbacks;
 import java.util.List;
 import java.util.Queue;

@@ -37,6 +37,7 @@ final class StatusFeed implements Feed {
   private final ArrayDeque<LogStatus> waiting = new ArrayDeque<>();
 
   private @Nullable LogStatus newest;
+  private Supplier<@Nullable RaftLogException> dropped = () -> null;
 
   StatusFeed(
       String name,
@@ -52,6 +53,11 @@ final class StatusFeed implements Feed {
   @Override
   public CompletableFuture<Void> ended() {
     return ended;
+  }
+
+  /** Sets the source of the failure of a dropped log; before the first {@link #refresh}. */
+  void whenDropped(Supplier<@Nullable RaftLogException> failure) {
+    dropped = failure;
   }
 
   /** Queues the present status, if it is the first or has changed. */
@@ -103,6 +109,10 @@ final class StatusFeed implements Feed {
   }
 
   private RaftLogException failure(LogStatus last) {
+    RaftLogException known = dropped.get();
+    if (known != null) {
+      return known;
+    }
     return last.failure().isEmpty()
         ? new NodeClosedException(name + ": this node is closed")
         : new LogFailedException(

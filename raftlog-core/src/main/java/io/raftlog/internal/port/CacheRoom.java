@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * were added after it. Each cache removes its own stale entries.
  */
 public final class CacheRoom {
-  private final long capacityBytes;
-  private final long mostHeldBytes;
+  private volatile long capacityBytes;
+  private volatile long mostHeldBytes;
   private final AtomicLong addedBytes = new AtomicLong();
 
   /** Bytes of all entries in the caches, including stale ones that a cache still has to keep. */
@@ -59,6 +59,15 @@ public final class CacheRoom {
    */
   public void onOverfull(Runnable removeStale) {
     removals.add(removeStale);
+  }
+
+  public void unregister(Runnable removeStale) {
+    removals.remove(removeStale);
+  }
+
+  void resize(long capacity, long mostHeld) {
+    capacityBytes = capacity;
+    mostHeldBytes = mostHeld;
   }
 
   /** Runs the registered removal tasks if the caches are overfull. */

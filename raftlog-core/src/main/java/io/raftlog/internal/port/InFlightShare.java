@@ -14,12 +14,12 @@ public final class InFlightShare {
   /** 1 MiB: about a batch under load. */
   static final long PIECE_BYTES = 1 << 20;
 
-  private final long ownBytes;
+  private final AtomicLong ownBytes;
   private final AtomicLong lendableBytes;
   private final ReentrantLock lock = new ReentrantLock();
 
   /** Changed under the lock. */
-  private volatile long limitBytes;
+  private volatile long borrowedBytes;
 
   /**
    * A log's share.
@@ -27,22 +27,21 @@ public final class InFlightShare {
    * @param ownBytes bytes that only this log may use
    * @param lendableBytes bytes that are left of the shared part; one counter for all logs
    */
-  InFlightShare(long ownBytes, AtomicLong lendableBytes) {
+  InFlightShare(AtomicLong ownBytes, AtomicLong lendableBytes) {
     this.ownBytes = ownBytes;
-    this.limitBytes = ownBytes;
     this.lendableBytes = lendableBytes;
   }
 
   /** Whether the log may have this many bytes in flight; borrows if its own part is too small. */
   public boolean admits(long inFlightBytes) {
-    return inFlightBytes <= limitBytes || borrow(inFlightBytes);
+    return inFlightBytes - ownBytes.get() <= borrowedBytes || borrow(inFlightBytes);
   }
 
   private boolean borrow(long inFlightBytes) {
     lock.lock();
     try {
-      long limit = limitBytes;
-      long missing = inFlightBytes - limit;
+      long before = borrowedBytes;
+      long missing = inFlightBytes - ownBytes.get() - before;
       while (missing > 0) {
         long left = lendableBytes.get();
         if (left < missing) {
@@ -50,7 +49,7 @@ public final class InFlightShare {
         }
         long borrowed = Math.min(left, Math.max(missing, PIECE_BYTES));
         if (lendableBytes.compareAndSet(left, left - borrowed)) {
-          limitBytes = limit + borrowed;
+          borrowedBytes = before + borrowed;
           return true;
         }
       }
@@ -65,23 +64,24 @@ public final class InFlightShare {
    * own part is enough.
    */
   public void giveBack(AtomicLong inFlightBytes) {
-    if (limitBytes == ownBytes) {
+    if (borrowedBytes == 0) {
       return;
     }
     lock.lock();
     try {
-      long before = limitBytes;
-      limitBytes = needed(inFlightBytes.get(), before);
+      long before = borrowedBytes;
+      borrowedBytes = needed(inFlightBytes.get(), before);
       // Read again: an append that was admitted under the old limit has counted itself by now.
-      long after = Math.max(limitBytes, needed(inFlightBytes.get(), before));
-      limitBytes = after;
+      long after = Math.max(borrowedBytes, needed(inFlightBytes.get(), before));
+      borrowedBytes = after;
       lendableBytes.addAndGet(before - after);
     } finally {
       lock.unlock();
     }
   }
 
-  private long needed(long inFlightBytes, long limit) {
-    return inFlightBytes <= ownBytes ? ownBytes : Math.min(limit, inFlightBytes + PIECE_BYTES);
+  private long needed(long inFlightBytes, long borrowed) {
+    long beyondOwn = inFlightBytes - ownBytes.get();
+    return beyondOwn <= 0 ? 0 : Math.min(borrowed, beyondOwn + PIECE_BYTES);
   }
 }

@@ -16,10 +16,11 @@ public final class MemoryBudget {
    */
   private static final int NODES = 4;
 
-  private final long ownInFlightBytes;
-  private final AtomicLong lendableInFlightBytes;
-  private final CacheRoom newest;
-  private final CacheRoom cold;
+  private final AtomicLong ownInFlightBytes = new AtomicLong();
+  private final AtomicLong lendableInFlightBytes = new AtomicLong();
+  private final CacheRoom newest = new CacheRoom(0, 0);
+  private final CacheRoom cold = new CacheRoom(0, 0);
+  private long sharedInFlightBytes;
 
   /**
    * A node's budget.
@@ -29,10 +30,18 @@ public final class MemoryBudget {
    *     that were read from the storage
    */
   public MemoryBudget(int logs, long inFlightBytes, long cacheBytes) {
-    this.ownInFlightBytes = inFlightBytes / OWN_PARTS / logs;
-    this.lendableInFlightBytes = new AtomicLong(inFlightBytes - ownInFlightBytes * logs);
-    this.newest = new CacheRoom(cacheBytes, saturated(cacheBytes, inFlightBytes));
-    this.cold = new CacheRoom(cacheBytes, cacheBytes);
+    resize(logs, inFlightBytes, cacheBytes);
+  }
+
+  /** Changes the budget; one thread at a time. What is in use beyond it is not taken away. */
+  public void resize(int logs, long inFlightBytes, long cacheBytes) {
+    long own = inFlightBytes / OWN_PARTS / logs;
+    long shared = inFlightBytes - own * logs;
+    ownInFlightBytes.set(own);
+    lendableInFlightBytes.addAndGet(shared - sharedInFlightBytes);
+    sharedInFlightBytes = shared;
+    newest.resize(cacheBytes, saturated(cacheBytes, inFlightBytes));
+    cold.resize(cacheBytes, cacheBytes);
   }
 
   /**

@@ -6,6 +6,8 @@ import io.raftlog.internal.core.state.CoreConfig;
 /**
  * The settings of one log's replica.
  *
+ * @param logId the name that users see
+ * @param storageId the name in the storage and on the wire
  * @param session number of this start of the node, higher than that of earlier starts and not
  *     negative; distinguishes its forward requests from theirs
  * @param appendTimeoutNanos how long an append may be without an outcome
@@ -21,6 +23,7 @@ import io.raftlog.internal.core.state.CoreConfig;
  */
 public record ReplicaConfig(
     String logId,
+    String storageId,
     CoreConfig core,
     long session,
     long appendTimeoutNanos,
@@ -37,4 +40,7 @@ public record ReplicaConfig(
    * machine.
    */
   public static final long MAX_ROUND_BYTES = 4 << 20;
+
+  /** Begins the storage ids of the logs that do not come from the node's builder. */
+  public static final String RESERVED_PREFIX = "_raftlog.";
 }

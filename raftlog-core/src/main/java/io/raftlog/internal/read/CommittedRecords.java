@@ -106,6 +106,7 @@ final class CommittedRecords {
   /** Refuses all reads from now on, and fails those that wait for the storage. */
   void close(RaftLogException cause) {
     closed = cause;
+    cold.close();
     List<Runnable> outcomes = new ArrayList<>();
     storageReads.forEach(read -> outcomes.add(() -> read.future.completeExceptionally(cause)));
     if (!outcomes.isEmpty()) {

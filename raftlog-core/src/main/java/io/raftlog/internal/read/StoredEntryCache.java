@@ -23,14 +23,16 @@ final class StoredEntryCache {
   private final TreeMap<Long, Kept> byFirstOffset = new TreeMap<>();
   private final TreeMap<Long, Long> offsetByAge = new TreeMap<>();
   private final CacheRoom room;
+  private final Runnable removal = this::forgetStale;
   private long bytes;
+  private boolean isClosed;
 
   /** The age of the oldest entry. Read without the lock to see whether it is stale. */
   private volatile long oldestAge = Long.MAX_VALUE;
 
   StoredEntryCache(CacheRoom room) {
     this.room = room;
-    room.onOverfull(this::forgetStale);
+    room.onOverfull(removal);
   }
 
   void add(LogEntry entry) {
@@ -75,7 +77,7 @@ final class StoredEntryCache {
     while (oldest.hasNext()) {
       Map.Entry<Long, Long> next = oldest.next();
       boolean fits = bytes <= MAX_BYTES || offsetByAge.size() == 1;
-      if (fits && !room.isStale(next.getKey())) {
+      if (fits && !isClosed && !room.isStale(next.getKey())) {
         age = next.getKey();
         break;
       }
@@ -102,6 +104,18 @@ final class StoredEntryCache {
       }
       LogEntry entry = floor.getValue().entry();
       return offset < entry.header().endOffset() ? entry : null;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Frees all entries, and keeps none from now on. */
+  void close() {
+    room.unregister(removal);
+    lock.lock();
+    try {
+      isClosed = true;
+      forgetOldest();
     } finally {
       lock.unlock();
     }

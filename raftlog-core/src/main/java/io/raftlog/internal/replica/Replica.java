@@ -188,6 +188,10 @@ public final class Replica {
     return members;
   }
 
+  public LoopTasks tasks() {
+    return loop;
+  }
+
   public ReplicaConfig config() {
     return config;
   }

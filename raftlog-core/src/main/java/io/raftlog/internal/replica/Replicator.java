@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * read from the storage, off the loop. Owned by the loop thread.
  */
 final class Replicator implements MessageSender {
-  private final String logId;
+  private final String storageId;
   private final WireCodec codec;
   private final RaftCore core;
   private final ReplicaPorts ports;
@@ -44,7 +44,7 @@ final class Replicator implements MessageSender {
       FollowerLags lags,
       FeatureLevels levels,
       DiskGuard disks) {
-    this.logId = config.logId();
+    this.storageId = config.storageId();
     this.maxReadBytes = config.core().maxAppendBytes();
     this.codec = codec;
     this.ports = ports;
@@ -151,7 +151,8 @@ final class Replicator implements MessageSender {
         .send()
         .accept(
             envelope.to(),
-            new Frame(priority, codec.encode(logId, disks.stamp(levels.stamp(envelope))), body));
+            new Frame(
+                priority, codec.encode(storageId, disks.stamp(levels.stamp(envelope))), body));
   }
 
   /** Sends a message of the replica, rather than of its core. */

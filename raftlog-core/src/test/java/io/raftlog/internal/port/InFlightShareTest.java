@@ -14,8 +14,8 @@ class InFlightShareTest {
   private static final long PIECE = InFlightShare.PIECE_BYTES;
 
   private final AtomicLong lendable = new AtomicLong(3 * PIECE);
-  private final InFlightShare busy = new InFlightShare(PIECE, lendable);
-  private final InFlightShare quiet = new InFlightShare(PIECE, lendable);
+  private final InFlightShare busy = new InFlightShare(new AtomicLong(PIECE), lendable);
+  private final InFlightShare quiet = new InFlightShare(new AtomicLong(PIECE), lendable);
 
   @Test
   void shouldLendOneLogAllThatIsShared() {

@@ -53,6 +53,7 @@ public final class Configs {
             settings);
     return new ReplicaConfig(
         "log",
+        "log",
         core,
         number,
         APPEND_TIMEOUT_NANOS,

@@ -116,6 +116,7 @@ final class VirtualNodes {
     ReplicaConfig config =
         new ReplicaConfig(
             before.logId(),
+            before.logId(),
             new CoreConfig(
                 core.self(),
                 new UUID(8, number),

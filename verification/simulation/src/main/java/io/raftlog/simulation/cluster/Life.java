@@ -180,6 +180,7 @@ public final class Life {
             s.log());
     return new ReplicaConfig(
         logId,
+        logId,
         core,
         random.nextLong() >>> 1,
         s.appendTimeoutNanos(),

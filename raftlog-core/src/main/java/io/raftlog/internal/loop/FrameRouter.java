@@ -1,38 +1,37 @@
-package io.raftlog.internal.node;
+package io.raftlog.internal.loop;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.entry.MalformedEntryException;
 import io.raftlog.internal.message.Envelope;
 import io.raftlog.internal.message.RaftMessage;
+import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.wire.Addressed;
 import io.raftlog.internal.wire.MalformedFrameException;
 import io.raftlog.internal.wire.WireCodec;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.TransportListener;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Passes received frames to the replica of their log. Any thread. */
-final class FrameRouter implements TransportListener {
+public final class FrameRouter implements TransportListener {
   private static final Logger LOG = LoggerFactory.getLogger(FrameRouter.class);
 
   private final NodeId self;
   private final WireCodec codec;
-  private final Map<String, Replica> replicas;
+  private final NodeLoop loop;
   private final LogLineLimiter warnings = new LogLineLimiter();
 
   /** See {@link io.raftlog.spi.NodeStorage#damagedData}. */
   private final @Nullable String damagedData;
 
-  FrameRouter(
-      NodeId self, WireCodec codec, Map<String, Replica> replicas, @Nullable String damagedData) {
+  public FrameRouter(NodeId self, WireCodec codec, NodeLoop loop, @Nullable String damagedData) {
     this.damagedData = damagedData;
     this.self = self;
     this.codec = codec;
-    this.replicas = replicas;
+    this.loop = loop;
   }
 
   @Override
@@ -40,9 +39,13 @@ final class FrameRouter implements TransportListener {
     try {
       Addressed addressed = codec.decode(frame.header());
       Envelope envelope = addressed.envelope();
-      Replica replica = replicas.get(addressed.logId());
+      Replica replica = loop.replica(addressed.logId());
       if (replica == null) {
-        warn(from, "it sends for log \"" + addressed.logId() + "\", which is not configured here");
+        // Logs that come and go at run time do so on one node after the other.
+        if (!addressed.logId().startsWith(ReplicaConfig.RESERVED_PREFIX)) {
+          warn(
+              from, "it sends for log \"" + addressed.logId() + "\", which is not configured here");
+        }
       } else if (!envelope.from().equals(from) || !envelope.to().equals(self)) {
         warn(from, "it sends as " + envelope.from() + " to " + envelope.to());
       } else if (damagedData != null && isOfFirstElection(envelope)) {
@@ -71,7 +74,7 @@ final class FrameRouter implements TransportListener {
 
   @Override
   public void onDisconnected(NodeId peer) {
-    replicas.values().forEach(replica -> replica.disconnected(peer));
+    loop.disconnected(peer);
   }
 
   private void warn(NodeId from, String what) {

@@ -1,4 +1,4 @@
-package io.raftlog.internal.node;
+package io.raftlog.internal.loop;
 
 /**
  * A thread of a node that others wait for: the loop, and those on which futures complete. Code that
@@ -9,7 +9,7 @@ public final class NonBlockingThread extends Thread {
   private static final ThreadLocal<Boolean> LENT = new ThreadLocal<>();
 
   /** Makes a daemon thread. */
-  NonBlockingThread(Runnable task, String name) {
+  public NonBlockingThread(Runnable task, String name) {
     super(task, name);
     setDaemon(true);
   }

@@ -1,8 +1,13 @@
-package io.raftlog.internal.node;
+package io.raftlog.internal.loop;
 
 import io.raftlog.NodeId;
+import io.raftlog.internal.port.LogDroppedException;
 import io.raftlog.internal.replica.Replica;
-import java.util.List;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * sends the messages that result. The loop's own thread sleeps until the next deadline. It also
  * runs the rounds when no thread is lent, or when the lent thread refuses, drops or fails a round.
  */
-final class NodeLoop implements Runnable {
+public final class NodeLoop implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -27,7 +32,13 @@ final class NodeLoop implements Runnable {
   /** Held by the thread that runs a round; it owns all replica state meanwhile. */
   private final ReentrantLock turn = new ReentrantLock();
 
-  private List<Replica> replicas = List.of();
+  /** Changed while {@link #turn} is held. */
+  private final Map<String, Replica> byStorageId = new ConcurrentHashMap<>();
+
+  private final Collection<Replica> replicas = byStorageId.values();
+
+  /** Removed replicas that have got a call, which they still have to fail. */
+  private final Queue<Replica> late = new ConcurrentLinkedQueue<>();
 
   /** Runs rounds on the transport's thread; null as long as there is none, and while closing. */
   private volatile @Nullable Executor lentThread;
@@ -56,7 +67,7 @@ final class NodeLoop implements Runnable {
    */
   private boolean isPausing;
 
-  NodeLoop(NodeId node) {
+  public NodeLoop(NodeId node) {
     thread = new NonBlockingThread(this, "raftlog-" + node);
   }
 
@@ -65,10 +76,60 @@ final class NodeLoop implements Runnable {
    *
    * @param transportThread see {@link io.raftlog.spi.Transport#frameThread}
    */
-  void start(List<Replica> nodeReplicas, @Nullable Executor transportThread) {
-    replicas = nodeReplicas;
+  public void start(@Nullable Executor transportThread) {
+
     thread.start();
     lentThread = transportThread;
+  }
+
+  public Slot newSlot() {
+    return new Slot(this);
+  }
+
+  /** Runs a replica from now on. Waits for the present round; not after {@link #beginClose}. */
+  public void add(Slot slot, Replica replica) {
+    turn.lock();
+    try {
+      replicas.forEach(Replica::makeRoom); // for the entries that the new one has replayed
+      slot.replica = replica;
+      byStorageId.put(replica.config().storageId(), replica);
+    } finally {
+      turn.unlock();
+    }
+    slot.wakeUp();
+  }
+
+  /** Stops a replica and frees its memory. From then on it writes and sends nothing. */
+  public void remove(Replica replica, LogDroppedException cause) {
+    turn.lock();
+    try {
+      NonBlockingThread.lend();
+      byStorageId.remove(replica.config().storageId());
+      replica.tasks().fail(cause);
+      do {
+        replica.doWork(System.nanoTime());
+      } while (!replica.isClosed());
+      replica.makeRoom();
+    } finally {
+      NonBlockingThread.takeBack();
+      turn.unlock();
+    }
+  }
+
+  void wakeUp(Slot slot) {
+    Replica replica = slot.replica;
+    if (replica != null && !byStorageId.containsKey(replica.config().storageId())) {
+      late.add(replica);
+    }
+    wakeUp();
+  }
+
+  @Nullable Replica replica(String storageId) {
+    return byStorageId.get(storageId);
+  }
+
+  void disconnected(NodeId peer) {
+    replicas.forEach(replica -> replica.disconnected(peer));
   }
 
   /** Makes the loop run a round soon; any thread. */
@@ -169,11 +230,14 @@ final class NodeLoop implements Runnable {
         thrown = e;
       }
     }
+    for (Replica removed = late.poll(); removed != null; removed = late.poll()) {
+      removed.doWork(now);
+    }
     return thrown;
   }
 
   private long nextDeadlineNanos(long now) {
-    long next = Long.MAX_VALUE;
+    long next = TimeUnit.MINUTES.toNanos(1);
     for (Replica replica : replicas) {
       next = Math.min(next, replica.nextDeadlineNanos(now) - now);
     }
@@ -209,12 +273,15 @@ final class NodeLoop implements Runnable {
     LockSupport.parkNanos(this, PAUSE_NANOS);
   }
 
-  /** Closes every replica and waits until that is done; does not return early for an interrupt. */
-  void close() {
+  /** Begins to close every replica. The loop ends when all are closed. */
+  public void beginClose() {
     lentThread = null;
     closing = true;
     replicas.forEach(Replica::beginClose);
     wakeUp();
-    NodeThreads.uninterruptibly(thread::join);
+  }
+
+  public void awaitEnd() throws InterruptedException {
+    thread.join();
   }
 }

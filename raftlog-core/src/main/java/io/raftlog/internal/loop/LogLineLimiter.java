@@ -1,16 +1,16 @@
-package io.raftlog.internal.node;
+package io.raftlog.internal.loop;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Limits a repeated log line to one per 10 s. Any thread. */
-final class LogLineLimiter {
+public final class LogLineLimiter {
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final AtomicLong saidNanos = new AtomicLong(System.nanoTime() - INTERVAL_NANOS);
 
   /** True for one caller in ten seconds. */
-  boolean isDue() {
+  public boolean isDue() {
     long now = System.nanoTime();
     long said = saidNanos.get();
     return now - said >= INTERVAL_NANOS && saidNanos.compareAndSet(said, now);

@@ -1,0 +1,58 @@
+package io.raftlog.internal.node;
+
+import io.raftlog.LogOptions;
+import io.raftlog.NodeId;
+import io.raftlog.Replicated;
+import io.raftlog.StateMachine;
+import io.raftlog.StateOptions;
+import io.raftlog.internal.log.ErasableLog;
+import io.raftlog.internal.machine.MachineLog;
+import io.raftlog.internal.machine.ReplicatedMachine;
+import io.raftlog.internal.port.Callbacks;
+import io.raftlog.internal.replica.Replica;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The parts of one log that is open on this node. Any thread. */
+final class LocalLog {
+  final NodeLog api;
+  final Replica replica;
+  final LogOptions options;
+  final ErasableLog storage;
+  private final AtomicReference<@Nullable MachineThreads> machine = new AtomicReference<>();
+
+  LocalLog(NodeLog api, Replica replica, LogOptions options, ErasableLog storage) {
+    this.api = api;
+    this.replica = replica;
+    this.options = options;
+    this.storage = storage;
+  }
+
+  /** Starts the log's state machine. */
+  <S extends StateMachine> Replicated<S> replicated(
+      Supplier<S> factory, StateOptions stateOptions, Callbacks callbacks) {
+    NodeId node = replica.config().core().self();
+    MachineThreads threads =
+        new MachineThreads("raftlog-" + node + "-state-" + api.id(), () -> machine.set(null));
+    if (!machine.compareAndSet(null, threads)) {
+      throw new IllegalStateException(
+          "log \""
+              + api.id()
+              + "\" has a state machine on node "
+              + node
+              + " already; close that first");
+    }
+    MachineLog log = new MachineLog(replica, options.maxPayloadBytes(), callbacks, threads);
+    return threads.start(new ReplicatedMachine<>(log, factory, stateOptions));
+  }
+
+  Optional<MachineThreads> machine() {
+    return Optional.ofNullable(machine.get());
+  }
+
+  boolean isMachineReady() {
+    return machine().map(MachineThreads::letsNodeBeReady).orElse(true);
+  }
+}

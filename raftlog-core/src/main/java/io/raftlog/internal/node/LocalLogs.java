@@ -1,0 +1,297 @@
+package io.raftlog.internal.node;
+
+import io.raftlog.LogFailedException;
+import io.raftlog.LogOptions;
+import io.raftlog.NodeClosedException;
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.core.state.CoreConfig;
+import io.raftlog.internal.entry.LogSettings;
+import io.raftlog.internal.log.ErasableLog;
+import io.raftlog.internal.log.Journal;
+import io.raftlog.internal.loop.NodeLoop;
+import io.raftlog.internal.loop.Slot;
+import io.raftlog.internal.port.Callbacks;
+import io.raftlog.internal.port.LogDroppedException;
+import io.raftlog.internal.port.ReplicaConfig;
+import io.raftlog.internal.port.ReplicaPorts;
+import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.subscription.Subscriptions;
+import io.raftlog.internal.wire.WireCodec;
+import java.security.SecureRandom;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens and drops the logs of a node, without asking other nodes. Any thread: lookups never block,
+ * and changes run one at a time.
+ */
+final class LocalLogs {
+  /** Most bytes of entries in one message to a follower: 1 MiB, one fsync's worth. */
+  private static final int MAX_APPEND_BYTES = 1 << 20;
+
+  /** Most messages with entries on their way to one follower. */
+  private static final int MAX_FOLLOWER_REQUESTS = 256;
+
+  /**
+   * Bytes of entries between two checkpoints, which are about the most that a restart replays: 32
+   * MiB, well below a second. With many producers it is twelve times the size of the tables.
+   */
+  private static final long CHECKPOINT_BYTES = 32L << 20;
+
+  /**
+   * Random bits at the end of a session. Before them are milliseconds since 1970, which fit for two
+   * more centuries.
+   */
+  private static final int SESSION_RANDOM_BITS = 20;
+
+  private final NodeConfig config;
+  private final NodeLoop loop;
+  private final WireCodec codec;
+  private final Callbacks callbacks;
+  private final Subscriptions subscriptions;
+  private final NodeTimer timer;
+  private final HeapShares heap;
+  private final ThreadPoolExecutor blockingReads;
+  private final ThreadPoolExecutor catchUpReads;
+  private final Room room = new Room();
+  private final long session;
+  private final Map<String, LocalLog> byLogId = new ConcurrentSkipListMap<>();
+  private final Map<String, LocalLog> byStorageId = new ConcurrentHashMap<>();
+
+  /** Held for each change; guards the fields below. */
+  private final ReentrantLock changing = new ReentrantLock(true);
+
+  /** Logs that were emptied instead of deleted. The storage would not open them a second time. */
+  private final Set<String> erased = new HashSet<>();
+
+  private @Nullable UUID incarnation;
+  private boolean isClosed;
+
+  LocalLogs(
+      NodeConfig config,
+      NodeLoop loop,
+      WireCodec codec,
+      Callbacks callbacks,
+      Subscriptions subscriptions,
+      NodeTimer timer) {
+    this.config = config;
+    this.loop = loop;
+    this.codec = codec;
+    this.callbacks = callbacks;
+    this.subscriptions = subscriptions;
+    this.timer = timer;
+    this.heap = new HeapShares(config.logs().values(), Runtime.getRuntime().maxMemory());
+    this.blockingReads = NodeThreads.blockingReads(config.id());
+    this.catchUpReads = NodeThreads.catchUpReads(config.id());
+    // Higher than that of an earlier start of this node, unless the clock was put back. Never
+    // negative, however wrong the clock is.
+    session =
+        ((System.currentTimeMillis() << SESSION_RANDOM_BITS) & Long.MAX_VALUE)
+            | new SecureRandom().nextInt(1 << SESSION_RANDOM_BITS);
+  }
+
+  /** To be called when the storage is open, before the first change. */
+  void begin(UUID ofStorage) {
+    incarnation = ofStorage;
+  }
+
+  @Nullable LocalLog byLogId(String logId) {
+    return byLogId.get(logId);
+  }
+
+  @Nullable LocalLog byStorageId(String storageId) {
+    return byStorageId.get(storageId);
+  }
+
+  LocalLog require(String logId) {
+    LocalLog log = byLogId(logId);
+    if (log == null) {
+      throw new IllegalArgumentException("node " + config.id() + " has no log \"" + logId + "\"");
+    }
+    return log;
+  }
+
+  Set<String> logIds() {
+    return byLogId.keySet();
+  }
+
+  Collection<LocalLog> all() {
+    return byLogId.values();
+  }
+
+  /**
+   * Recovers or creates a log, and gives it to the loop, which need not have started. Blocks.
+   *
+   * @param logId the name that users see
+   * @param storageId the name in the storage and on the wire; never that of a dropped log
+   * @throws io.raftlog.NodeStartException when the stored log cannot be read or trusted
+   * @throws NodeClosedException when the node is closed
+   */
+  LocalLog open(String logId, String storageId, LogOptions options) {
+    changing.lock();
+    try {
+      checkOpen();
+      if (byLogId.containsKey(logId) || byStorageId.containsKey(storageId)) {
+        throw new IllegalStateException("log \"" + logId + "\" is open already");
+      }
+      LocalLog log = recover(logId, storageId, options);
+      if (isCreatedByUser(logId, storageId)) {
+        heap.add(options);
+      }
+      byStorageId.put(storageId, log);
+      byLogId.put(logId, log);
+      return log;
+    } finally {
+      changing.unlock();
+    }
+  }
+
+  /** The builder's logs have their shares of the heap from the start. The node's own need none. */
+  private static boolean isCreatedByUser(String logId, String storageId) {
+    return !logId.equals(storageId);
+  }
+
+  private LocalLog recover(String logId, String storageId, LogOptions options) {
+    Slot slot = loop.newSlot();
+    Journal journal = new Journal(slot::wakeUp);
+    ErasableLog storage = new ErasableLog(config.storage().openLog(storageId, journal));
+    ReplicaPorts ports =
+        new ReplicaPorts(
+            config.transport()::send,
+            storage,
+            callbacks,
+            task -> NodeThreads.executeOrRefuse(blockingReads, task),
+            task -> NodeThreads.executeOrRefuse(catchUpReads, task),
+            System::currentTimeMillis,
+            new SplittableRandom(),
+            slot::wakeUp,
+            config.transport()::connections,
+            heap.budget());
+    Replica replica =
+        new Replica(
+            replicaConfig(logId, storageId, options), codec, ports, journal, System.nanoTime());
+    NodeLog api =
+        new NodeLog(
+            config.id(),
+            logId,
+            options,
+            replica,
+            subscriptions.some(),
+            callbacks,
+            heap,
+            timer,
+            room.anotherLine());
+    loop.add(slot, replica);
+    return new LocalLog(api, replica, options, storage);
+  }
+
+  private ReplicaConfig replicaConfig(String logId, String storageId, LogOptions options) {
+    CoreConfig core =
+        new CoreConfig(
+            config.id(),
+            Objects.requireNonNull(incarnation),
+            List.copyOf(config.members().keySet()),
+            options.electionTimeout().toNanos(),
+            options.heartbeatInterval().toNanos(),
+            MAX_APPEND_BYTES,
+            heap.maxFollowerBytes(),
+            MAX_FOLLOWER_REQUESTS,
+            options.maxInFlightBytes(),
+            new LogSettings(options.maxProducers(), options.producerExpiry().toNanos()));
+    return new ReplicaConfig(
+        logId,
+        storageId,
+        core,
+        session,
+        options.appendTimeout().toNanos(),
+        options.maxBatchBytes(),
+        options.maxInFlightBytes(),
+        options.maxInFlightAppends(),
+        options.maxWaitingReads(),
+        options.cacheBytes(),
+        CHECKPOINT_BYTES,
+        options.retention());
+  }
+
+  /**
+   * Stops a log if it is open, and deletes its data. Its calls fail with a {@link
+   * LogFailedException} that has the cause. Blocks; idempotent.
+   *
+   * @throws io.raftlog.spi.StorageException when the data cannot be deleted
+   * @throws NodeClosedException when the node is closed
+   */
+  void drop(String storageId, LogDroppedException cause) {
+    changing.lock();
+    try {
+      checkOpen();
+      LocalLog log = byStorageId.remove(storageId);
+      if (log != null) {
+        stop(log, cause);
+      }
+      if (!config.storage().deleteLog(storageId) && erased.add(storageId)) {
+        (log == null ? openToErase(storageId) : log.storage).erase();
+      }
+    } finally {
+      changing.unlock();
+    }
+  }
+
+  private void stop(LocalLog log, LogDroppedException cause) {
+    String logId = log.api.id();
+    byLogId.remove(logId);
+    LogFailedException failure =
+        new LogFailedException(
+            RaftLogException.Fate.NOT_APPENDED, "log " + logId + ": " + cause.getMessage(), cause);
+    log.machine().ifPresent(machine -> machine.close(failure));
+    log.api.drop(failure);
+    loop.remove(log.replica, cause);
+    log.api.closed();
+    if (isCreatedByUser(logId, log.replica.config().storageId())) {
+      heap.remove(log.options);
+    }
+  }
+
+  private ErasableLog openToErase(String storageId) {
+    ErasableLog log = new ErasableLog(config.storage().openLog(storageId, new Journal(() -> {})));
+    log.storedState();
+    return log;
+  }
+
+  private void checkOpen() {
+    if (isClosed) {
+      throw new NodeClosedException("node " + config.id() + " is closed");
+    }
+  }
+
+  /** Closes the replicas and the state machines, after a change that is under way. Blocks. */
+  void close() {
+    changing.lock();
+    try {
+      isClosed = true;
+    } finally {
+      changing.unlock();
+    }
+    loop.beginClose();
+    NodeThreads.uninterruptibly(loop::awaitEnd);
+    all().forEach(log -> log.machine().ifPresent(MachineThreads::close));
+  }
+
+  /** Ends the threads that read from the storage. Blocks. */
+  void endReads() {
+    catchUpReads.shutdown();
+    blockingReads.shutdown();
+    NodeThreads.awaitEnd(catchUpReads);
+    NodeThreads.awaitEnd(blockingReads); // they use the storage, and complete futures
+  }
+}
