@@ -32,6 +32,7 @@
     <module>verification/benchmarks</module>
     <module>examples/quickstart</module>
     <module>examples/outbox</module>
+    <module>examples/web</module>
     <module>examples/shop</module>
     <module>verification/trials</module>
     <module>examples/spring-boot</module>
@@ -126,6 +127,11 @@
       <dependency>
         <groupId>io.raftlog</groupId>
         <artifactId>raftlog-outbox</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftlog</groupId>
+        <artifactId>raftlog-examples-web</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -13,4 +13,11 @@ public final class TrialException extends RuntimeException {
   public TrialException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
+
+  /** Ends the trial if a check has failed. */
+  public static void unless(boolean condition, String failure) {
+    if (!condition) {
+      throw new TrialException(failure);
+    }
+  }
 }

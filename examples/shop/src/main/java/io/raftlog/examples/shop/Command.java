@@ -1,6 +1,11 @@
 package io.raftlog.examples.shop;
 
+import static io.raftlog.examples.web.Refusal.checkId;
+import static io.raftlog.examples.web.Refusal.checkRange;
+
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.raftlog.examples.web.Refusal;
+import io.raftlog.examples.web.Reply;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "type")
 sealed interface Command {
-  Pattern ID = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
   /** No control characters, and no halves of surrogate pairs. */
   Pattern NAME = Pattern.compile("[^\\p{Cc}\\p{Cs}]{1,200}");
@@ -116,16 +120,5 @@ sealed interface Command {
     public Reply applyTo(Shop shop, long nowMillis) {
       return Reply.ok(shop.deleteOrder(order));
     }
-  }
-
-  private static void checkId(String field, @Nullable String id) {
-    Refusal.unless(id != null && ID.matcher(id).matches(), 400, field + " must match " + ID);
-  }
-
-  private static void checkRange(String field, @Nullable Long value, long min, long max) {
-    Refusal.unless(
-        value != null && value >= min && value <= max,
-        400,
-        field + " must be from " + min + " to " + max);
   }
 }

@@ -1,5 +1,6 @@
 package io.raftlog.examples.shop;
 
+import io.raftlog.examples.web.Refusal;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

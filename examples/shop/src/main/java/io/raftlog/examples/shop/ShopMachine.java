@@ -2,6 +2,8 @@ package io.raftlog.examples.shop;
 
 import io.raftlog.LogRecord;
 import io.raftlog.StateMachine;
+import io.raftlog.examples.web.Json;
+import io.raftlog.examples.web.Reply;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -15,7 +17,10 @@ public final class ShopMachine implements StateMachine {
   @Override
   public byte[] apply(LogRecord record) {
     return Json.bytes(
-        Reply.of(() -> Json.command(record.payloadBytes()).applyTo(shop, record.timestamp())));
+        Reply.of(
+            () ->
+                Json.parse(record.payloadBytes(), Command.class)
+                    .applyTo(shop, record.timestamp())));
   }
 
   @Override

@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlog.examples.web.Json;
+import io.raftlog.examples.web.Refusal;
+import io.raftlog.examples.web.Reply;
 import io.raftlog.memory.StateMachineCheck;
 import java.time.Duration;
 import java.util.List;

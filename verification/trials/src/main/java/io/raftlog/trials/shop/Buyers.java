@@ -3,6 +3,8 @@ package io.raftlog.trials.shop;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftlog.trials.TrialException;
 import io.raftlog.trials.Waiting;
+import io.raftlog.trials.service.ServiceClient;
+import io.raftlog.trials.service.ServiceCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -26,11 +28,11 @@ final class Buyers {
   final AtomicLong soldOut = new AtomicLong();
   final AtomicLong abandoned = new AtomicLong();
 
-  private final ShopClient client;
+  private final ServiceClient client;
   private final ExecutorService threads = Executors.newFixedThreadPool(COUNT);
   private volatile @Nullable Exception failure;
 
-  Buyers(ShopClient client) {
+  Buyers(ServiceClient client) {
     this.client = client;
   }
 
@@ -74,7 +76,7 @@ final class Buyers {
             .expect(201)
             .path("id")
             .asText();
-    ShopClient.Response reserved =
+    ServiceClient.Response reserved =
         client.change(
             "PUT",
             "/carts/" + cart + "/items/" + product,
@@ -103,7 +105,7 @@ final class Buyers {
   /** Lets each buyer finish the present visit. */
   void finish() throws InterruptedException {
     threads.shutdown();
-    Waiting.until("the buyers to finish", ShopTrial.LIMIT, threads::isTerminated);
+    Waiting.until("the buyers to finish", ServiceCluster.LIMIT, threads::isTerminated);
     mustSucceed();
   }
 

@@ -1,20 +1,20 @@
-package io.raftlog.examples.shop;
+package io.raftlog.examples.web;
 
 import java.util.Map;
 import java.util.function.Supplier;
 
 /** An HTTP status, and an immutable value that is sent as JSON. */
-record Reply(int status, Object body) {
-  static Reply ok(Object body) {
+public record Reply(int status, Object body) {
+  public static Reply ok(Object body) {
     return new Reply(200, body);
   }
 
-  static Reply error(int status, Throwable reason) {
+  public static Reply error(int status, Throwable reason) {
     return new Reply(status, Map.of("error", String.valueOf(reason.getMessage())));
   }
 
   /** Catches refusals only. Any other exception may have left a change half done. */
-  static Reply of(Supplier<Reply> action) {
+  public static Reply of(Supplier<Reply> action) {
     try {
       return action.get();
     } catch (Refusal refusal) {

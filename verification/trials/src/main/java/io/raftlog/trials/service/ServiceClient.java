@@ -1,4 +1,4 @@
-package io.raftlog.trials.shop;
+package io.raftlog.trials.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,14 +24,14 @@ import java.util.concurrent.atomic.AtomicLong;
  * Sends each request to a random node, and repeats it with its key until it is answered.
  * Thread-safe.
  */
-final class ShopClient {
+public final class ServiceClient {
   private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(20);
 
   /** Every fifth change is sent again although it was answered. */
   private static final int REPEAT_EVERY = 5;
 
-  record Response(int status, JsonNode body) {
-    JsonNode expect(int expected) {
+  public record Response(int status, JsonNode body) {
+    public JsonNode expect(int expected) {
       if (status != expected) {
         throw new TrialException("expected status " + expected + ", got " + this);
       }
@@ -40,10 +39,10 @@ final class ShopClient {
     }
   }
 
-  final AtomicLong changes = new AtomicLong();
-  final AtomicLong unanswered = new AtomicLong();
-  final AtomicLong repeated = new AtomicLong();
-  final Map<String, Long> answersByNode = new ConcurrentHashMap<>();
+  public final AtomicLong changes = new AtomicLong();
+  public final AtomicLong unanswered = new AtomicLong();
+  public final AtomicLong repeated = new AtomicLong();
+  public final Map<String, Long> answersByNode = new ConcurrentHashMap<>();
 
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -51,17 +50,15 @@ final class ShopClient {
   private final Collection<ChildProcess> nodes;
 
   /** Takes a live view of the nodes. */
-  ShopClient(Collection<ChildProcess> nodes) {
+  public ServiceClient(Collection<ChildProcess> nodes) {
     this.nodes = nodes;
   }
 
-  Response change(String method, String path, Map<String, ?> fields) throws InterruptedException {
+  /** Sends a change with a new key. Sends some changes twice, and compares the answers. */
+  public Response change(String method, String path, Map<String, ?> fields)
+      throws InterruptedException {
     long key = changes.incrementAndGet();
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder()
-            .header("Idempotency-Key", "key-" + key)
-            .method(
-                method, HttpRequest.BodyPublishers.ofString(json.valueToTree(fields).toString()));
+    HttpRequest.Builder request = keyed(key, method, fields);
     Response first = send(request, path);
     if (key % REPEAT_EVERY == 0) {
       Response second = send(request, path);
@@ -73,29 +70,45 @@ final class ShopClient {
     return first;
   }
 
+  /** Sends a change with a new key, and never after it was answered. */
+  public Response post(String path, Map<String, ?> fields) throws InterruptedException {
+    return send(keyed(changes.incrementAndGet(), "POST", fields), path);
+  }
+
+  private HttpRequest.Builder keyed(long key, String method, Map<String, ?> fields) {
+    return HttpRequest.newBuilder()
+        .header("Idempotency-Key", "key-" + key)
+        .method(method, HttpRequest.BodyPublishers.ofString(json.valueToTree(fields).toString()));
+  }
+
+  public JsonNode get(String path) throws InterruptedException {
+    return send(HttpRequest.newBuilder(), path).expect(200);
+  }
+
   /** Reads all pages of a list, and returns the values by id. */
-  Map<String, JsonNode> list(String path) throws InterruptedException {
-    NavigableMap<String, JsonNode> all = new TreeMap<>();
-    int before;
-    do {
-      before = all.size();
-      send(HttpRequest.newBuilder(), path + "?after=" + (all.isEmpty() ? "" : all.lastKey()))
-          .expect(200)
-          .forEach(value -> all.put(value.path("id").asText(), value));
-    } while (all.size() > before);
+  public Map<String, JsonNode> list(String path) throws InterruptedException {
+    Map<String, JsonNode> all = new TreeMap<>();
+    JsonNode page = get(path);
+    while (!page.isEmpty()) {
+      for (JsonNode value : page) {
+        TrialException.unless(
+            all.put(value.path("id").asText(), value) == null, path + " lists an id twice");
+      }
+      page = get(path + "?after=" + page.get(page.size() - 1).path("id").asText());
+    }
     return all;
   }
 
   private Response send(HttpRequest.Builder request, String path) throws InterruptedException {
     return Waiting.forValue(
-        "an answer from " + path, ShopTrial.LIMIT, () -> attempt(request, path));
+        "an answer from " + path, ServiceCluster.LIMIT, () -> attempt(request, path));
   }
 
   private Optional<Response> attempt(HttpRequest.Builder request, String path) {
     List<ChildProcess> serving =
         nodes.stream().filter(node -> node.isAlive() && node.told("port") > 0).toList();
     if (serving.isEmpty()) {
-      throw new TrialException("no node is running");
+      return Optional.empty();
     }
     ChildProcess node = serving.get(ThreadLocalRandom.current().nextInt(serving.size()));
     request.uri(URI.create("http://127.0.0.1:" + node.told("port") + path)).timeout(ATTEMPT_LIMIT);

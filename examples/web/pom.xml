@@ -1,0 +1,82 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.raftlog</groupId>
+    <artifactId>raftlog-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>raftlog-examples-web</artifactId>
+  <name>raftlog: web server of the examples</name>
+  <description>HTTP and JSON in front of a state machine. The tests of the examples cover it.</description>
+
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.raftlog</groupId>
+      <artifactId>raftlog-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+    </dependency>
+  </dependencies>
+
+  <!-- All programs that need verification/trials, which depends on this module. -->
+  <profiles>
+    <profile>
+      <id>bench</id>
+      <properties>
+        <compile.phase>compile</compile.phase>
+      </properties>
+    </profile>
+
+    <profile>
+      <id>broker</id>
+      <properties>
+        <compile.phase>compile</compile.phase>
+      </properties>
+    </profile>
+
+    <profile>
+      <id>failover</id>
+      <properties>
+        <compile.phase>compile</compile.phase>
+      </properties>
+    </profile>
+
+    <profile>
+      <id>kill9</id>
+      <properties>
+        <compile.phase>compile</compile.phase>
+      </properties>
+    </profile>
+
+    <profile>
+      <id>outbox</id>
+      <properties>
+        <compile.phase>compile</compile.phase>
+      </properties>
+    </profile>
+
+    <profile>
+      <id>shop</id>
+      <properties>
+        <compile.phase>compile</compile.phase>
+      </properties>
+    </profile>
+  </profiles>
+</project>

@@ -1,0 +1,34 @@
+package io.raftlog.examples.web;
+
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Refuses a request, before anything is changed. It becomes a {@link Reply}. */
+public final class Refusal extends RuntimeException {
+  private static final long serialVersionUID = 1;
+  private static final Pattern ID = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+
+  final int status;
+
+  public Refusal(int status, String reason) {
+    super(reason, null, false, false);
+    this.status = status;
+  }
+
+  public static void unless(boolean condition, int status, String reason) {
+    if (!condition) {
+      throw new Refusal(status, reason);
+    }
+  }
+
+  public static void checkId(String field, @Nullable String id) {
+    unless(id != null && ID.matcher(id).matches(), 400, field + " must match " + ID);
+  }
+
+  public static void checkRange(String field, @Nullable Long value, long min, long max) {
+    unless(
+        value != null && value >= min && value <= max,
+        400,
+        field + " must be from " + min + " to " + max);
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * HTTP and JSON in front of a state machine, for the examples. Start at {@link
+ * io.raftlog.examples.web.Routes}.
+ */
+@NullMarked
+package io.raftlog.examples.web;
+
+import org.jspecify.annotations.NullMarked;

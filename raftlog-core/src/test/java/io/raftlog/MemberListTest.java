@@ -1,0 +1,14 @@
+package io.raftlog;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+
+class MemberListTest {
+  @Test
+  void shouldTakeMembersFromOneSettingAndNameEachBadEntry() {
+    assertThatThrownBy(RaftLogNode.builder("n9").members("n1=a:1, n2 = a:1 ,n3,n4=,")::start)
+        .hasMessageContainingAll(
+            "members [n1, n2]", "the same address a:1", "is \"n3\"", "is \"n4=\"", "is \"\"");
+  }
+}

@@ -1,0 +1,89 @@
+package io.raftlog.trials.service;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftlog.Consistency;
+import io.raftlog.LogStatus;
+import io.raftlog.RaftLogNode;
+import io.raftlog.Replicated;
+import io.raftlog.StateMachine;
+import io.raftlog.StateStatus;
+import java.io.BufferedReader;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
+
+/**
+ * The inside of a process of a {@link ServiceCluster}: starts an example, and prints its status.
+ */
+public final class ServiceProcess {
+  private static final long STATUS_MILLIS = 50;
+
+  /** A running example, with its HTTP port. */
+  public record Started(RaftLogNode node, String logId, Replicated<?> machine, int port) {}
+
+  private ServiceProcess() {}
+
+  /**
+   * Answers each line of the standard input with the state's checksum, and ends the process with
+   * that input.
+   */
+  public static void run(Callable<Started> start) {
+    try {
+      serve(start.call());
+    } catch (Exception e) {
+      e.printStackTrace();
+      Runtime.getRuntime().halt(1);
+    }
+    Runtime.getRuntime().halt(0);
+  }
+
+  private static void serve(Started service) throws IOException {
+    tell("port", service.port());
+    var unused =
+        Executors.newSingleThreadScheduledExecutor()
+            .scheduleWithFixedDelay(
+                () -> tellStatus(service), 0, STATUS_MILLIS, TimeUnit.MILLISECONDS);
+    BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+    while (input.readLine() != null) {
+      tell(
+          "checksum",
+          service.machine().query(Consistency.LINEARIZABLE, ServiceProcess::checksum).join());
+    }
+  }
+
+  private static void tellStatus(Started service) {
+    StateStatus state = service.machine().status();
+    LogStatus log = service.node().log(service.logId()).status();
+    tell("start", log.startOffset());
+    tell("end", log.endOffset());
+    tell("snapshot", state.snapshotOffset());
+    tell("leads", log.role() == LogStatus.Role.LEADER ? log.term() : -1);
+    tell("ready", service.node().isReady() ? 1 : 0);
+    if (state.failure().isPresent() || state.difference().isPresent()) {
+      tell("faulty", 1);
+    }
+  }
+
+  private static void tell(String name, long value) {
+    System.out.println(name + " " + value);
+  }
+
+  private static long checksum(StateMachine machine) {
+    CRC32C crc = new CRC32C();
+    try {
+      machine.save(
+          new DataOutputStream(new CheckedOutputStream(OutputStream.nullOutputStream(), crc)));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return crc.getValue();
+  }
+}
