@@ -1,11 +1,14 @@
 package io.raftlog;
 
+import io.raftlog.internal.backup.BackupTarget;
 import io.raftlog.internal.backup.LogExport;
 import io.raftlog.internal.backup.LogImport;
 import io.raftlog.spi.NodeStorage;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Objects;
 
 /**
  * Describes a file that holds one log: records with their offsets and timestamps, producers,
@@ -46,7 +49,25 @@ public record LogBackup(
    * @throws IllegalStateException on a thread that must not block, such as the callback thread
    */
   public static LogBackup export(RaftLogNode node, String logId, Path file) throws IOException {
-    return node.export(logId, file);
+    return node.export(logId, BackupTarget.of(file));
+  }
+
+  /**
+   * Writes the bytes of an {@link #export} to a stream, for instance to another machine.
+   *
+   * @param node any member
+   * @param logId one of its logs
+   * @param out is flushed, but not closed. After a failure it has a part, which {@link #verify}
+   *     refuses
+   * @return what was written
+   * @throws IOException when the stream fails, or the node cannot provide the whole log
+   * @throws IllegalArgumentException when the node has no such log
+   * @throws IllegalStateException on a thread that must not block, such as the callback thread
+   */
+  public static LogBackup exportTo(RaftLogNode node, String logId, OutputStream out)
+      throws IOException {
+    return node.export(
+        logId, BackupTarget.of(Objects.requireNonNull(out, "stream must not be null")));
   }
 
   /**

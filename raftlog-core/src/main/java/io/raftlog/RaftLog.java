@@ -367,6 +367,23 @@ public interface RaftLog {
   }
 
   /**
+   * Hands this node's leadership to the most up-to-date of some members. Appends wait meanwhile,
+   * usually for one election. Any thread; never blocks.
+   *
+   * <p>The future completes at once if a candidate leads already. It fails with {@link
+   * IllegalStateException} when this node does not lead or is connected to no candidate, and with
+   * {@link NoLeaderException} when no candidate leads after four election timeouts. Calling again
+   * is always safe.
+   *
+   * @param candidates the ids of the members that may take over; none for any other member
+   * @return the new leader. A later election may choose another one
+   * @throws IllegalArgumentException when an id is malformed
+   */
+  default CompletableFuture<NodeId> transferLeadership(String... candidates) {
+    throw new UnsupportedOperationException(getClass().getName() + " cannot transfer leadership");
+  }
+
+  /**
    * The same log with methods that block: appends, {@link #producer}, reads and {@link #offsetAt}.
    * For a durable subscription, wait for the future of {@link #subscription}. Cheap; may be called
    * any number of times.

@@ -1,12 +1,12 @@
 package io.raftlog;
 
+import io.raftlog.internal.backup.BackupTarget;
 import io.raftlog.internal.node.Node;
 import io.raftlog.internal.node.NodeConfig;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.Transport;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -113,7 +113,7 @@ public final class RaftLogNode implements AutoCloseable {
     return node.replicated(log(logId).id(), factory, options);
   }
 
-  LogBackup export(String logId, Path file) throws IOException {
+  LogBackup export(String logId, BackupTarget file) throws IOException {
     return node.export(log(logId).id(), file);
   }
 

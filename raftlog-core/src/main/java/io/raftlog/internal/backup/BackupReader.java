@@ -48,7 +48,7 @@ final class BackupReader {
     }
     BackupHeader header =
         new BackupHeader(in.readUTF(), in.readLong(), in.readLong(), readBlock(in));
-    scan = new BackupScan(activity, file, header);
+    scan = new BackupScan(activity, file.toString(), header);
   }
 
   static LogBackup read(String activity, Path file, Pass pass) throws IOException {

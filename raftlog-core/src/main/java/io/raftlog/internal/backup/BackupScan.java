@@ -5,7 +5,6 @@ import io.raftlog.internal.log.Checkpoint;
 import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.log.LogReplay;
 import java.io.InterruptedIOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +23,7 @@ final class BackupScan {
   private long bytes;
   private long loggedNanos = System.nanoTime();
 
-  BackupScan(String activity, Path file, BackupHeader header) {
+  BackupScan(String activity, String file, BackupHeader header) {
     this.header = header;
     this.replay = new LogReplay(header.checkpoint());
     this.subject = "log=" + header.logId() + " file=" + file + " " + activity;

@@ -39,8 +39,8 @@ public final class LogExport {
   private LogExport() {}
 
   /** See {@link LogBackup#export}. */
-  public static LogBackup ofRunning(Holds holds, BooleanSupplier isRunning, String logId, Path file)
-      throws IOException {
+  public static LogBackup ofRunning(
+      Holds holds, BooleanSupplier isRunning, String logId, BackupTarget file) throws IOException {
     try (HeldLog log = await(holds.hold(), isRunning, logId)) {
       BackupHeader header =
           new BackupHeader(logId, log.lastIndex(), log.lastIndex(), log.checkpoint());
@@ -85,28 +85,32 @@ public final class LogExport {
           Objects.requireNonNullElse(stored.checkpoint(), ByteBuffer.allocate(0));
       BackupHeader header =
           new BackupHeader(logId, ImportState.commitIndex(stored), stored.lastIndex(), checkpoint);
-      return write(header, index -> LogEntry.read(log, index, READ_BYTES), file);
+      return write(header, index -> LogEntry.read(log, index, READ_BYTES), BackupTarget.of(file));
     } catch (StorageException | MalformedEntryException e) {
       throw failure(logId, e.getMessage() + "; use another node's storage", e);
     }
   }
 
-  private static LogBackup write(BackupHeader header, Entries entries, Path file)
+  private static LogBackup write(BackupHeader header, Entries entries, BackupTarget file)
       throws IOException {
-    try (BackupWriter writer = new BackupWriter(file)) {
-      BackupScan scan = new BackupScan("export", file, header);
-      writer.writeHeader(header);
-      while (scan.hasNext()) {
-        for (LogEntry entry : entries.from(scan.nextIndex())) {
-          scan.add(entry);
-          writer.writeBlock(entry.bytes());
-        }
+    LogBackup backup =
+        file.write(
+            (name, out) ->
+                copy(entries, new BackupScan("export", name, header), new BackupWriter(out)));
+    LOG.info("log={} exported: {}", header.logId(), backup);
+    return backup;
+  }
+
+  private static LogBackup copy(Entries entries, BackupScan scan, BackupWriter writer)
+      throws IOException {
+    writer.writeHeader(scan.header);
+    while (scan.hasNext()) {
+      for (LogEntry entry : entries.from(scan.nextIndex())) {
+        scan.add(entry);
+        writer.writeBlock(entry.bytes());
       }
-      LogBackup backup = scan.summary(writer.writeChecksum());
-      writer.publish();
-      LOG.info("log={} file={} exported: {}", header.logId(), file, backup);
-      return backup;
     }
+    return scan.summary(writer.writeChecksum());
   }
 
   private static IOException failure(String logId, String problem, @Nullable Throwable cause) {

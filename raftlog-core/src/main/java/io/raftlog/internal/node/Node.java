@@ -9,6 +9,7 @@ import io.raftlog.RaftLog;
 import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
+import io.raftlog.internal.backup.BackupTarget;
 import io.raftlog.internal.backup.LogExport;
 import io.raftlog.internal.loop.FrameRouter;
 import io.raftlog.internal.loop.NodeLoop;
@@ -21,7 +22,6 @@ import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageException;
 import io.raftlog.spi.TransportContext;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Optional;
@@ -176,7 +176,7 @@ public final class Node {
   }
 
   /** Exports a configured log on the calling thread; see {@link LogBackup#export}. */
-  public LogBackup export(String logId, Path file) throws IOException {
+  public LogBackup export(String logId, BackupTarget file) throws IOException {
     NonBlockingThread.checkMayWait();
     Replica replica = logs.require(logId).replica;
     return LogExport.ofRunning(

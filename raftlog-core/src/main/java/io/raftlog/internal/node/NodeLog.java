@@ -30,6 +30,7 @@ import io.raftlog.internal.log.ControlOutcome;
 import io.raftlog.internal.port.Callbacks;
 import io.raftlog.internal.position.Subscribed;
 import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.TransferCall;
 import io.raftlog.internal.subscription.LogPublisher;
 import io.raftlog.internal.subscription.RecordSource;
 import io.raftlog.internal.subscription.Subscriptions;
@@ -434,6 +435,11 @@ final class NodeLog implements RaftLog, ProducerLog {
   @Override
   public Retention retention() {
     return replica.trims().retention();
+  }
+
+  @Override
+  public CompletableFuture<NodeId> transferLeadership(String... candidates) {
+    return new TransferCall(replica, List.of(candidates), timer::execute, this::complete).start();
   }
 
   @Override

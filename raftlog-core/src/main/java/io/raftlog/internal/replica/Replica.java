@@ -220,6 +220,11 @@ public final class Replica {
     inbox.disconnected(peer, () -> loop.runIfRunning(() -> core.disconnected(peer, roundNanos)));
   }
 
+  /** Queues a transfer of leadership for the loop; any thread. */
+  void transferLeadership(List<NodeId> candidates) {
+    loop.execute(() -> core.transferLeadership(candidates::contains, roundNanos));
+  }
+
   /** Begins to close; leadership is handed over first. Any thread; see {@link #isClosed}. */
   public void beginClose() {
     loop.execute(() -> beginClose(roundNanos));
