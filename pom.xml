@@ -20,6 +20,7 @@
   <modules>
     <module>raftlog-bom</module>
     <module>raftlog-core</module>
+    <module>raftlog-admin</module>
     <module>raftlog-transport-netty</module>
     <module>raftlog-storage-rocksdb</module>
     <module>verification/lint</module>
@@ -70,6 +71,7 @@
     <enforce.phase>validate</enforce.phase>
 
     <!-- What we ship with. -->
+    <gson.version>2.15.0</gson.version>
     <jspecify.version>1.0.1</jspecify.version>
     <netty.version>4.2.18.Final</netty.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -80,7 +82,6 @@
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
-    <gson.version>2.15.0</gson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>5.14.4</junit.version>

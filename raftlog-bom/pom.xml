@@ -44,6 +44,11 @@
     <dependencies>
       <dependency>
         <groupId>io.raftlog</groupId>
+        <artifactId>raftlog-admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftlog</groupId>
         <artifactId>raftlog-core</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -124,7 +129,7 @@
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>3.12.0</version>
             <configuration>
-              <excludePackageNames>io.raftlog.internal:io.raftlog.internal.*</excludePackageNames>
+              <excludePackageNames>io.raftlog.internal:io.raftlog.internal.*:io.raftlog.admin.internal</excludePackageNames>
               <!-- Private fields of serializable classes would count as missing. -->
               <doclint>all,-missing</doclint>
               <failOnWarnings>true</failOnWarnings>

@@ -1,0 +1,215 @@
+package io.raftlog.admin;
+
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.raftlog.RaftLogNode;
+import io.raftlog.admin.internal.Protocol;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets operators ask one node over HTTP, with the command line or {@code curl}. Every request needs
+ * the token, which gives access to all records of all logs. Thread-safe; all threads are daemons.
+ *
+ * <pre>{@code
+ * AdminServer admin = AdminServer.builder(node).tokenFile(Path.of("/etc/orders/token")).start();
+ * }</pre>
+ */
+public final class AdminServer implements AutoCloseable {
+  /** The default address. Only processes of the same host or pod reach it. */
+  public static final String DEFAULT_ADDRESS = "127.0.0.1:" + Protocol.DEFAULT_PORT;
+
+  private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+
+  private final HttpServer http;
+  private final Workers workers;
+  private final AtomicBoolean closed = new AtomicBoolean();
+
+  private AdminServer(HttpServer http, Workers workers) {
+    this.http = http;
+    this.workers = workers;
+  }
+
+  /**
+   * Creates a builder.
+   *
+   * @param node the node to serve
+   * @return a builder, which needs a token
+   */
+  public static Builder builder(RaftLogNode node) {
+    return new Builder(Objects.requireNonNull(node, "node must not be null"));
+  }
+
+  /**
+   * The address on which the endpoint listens.
+   *
+   * @return the address, with the port that the system chose for port 0
+   */
+  public InetSocketAddress address() {
+    return http.getAddress();
+  }
+
+  /**
+   * Releases the port and ends all requests. Does not close the node. May be called more than once.
+   */
+  @Override
+  public void close() {
+    if (!closed.getAndSet(true)) {
+      workers.close(); // first: closing a TLS connection waits for a thread that is blocked on it
+      http.stop(0);
+    }
+  }
+
+  /** Collects the settings of an endpoint. Not thread-safe. */
+  public static final class Builder {
+    private final RaftLogNode node;
+    private String address = DEFAULT_ADDRESS;
+    private @Nullable String token;
+    private @Nullable SSLContext tls;
+    private boolean readOnly;
+    private Duration headerTimeout = Duration.ofSeconds(5);
+
+    private Builder(RaftLogNode node) {
+      this.node = node;
+    }
+
+    /**
+     * Sets where to listen; by default {@link #DEFAULT_ADDRESS}. An address beyond loopback needs
+     * {@link #tls}.
+     *
+     * @param hostAndPort such as {@code 0.0.0.0:7500} or {@code [::1]:7500}; port 0 takes a free
+     *     one
+     * @return this builder
+     */
+    public Builder address(String hostAndPort) {
+      address = Objects.requireNonNull(hostAndPort, "address must not be null");
+      return this;
+    }
+
+    /**
+     * Sets the secret that every request must show.
+     *
+     * @param secret 16 to 256 random ASCII characters without spaces; white space around them is
+     *     ignored
+     * @return this builder
+     * @throws IllegalArgumentException when the secret has another form
+     */
+    public Builder token(String secret) {
+      token = Protocol.checkToken(Objects.requireNonNull(secret, "token must not be null"));
+      return this;
+    }
+
+    /**
+     * Reads the {@link #token} from a file, once and now.
+     *
+     * @param file holds only the token
+     * @return this builder
+     * @throws UncheckedIOException when the file cannot be read
+     */
+    public Builder tokenFile(Path file) {
+      try {
+        return token(Protocol.readToken(file));
+      } catch (IOException e) {
+        throw new UncheckedIOException("cannot read the admin token: " + e, e);
+      }
+    }
+
+    /**
+     * Serves HTTPS instead of HTTP.
+     *
+     * @param context has a key and a certificate for the host name that operators use
+     * @return this builder
+     */
+    public Builder tls(SSLContext context) {
+      tls = Objects.requireNonNull(context, "TLS context must not be null");
+      return this;
+    }
+
+    /**
+     * Refuses all changes. Status, reads and exports still work.
+     *
+     * @param refuseChanges false by default
+     * @return this builder
+     */
+    public Builder readOnly(boolean refuseChanges) {
+      readOnly = refuseChanges;
+      return this;
+    }
+
+    /** Sets how long a caller may take to show the token; for tests. */
+    Builder headerTimeout(Duration timeout) {
+      headerTimeout = timeout;
+      return this;
+    }
+
+    /**
+     * Binds the address and serves requests.
+     *
+     * @return the running endpoint; close it before the node
+     * @throws IllegalArgumentException without a token, for a bad address, and beyond loopback
+     *     without TLS
+     * @throws UncheckedIOException when the address cannot be bound
+     */
+    public AdminServer start() {
+      String secret = token;
+      if (secret == null) {
+        throw new IllegalArgumentException("the admin endpoint needs a token or a token file");
+      }
+      HttpServer http = bind(resolve());
+      Workers workers = new Workers(node.id(), headerTimeout);
+      http.setExecutor(workers);
+      http.createContext("/", new Gate(node, secret, readOnly, workers));
+      // The server's thread is a daemon only if a daemon starts it.
+      CompletableFuture.runAsync(http::start, workers).join();
+      LOG.info(
+          "node={} admin endpoint listening address={} tls={} readOnly={}",
+          node.id(),
+          http.getAddress(),
+          tls != null,
+          readOnly);
+      return new AdminServer(http, workers);
+    }
+
+    private InetSocketAddress resolve() {
+      int colon = address.lastIndexOf(':');
+      String port = address.substring(colon + 1);
+      if (colon < 1 || !port.matches("[0-9]{1,5}")) {
+        throw new IllegalArgumentException("admin address must be HOST:PORT, is " + address);
+      }
+      var resolved = new InetSocketAddress(address.substring(0, colon), Integer.parseInt(port));
+      if (resolved.isUnresolved()) {
+        throw new IllegalArgumentException("admin address " + address + " has an unknown host");
+      }
+      if (tls == null && !resolved.getAddress().isLoopbackAddress()) {
+        throw new IllegalArgumentException(
+            "admin address " + address + " is not loopback, so it needs TLS to protect the token");
+      }
+      return resolved;
+    }
+
+    private HttpServer bind(InetSocketAddress resolved) {
+      try {
+        if (tls == null) {
+          return HttpServer.create(resolved, 0);
+        }
+        HttpsServer https = HttpsServer.create(resolved, 0);
+        https.setHttpsConfigurator(new HttpsConfigurator(tls));
+        return https;
+      } catch (IOException e) {
+        throw new UncheckedIOException(
+            "the admin endpoint cannot listen on " + address + ": " + e.getMessage(), e);
+      }
+    }
+  }
+}

@@ -1,0 +1,113 @@
+package io.raftlog.admin;
+
+import io.raftlog.AppendResult;
+import io.raftlog.BackpressureException;
+import io.raftlog.Consistency;
+import io.raftlog.NodeId;
+import io.raftlog.Producer;
+import io.raftlog.RaftLog;
+import io.raftlog.admin.internal.Appends;
+import io.raftlog.admin.internal.Problem;
+import io.raftlog.admin.internal.ProblemException;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntFunction;
+
+/**
+ * Appends the records of a request in order, up to the first failure. Thread-safe.
+ *
+ * <p>Requests without a producer share one id for each node. An id for each request would push the
+ * application's producers out of the log's bounded table.
+ */
+final class Appender {
+  private final String sharedId;
+
+  /** Held while the shared id is in use: a second registration would fence the first. */
+  private final ReentrantLock sharing = new ReentrantLock(true);
+
+  Appender(NodeId node) {
+    sharedId = "raftlog-admin-" + node;
+  }
+
+  Appends.Outcome append(RaftLog log, Appends appends, Request request) throws IOException {
+    // Without a majority this fails while it is still certain that nothing is appended.
+    request.await(log.endOffset(Consistency.LINEARIZABLE));
+    String id = appends.producer();
+    if (id != null) {
+      return send(
+          appends, request, i -> log.append(id, appends.sequence() + i, appends.message(i)));
+    }
+    lock(request);
+    try (Producer producer = request.await(log.producer(sharedId))) {
+      return send(appends, request, i -> producer.append(appends.message(i)));
+    } finally {
+      sharing.unlock();
+    }
+  }
+
+  private void lock(Request request) throws InterruptedIOException {
+    try {
+      if (!sharing.tryLock(request.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
+        throw new ProblemException(
+            Problem.Kind.UNAVAILABLE, "another append without a producer is still waiting");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the request was ended");
+    }
+  }
+
+  private static Appends.Outcome send(
+      Appends appends, Request request, IntFunction<CompletableFuture<AppendResult>> append)
+      throws IOException {
+    List<Appends.Stored> stored = new ArrayList<>();
+    int count = appends.payloads().size();
+    try {
+      while (stored.size() < count) {
+        // One at a time until a record is new. Otherwise the end of a longer, different input would
+        // be appended although its beginning reuses sequences.
+        int from = stored.size();
+        int to = from == 0 || stored.get(from - 1).duplicate() ? from + 1 : count;
+        for (CompletableFuture<AppendResult> call : start(from, to, append)) {
+          AppendResult result = request.awaitChange(call);
+          stored.add(
+              new Appends.Stored(
+                  result.offset(), result.outcome() == AppendResult.Outcome.DUPLICATE));
+        }
+      }
+      return new Appends.Outcome(stored, null);
+    } catch (RuntimeException e) {
+      return new Appends.Outcome(stored, Request.problemOf(e));
+    }
+  }
+
+  /**
+   * Starts appends until one is refused. If others are in flight, that one is left for the next
+   * round: they may have taken its room.
+   */
+  private static List<CompletableFuture<AppendResult>> start(
+      int from, int to, IntFunction<CompletableFuture<AppendResult>> append) {
+    List<CompletableFuture<AppendResult>> calls = new ArrayList<>();
+    for (int i = from; i < to; i++) {
+      CompletableFuture<AppendResult> call;
+      try {
+        call = append.apply(i);
+      } catch (IllegalArgumentException e) {
+        call = CompletableFuture.failedFuture(e);
+      }
+      if (call.isCompletedExceptionally()) {
+        if (i == from || !call.handle((result, e) -> e instanceof BackpressureException).join()) {
+          calls.add(call);
+        }
+        break;
+      }
+      calls.add(call);
+    }
+    return calls;
+  }
+}

@@ -1,0 +1,103 @@
+package io.raftlog.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import io.raftlog.NodeId;
+import io.raftlog.RaftLogNode;
+import io.raftlog.admin.internal.Problem;
+import io.raftlog.admin.internal.ProblemException;
+import java.io.IOException;
+import java.security.MessageDigest;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Admits a request, runs its operation, and answers a failure. Thread-safe. */
+final class Gate implements HttpHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+  private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** Reads, appends and exports at a time. The other threads stay free for status and repairs. */
+  private static final int MAX_DATA_REQUESTS = Workers.THREADS / 2;
+
+  private final NodeId node;
+  private final byte[] authorization;
+  private final boolean readOnly;
+  private final Workers workers;
+  private final Operations operations;
+  private final Semaphore dataRequests = new Semaphore(MAX_DATA_REQUESTS);
+  private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARNING_NANOS);
+
+  Gate(RaftLogNode node, String token, boolean readOnly, Workers workers) {
+    this.node = node.id();
+    this.authorization = ("Bearer " + token).getBytes(UTF_8);
+    this.readOnly = readOnly;
+    this.workers = workers;
+    this.operations = new Operations(node);
+  }
+
+  /**
+   * An {@link IOException} makes the server drop the connection, so a part never looks complete.
+   */
+  @Override
+  public void handle(HttpExchange exchange) throws IOException {
+    try {
+      authenticate(exchange);
+      run(new Request(exchange, workers));
+    } catch (RuntimeException e) {
+      Problem problem = Request.problemOf(e);
+      if (problem.error() == Problem.Kind.INTERNAL) {
+        LOG.error("node={} admin request failed", node, e);
+      }
+      Request.send(exchange, problem.error().httpStatus, problem);
+    }
+    exchange.close();
+  }
+
+  private void authenticate(HttpExchange exchange) {
+    String shown = exchange.getRequestHeaders().getFirst("Authorization");
+    // The time of this comparison depends only on the length of its first argument.
+    if (shown != null && MessageDigest.isEqual(shown.getBytes(UTF_8), authorization)) {
+      return;
+    }
+    long warned = warnedNanos.get();
+    long now = System.nanoTime();
+    if (now - warned >= WARNING_NANOS && warnedNanos.compareAndSet(warned, now)) {
+      LOG.warn(
+          "node={} admin request without the right token from={}",
+          node,
+          exchange.getRemoteAddress());
+    }
+    exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer");
+    exchange.getResponseHeaders().set("Connection", "close");
+    throw new ProblemException(Problem.Kind.UNAUTHORIZED, "the token is wrong or missing");
+  }
+
+  private void run(Request request) throws IOException {
+    if (readOnly && request.isChange()) {
+      request.discardBody();
+      throw new ProblemException(
+          Problem.Kind.FORBIDDEN, "the admin endpoint of node " + node + " is read-only");
+    }
+    boolean isExport = request.route().endsWith("/export");
+    if (request.isChange() || isExport) {
+      LOG.info("node={} admin request {}", node, request);
+    }
+    int permits = isExport || request.route().endsWith("/records") ? 1 : 0;
+    if (!dataRequests.tryAcquire(permits)) {
+      request.discardBody();
+      throw new ProblemException(
+          Problem.Kind.UNAVAILABLE,
+          "node " + node + " already serves " + MAX_DATA_REQUESTS + " reads, appends and exports");
+    }
+    try {
+      operations.run(request);
+    } finally {
+      dataRequests.release(permits);
+    }
+  }
+}

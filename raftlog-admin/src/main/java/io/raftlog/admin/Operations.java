@@ -1,0 +1,143 @@
+package io.raftlog.admin;
+
+import io.raftlog.Consistency;
+import io.raftlog.LogBackup;
+import io.raftlog.OffsetTrimmedException;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.admin.internal.Appends;
+import io.raftlog.admin.internal.NodeView;
+import io.raftlog.admin.internal.Problem;
+import io.raftlog.admin.internal.ProblemException;
+import io.raftlog.admin.internal.Protocol;
+import io.raftlog.admin.internal.RecordView;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Maps requests to calls of the node's public API. Thread-safe. */
+final class Operations {
+  private final RaftLogNode node;
+  private final Appender appender;
+
+  Operations(RaftLogNode node) {
+    this.node = node;
+    this.appender = new Appender(node.id());
+  }
+
+  void run(Request request) throws IOException {
+    switch (request.route()) {
+      case "GET /v1/status" -> request.answer(status(request));
+      case "GET /v1/records" -> request.answer(read(request));
+      case "POST /v1/records" -> append(request);
+      case "POST /v1/transfer" -> request.answer(transfer(request));
+      case "GET /v1/export" -> export(request);
+      default ->
+          throw new ProblemException(
+              Problem.Kind.NOT_FOUND, "no such operation: " + request.route());
+    }
+  }
+
+  private RaftLog log(Request request) {
+    String name = request.required("log");
+    return find(name)
+        .orElseThrow(
+            () ->
+                new ProblemException(
+                    Problem.Kind.NOT_FOUND, "node " + node.id() + " has no log \"" + name + "\""));
+  }
+
+  private Optional<RaftLog> find(String name) {
+    try {
+      return Optional.of(node.log(name));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  private NodeView status(Request request) {
+    Stream<RaftLog> logs =
+        request.optional("log").isPresent()
+            ? Stream.of(log(request))
+            : node.logs().stream().flatMap(name -> find(name).stream());
+    return new NodeView(
+        node.id().value(), node.isAlive(), node.isReady(), logs.map(NodeView.Log::of).toList());
+  }
+
+  private RecordView.Page read(Request request) throws IOException {
+    RaftLog log = log(request);
+    int limit = request.number("limit", 1, Protocol.MAX_RECORDS).orElse(100L).intValue();
+    if (!request.flag("local")) {
+      request.await(log.endOffset(Consistency.LINEARIZABLE));
+    }
+    ReadOptions options =
+        ReadOptions.DEFAULT
+            .withMaxRecords(limit)
+            .withWaitFor(request.flag("wait") ? request.remaining().dividedBy(2) : Duration.ZERO);
+    long from = firstOffset(log, request);
+    while (true) {
+      try {
+        ReadResult result = request.await(log.read(from, options));
+        return new RecordView.Page(
+            result.records().stream().map(RecordView::of).toList(),
+            result.nextOffset(),
+            result.startOffset(),
+            result.endOffset());
+      } catch (OffsetTrimmedException e) {
+        if (request.optional("from").isPresent()) {
+          throw e;
+        }
+        from = e.startOffset();
+      }
+    }
+  }
+
+  private static long firstOffset(RaftLog log, Request request) throws IOException {
+    if (Stream.of("from", "last", "sinceMillis")
+            .flatMap(name -> request.optional(name).stream())
+            .count()
+        > 1) {
+      throw new IllegalArgumentException("give only one of from, last and sinceMillis");
+    }
+    Optional<Long> since = request.number("sinceMillis", 0, Long.MAX_VALUE);
+    if (since.isPresent()) {
+      return request.await(log.offsetAt(Instant.ofEpochMilli(since.get())));
+    }
+    Optional<Long> last = request.number("last", 0, Long.MAX_VALUE);
+    if (last.isPresent()) {
+      return Math.max(0, request.await(log.endOffset(Consistency.LOCAL)) - last.get());
+    }
+    return request.number("from", 0, Long.MAX_VALUE).orElse(0L);
+  }
+
+  private void append(Request request) throws IOException {
+    Appends appends = request.body(Appends.class);
+    request.answer(appender.append(log(request), appends, request));
+  }
+
+  private NodeView.Leader transfer(Request request) throws IOException {
+    RaftLog log = log(request);
+    String[] candidates = request.optional("to").stream().toArray(String[]::new);
+    return new NodeView.Leader(
+        log.id(), request.awaitChange(log.transferLeadership(candidates)).value());
+  }
+
+  private void export(Request request) throws IOException {
+    RaftLog log = log(request);
+    if (!request.flag("local")) {
+      request.await(log.endOffset(Consistency.LINEARIZABLE));
+    }
+    try {
+      LogBackup.exportTo(node, log.id(), request.stream());
+    } catch (IOException e) {
+      if (request.isAnswered()) {
+        throw e;
+      }
+      throw new ProblemException(Problem.Kind.UNAVAILABLE, String.valueOf(e.getMessage()));
+    }
+  }
+}

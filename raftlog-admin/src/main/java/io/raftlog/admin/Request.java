@@ -1,0 +1,252 @@
+package io.raftlog.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import io.raftlog.BackpressureException;
+import io.raftlog.CorruptedLogException;
+import io.raftlog.LogFailedException;
+import io.raftlog.NoLeaderException;
+import io.raftlog.NodeClosedException;
+import io.raftlog.RaftLogException;
+import io.raftlog.StaleReadException;
+import io.raftlog.admin.internal.Problem;
+import io.raftlog.admin.internal.ProblemException;
+import io.raftlog.admin.internal.Protocol;
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.net.URLDecoder;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * An authenticated request: its parameters, body, deadline and answer. Owned by its worker thread.
+ */
+final class Request {
+  private static final int MAX_URI_CHARS = 2_048;
+  private static final long DEFAULT_TIMEOUT_MILLIS = 10_000;
+
+  /** How long a caller may take to send its body, or to take an answer or a part of an export. */
+  private static final Duration TRANSMISSION = Duration.ofSeconds(60);
+
+  private final HttpExchange exchange;
+  private final Workers workers;
+  private final Map<String, String> parameters = new HashMap<>();
+  private final Duration timeout;
+  private final long startNanos = System.nanoTime();
+
+  Request(HttpExchange exchange, Workers workers) {
+    this.exchange = exchange;
+    this.workers = workers;
+    if (exchange.getRequestURI().toString().length() > MAX_URI_CHARS) {
+      throw new ProblemException(
+          Problem.Kind.TOO_LARGE, "a URI has at most " + MAX_URI_CHARS + " characters");
+    }
+    if (!Set.of("GET", "POST").contains(exchange.getRequestMethod())) {
+      throw new IllegalArgumentException("the method must be GET or POST");
+    }
+    String query = Objects.requireNonNullElse(exchange.getRequestURI().getRawQuery(), "");
+    for (String pair : query.split("&", -1)) {
+      String[] parts = pair.split("=", 2);
+      parameters.put(parts[0], parts.length == 2 ? URLDecoder.decode(parts[1], UTF_8) : "");
+    }
+    timeout =
+        Duration.ofMillis(
+            number("timeoutMillis", 1, Protocol.MAX_TIMEOUT_MILLIS).orElse(DEFAULT_TIMEOUT_MILLIS));
+    workers.allow(timeout.plus(TRANSMISSION));
+  }
+
+  String route() {
+    return exchange.getRequestMethod() + " " + exchange.getRequestURI().getRawPath();
+  }
+
+  boolean isChange() {
+    return exchange.getRequestMethod().equals("POST");
+  }
+
+  Optional<String> optional(String name) {
+    return Optional.ofNullable(parameters.get(name));
+  }
+
+  String required(String name) {
+    return optional(name)
+        .orElseThrow(() -> new IllegalArgumentException("parameter " + name + " is missing"));
+  }
+
+  boolean flag(String name) {
+    String value = optional(name).orElse("false");
+    if (!value.equals("true") && !value.equals("false")) {
+      throw new IllegalArgumentException(name + " must be true or false, is " + value);
+    }
+    return value.equals("true");
+  }
+
+  /** A parameter within bounds, both inclusive. */
+  Optional<Long> number(String name, long min, long max) {
+    try {
+      Optional<Long> number = optional(name).map(Long::valueOf);
+      if (number.isEmpty() || (number.get() >= min && number.get() <= max)) {
+        return number;
+      }
+    } catch (NumberFormatException e) {
+      // refused below
+    }
+    throw new IllegalArgumentException(
+        name + " must be a number from " + min + " to " + max + ", is " + required(name));
+  }
+
+  <T> T body(Class<T> type) throws IOException {
+    byte[] bytes = readBody();
+    try {
+      String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+      return Objects.requireNonNull(Protocol.JSON.fromJson(text, type), "it is empty");
+    } catch (CharacterCodingException | RuntimeException e) {
+      throw new IllegalArgumentException(
+          "malformed body: " + Objects.requireNonNullElse(e.getCause(), e), e);
+    }
+  }
+
+  /**
+   * Call before a refusal: closing a connection with unread bytes resets it, and the answer is
+   * lost.
+   */
+  void discardBody() throws IOException {
+    var unused = readBody();
+  }
+
+  private byte[] readBody() throws IOException {
+    byte[] bytes = exchange.getRequestBody().readNBytes(Protocol.MAX_BODY_BYTES + 1);
+    if (bytes.length > Protocol.MAX_BODY_BYTES) {
+      throw new ProblemException(
+          Problem.Kind.TOO_LARGE, "a body has at most " + Protocol.MAX_BODY_BYTES + " bytes");
+    }
+    return bytes;
+  }
+
+  /** The time until the deadline; always positive. */
+  Duration remaining() {
+    return Duration.ofNanos(Math.max(1, timeout.toNanos() - (System.nanoTime() - startNanos)));
+  }
+
+  /** Waits for a call that changes no data. */
+  <T> T await(CompletableFuture<T> call) throws InterruptedIOException {
+    return await(call, Problem.Kind.UNAVAILABLE);
+  }
+
+  private <T> T await(CompletableFuture<T> call, Problem.Kind whenLate)
+      throws InterruptedIOException {
+    try {
+      return call.get(remaining().toNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause
+          ? cause
+          : new CompletionException(e.getCause());
+    } catch (TimeoutException e) {
+      throw new ProblemException(
+          whenLate,
+          "no answer from the cluster within " + timeout.toMillis() + " ms; check its status");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the request was ended");
+    }
+  }
+
+  /** Waits for a call that may still take effect after the deadline. */
+  <T> T awaitChange(CompletableFuture<T> call) throws InterruptedIOException {
+    return await(call, Problem.Kind.OUTCOME_UNKNOWN);
+  }
+
+  void answer(Object body) throws IOException {
+    send(exchange, 200, body);
+  }
+
+  boolean isAnswered() {
+    return exchange.getResponseCode() > 0;
+  }
+
+  /** An answer of any length. Until its first byte, the request can still be refused. */
+  OutputStream stream() {
+    return new OutputStream() {
+      @Override
+      public void write(int value) throws IOException {
+        write(new byte[] {(byte) value}, 0, 1);
+      }
+
+      @Override
+      public void write(byte[] bytes, int from, int length) throws IOException {
+        workers.allow(TRANSMISSION);
+        if (!isAnswered()) {
+          sendHeaders(exchange, 200, "application/octet-stream");
+        }
+        exchange.getResponseBody().write(bytes, from, length);
+      }
+    };
+  }
+
+  static void send(HttpExchange exchange, int status, Object body) throws IOException {
+    if (exchange.getRequestMethod().equals("HEAD")) {
+      exchange.sendResponseHeaders(status, -1);
+      return;
+    }
+    sendHeaders(exchange, status, "application/json");
+    Writer out = new BufferedWriter(new OutputStreamWriter(exchange.getResponseBody(), UTF_8));
+    Protocol.JSON.getAdapter(Object.class).write(Protocol.JSON.newJsonWriter(out), body);
+    out.append('\n').close();
+  }
+
+  private static void sendHeaders(HttpExchange exchange, int status, String type)
+      throws IOException {
+    exchange.getResponseHeaders().set("Content-Type", type);
+    exchange.getResponseHeaders().set("Cache-Control", "no-store");
+    exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
+    exchange.sendResponseHeaders(status, 0);
+  }
+
+  static Problem problemOf(RuntimeException e) {
+    return e instanceof ProblemException known
+        ? known.problem()
+        : new Problem(kindOf(e), Objects.requireNonNullElse(e.getMessage(), e.toString()));
+  }
+
+  private static Problem.Kind kindOf(RuntimeException e) {
+    if (e instanceof RaftLogException failed && failed.fate() == RaftLogException.Fate.UNKNOWN) {
+      return Problem.Kind.OUTCOME_UNKNOWN;
+    }
+    if (e instanceof NoLeaderException
+        || e instanceof BackpressureException
+        || e instanceof StaleReadException
+        || e instanceof NodeClosedException
+        || e instanceof LogFailedException
+        || e instanceof CorruptedLogException) {
+      return Problem.Kind.UNAVAILABLE;
+    }
+    if (e instanceof RaftLogException || e instanceof IllegalStateException) {
+      return Problem.Kind.REFUSED;
+    }
+    return e instanceof IllegalArgumentException ? Problem.Kind.BAD_REQUEST : Problem.Kind.INTERNAL;
+  }
+
+  /** For the node's log. The URI stays encoded, so it has no control characters. */
+  @Override
+  public String toString() {
+    return "uri="
+        + exchange.getRequestURI().toASCIIString()
+        + " from="
+        + exchange.getRemoteAddress();
+  }
+}

@@ -1,0 +1,98 @@
+package io.raftlog.admin;
+
+import io.raftlog.NodeId;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs requests on a bounded number of threads, each with a deadline. Thread-safe.
+ *
+ * <p>The JDK's server reads and writes on these threads without a timeout; its own limits are
+ * properties of the whole JVM. So a late thread is interrupted, which closes its connection.
+ */
+final class Workers implements Executor {
+  static final int THREADS = 16;
+
+  /** The server closes the connection of a further request. */
+  private static final int MAX_QUEUED = 64;
+
+  private final Duration headerTimeout;
+  private final ThreadPoolExecutor pool;
+  private final ScheduledThreadPoolExecutor timer;
+  private final Map<Thread, ScheduledFuture<?>> deadlines = new ConcurrentHashMap<>();
+
+  Workers(NodeId node, Duration headerTimeout) {
+    this.headerTimeout = headerTimeout;
+    ThreadFactory threads =
+        task -> {
+          Thread thread = new Thread(task, "raftlog-" + node + "-admin");
+          thread.setDaemon(true);
+          return thread;
+        };
+    pool =
+        new ThreadPoolExecutor(
+            THREADS, THREADS, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_QUEUED), threads);
+    pool.allowCoreThreadTimeOut(true);
+    timer = new ScheduledThreadPoolExecutor(1, threads, new ThreadPoolExecutor.DiscardPolicy());
+    timer.setRemoveOnCancelPolicy(true);
+  }
+
+  @Override
+  public void execute(Runnable request) {
+    pool.execute(
+        () -> {
+          try {
+            allow(headerTimeout);
+            request.run();
+          } finally {
+            cancel(deadlines.remove(Thread.currentThread()));
+          }
+        });
+  }
+
+  /** Moves the deadline of the calling thread's request to this long from now. */
+  void allow(Duration time) {
+    Thread thread = Thread.currentThread();
+    var unused =
+        deadlines.compute(
+            thread,
+            (same, previous) -> {
+              cancel(previous);
+              return timer.schedule(
+                  () -> interruptIfLate(thread), time.toNanos(), TimeUnit.NANOSECONDS);
+            });
+  }
+
+  /** Atomic with the end of a request, so that the thread's next request is not interrupted. */
+  private void interruptIfLate(Thread thread) {
+    var unused =
+        deadlines.computeIfPresent(
+            thread,
+            (same, deadline) -> {
+              if (deadline.getDelay(TimeUnit.NANOSECONDS) <= 0) {
+                thread.interrupt();
+              }
+              return deadline;
+            });
+  }
+
+  private static void cancel(@Nullable ScheduledFuture<?> deadline) {
+    if (deadline != null) {
+      deadline.cancel(false);
+    }
+  }
+
+  void close() {
+    pool.shutdownNow();
+    timer.shutdownNow();
+  }
+}

@@ -1,0 +1,44 @@
+package io.raftlog.admin.internal;
+
+import io.raftlog.Message;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records to append in order, but not atomically. All get the same key and headers. Without a
+ * producer, the node uses its own.
+ */
+public record Appends(
+    @Nullable String producer,
+    long sequence,
+    @Nullable Bytes key,
+    @Nullable List<HeaderView> headers,
+    List<Bytes> payloads) {
+  /** A record that is in the log. The offset of a very old duplicate is -1. */
+  public record Stored(long offset, boolean duplicate) {}
+
+  /** The first records, which are in the log, and what has stopped the others. */
+  public record Outcome(List<Stored> stored, @Nullable Problem problem) {}
+
+  public Appends {
+    Objects.requireNonNull(payloads, "payloads are missing");
+    if (payloads.isEmpty() || payloads.size() > Protocol.MAX_RECORDS) {
+      throw new IllegalArgumentException(
+          "an append takes 1 to " + Protocol.MAX_RECORDS + " payloads, not " + payloads.size());
+    }
+    payloads = List.copyOf(payloads);
+    headers = headers == null ? null : List.copyOf(headers);
+  }
+
+  /** The payload at an index, with the key and the headers. */
+  public Message message(int index) {
+    Message message = Message.of(payloads.get(index).decode());
+    if (headers != null) {
+      for (HeaderView header : headers) {
+        message = message.withHeader(header.name(), header.value().decode());
+      }
+    }
+    return key == null ? message : message.withKey(key.decode());
+  }
+}

@@ -1,0 +1,71 @@
+package io.raftlog.admin.internal;
+
+import io.raftlog.DiskSpace;
+import io.raftlog.LogStatus;
+import io.raftlog.NodeId;
+import io.raftlog.PeerStatus;
+import io.raftlog.RaftLog;
+import io.raftlog.SubscriptionStatus;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** The status of a node and its logs. */
+public record NodeView(String node, boolean alive, boolean ready, List<Log> logs) {
+  /** See {@link LogStatus}. */
+  public record Log(
+      String log,
+      LogStatus.Role role,
+      long term,
+      @Nullable String leader,
+      boolean ready,
+      boolean formed,
+      boolean voting,
+      boolean caughtUp,
+      long startOffset,
+      long endOffset,
+      long storageDelayMillis,
+      @Nullable String failure,
+      @Nullable String formationId,
+      @Nullable DiskSpace disk,
+      List<String> fullDisks,
+      List<Peer> peers,
+      List<SubscriptionStatus> subscriptions) {
+    public static Log of(RaftLog log) {
+      LogStatus status = log.status();
+      return new Log(
+          log.id(),
+          status.role(),
+          status.term(),
+          status.leader().map(NodeId::value).orElse(null),
+          status.isReady(),
+          status.formed(),
+          status.voting(),
+          status.caughtUp(),
+          status.startOffset(),
+          status.endOffset(),
+          status.storageDelay().toMillis(),
+          status.failure().orElse(null),
+          status.formationId().map(UUID::toString).orElse(null),
+          status.disk().orElse(null),
+          status.fullDisks().stream().map(NodeId::value).toList(),
+          status.peers().stream().map(Peer::of).toList(),
+          log.subscriptions());
+    }
+  }
+
+  /** See {@link PeerStatus}. */
+  public record Peer(
+      String node, boolean connected, @Nullable String problem, @Nullable Long behind) {
+    static Peer of(PeerStatus peer) {
+      return new Peer(
+          peer.node().value(),
+          peer.connected(),
+          peer.problem().orElse(null),
+          peer.behind().isPresent() ? peer.behind().getAsLong() : null);
+    }
+  }
+
+  /** The answer to a transfer. */
+  public record Leader(String log, String leader) {}
+}

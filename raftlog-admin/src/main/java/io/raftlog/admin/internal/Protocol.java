@@ -1,0 +1,47 @@
+package io.raftlog.admin.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+
+/** Limits and encodings on which the endpoint and the command line agree. */
+public final class Protocol {
+  public static final int DEFAULT_PORT = 7500;
+
+  /** Fits a payload of the default limit, 1 MiB, in any encoding. */
+  public static final int MAX_BODY_BYTES = 4 << 20;
+
+  /** The most records of one append or read. */
+  public static final int MAX_RECORDS = 1_000;
+
+  public static final long MAX_TIMEOUT_MILLIS = 60_000;
+  public static final Gson JSON = new GsonBuilder().disableHtmlEscaping().create();
+
+  private static final Pattern TOKEN = Pattern.compile("[!-~]{16,256}");
+  private static final int MAX_TOKEN_FILE_BYTES = 1_024;
+
+  private Protocol() {}
+
+  /** Returns the token without surrounding white space. The exception never shows the token. */
+  public static String checkToken(String token) {
+    String stripped = token.strip();
+    if (!TOKEN.matcher(stripped).matches()) {
+      throw new IllegalArgumentException(
+          "the admin token must have 16 to 256 ASCII characters without spaces;"
+              + " make one with `openssl rand -hex 32`");
+    }
+    return stripped;
+  }
+
+  public static String readToken(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return checkToken(new String(in.readNBytes(MAX_TOKEN_FILE_BYTES), UTF_8));
+    }
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * An HTTP endpoint through which operators ask a running node. Start with {@link
+ * io.raftlog.admin.AdminServer}.
+ */
+@NullMarked
+package io.raftlog.admin;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,155 @@
+package io.raftlog.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlog.LogOptions;
+import io.raftlog.RaftLogNode;
+import io.raftlog.admin.internal.Protocol;
+import io.raftlog.memory.MemoryNetwork;
+import io.raftlog.memory.MemoryStorage;
+import java.io.IOException;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class AdminServerTest {
+  private static final String TOKEN = "0123456789abcdef";
+
+  private final RaftLogNode node =
+      RaftLogNode.builder("n1")
+          .cluster("test")
+          .member("n1", "n1")
+          .transport(new MemoryNetwork().transport())
+          .storage(new MemoryStorage())
+          .log(
+              "orders",
+              LogOptions.builder()
+                  .maxPayloadBytes(100)
+                  .maxInFlightAppends(4)
+                  .electionTimeout(Duration.ofMillis(100))
+                  .heartbeatInterval(Duration.ofMillis(10))
+                  .build())
+          .start();
+  private final AdminServer server = builder().start();
+
+  @AfterEach
+  void close() {
+    server.close();
+    node.close();
+  }
+
+  @Test
+  void shouldNotStartUnprotected() {
+    assertThatThrownBy(() -> AdminServer.builder(node).address("127.0.0.1:0").start())
+        .hasMessageContaining("needs a token");
+    assertThatThrownBy(() -> builder().token("secret"))
+        .hasMessageContaining("16 to 256")
+        .hasMessageNotContaining("secret");
+    assertThatThrownBy(() -> builder().address("0.0.0.0:0").start())
+        .hasMessageContaining("needs TLS");
+    assertThatThrownBy(() -> builder().address("7500").start()).hasMessageContaining("HOST:PORT");
+  }
+
+  @Test
+  void shouldTellNothingWithoutTheToken() throws IOException {
+    for (String wrong : List.of("", TOKEN + "0", TOKEN.substring(1))) {
+      assertThat(call(server, wrong, "GET /v1/status", ""))
+          .startsWith("HTTP/1.1 401")
+          .doesNotContain("orders");
+    }
+    assertThat(get("status")).contains("\"log\":\"orders\"");
+  }
+
+  @Test
+  void shouldRefuseChangesWhenReadOnly() throws IOException {
+    try (AdminServer readOnly = builder().readOnly(true).start()) {
+      assertThat(call(readOnly, TOKEN, "POST /v1/transfer?log=orders", ""))
+          .startsWith("HTTP/1.1 403");
+      assertThat(call(readOnly, TOKEN, "GET /v1/records?log=orders", ""))
+          .startsWith("HTTP/1.1 200");
+    }
+  }
+
+  @Test
+  void shouldRefuseBadAndOversizedRequests() throws IOException {
+    for (String body : List.of("", "{", "{}", "[]", "{'payloads':[null]}", payloads(1_001))) {
+      assertThat(post(body)).as(body).startsWith("HTTP/1.1 400");
+    }
+    for (String query :
+        List.of(
+            "limit=1001", "from=-1", "from=x", "from=0&last=1", "local=1", "timeoutMillis=60001")) {
+      assertThat(get("records?log=orders&" + query)).as(query).startsWith("HTTP/1.1 400");
+    }
+    assertThat(post(" ".repeat(Protocol.MAX_BODY_BYTES + 1))).startsWith("HTTP/1.1 413");
+    assertThat(get("status?log=" + "x".repeat(2_048))).startsWith("HTTP/1.1 413");
+    assertThat(get("records?log=other")).startsWith("HTTP/1.1 404");
+  }
+
+  @Test
+  void shouldAppendMoreThanMayBeInFlight() throws IOException {
+    assertThat(post(payloads(50))).contains("\"offset\":49").doesNotContain("problem");
+  }
+
+  @Test
+  void shouldAppendNothingAfterARefusedRecord() throws IOException {
+    assertThat(post("{'payloads':[{'text':'a'},{'text':'" + "b".repeat(101) + "'},{'text':'c'}]}"))
+        .contains("maxPayloadBytes");
+    assertThat(post(payloads(1))).contains("\"offset\":1");
+    assertThat(post("{'producer':'p','payloads':[{'text':'other'},{'text':'new'}]}"))
+        .contains("REFUSED");
+    assertThat(get("records?log=orders")).contains("\"endOffset\":2");
+  }
+
+  @Test
+  void shouldBeginAtTheFirstRetainedRecordUnlessAnOffsetIsGiven() throws IOException {
+    post(payloads(3));
+    node.log("orders").trimBefore(2).join();
+    assertThat(get("records?log=orders&last=10")).contains("[{\"offset\":2,");
+    assertThat(get("records?log=orders&from=0")).contains("was trimmed");
+  }
+
+  @Test
+  void shouldCloseAStalledConnection() throws IOException {
+    try (AdminServer impatient = builder().headerTimeout(Duration.ofMillis(100)).start();
+        Socket socket = connect(impatient)) {
+      socket.getOutputStream().write("GET /v1/sta".getBytes(UTF_8));
+      assertThat(socket.getInputStream().read()).isEqualTo(-1);
+    }
+  }
+
+  private AdminServer.Builder builder() {
+    return AdminServer.builder(node).address("127.0.0.1:0").token(TOKEN);
+  }
+
+  private static String payloads(int count) {
+    return "{'producer':'p','payloads':" + Collections.nCopies(count, "{'text':'x'}") + "}";
+  }
+
+  private String get(String path) throws IOException {
+    return call(server, TOKEN, "GET /v1/" + path, "");
+  }
+
+  private String post(String body) throws IOException {
+    return call(server, TOKEN, "POST /v1/records?log=orders", body.replace('\'', '"'));
+  }
+
+  private static String call(AdminServer to, String token, String route, String body)
+      throws IOException {
+    try (Socket socket = connect(to)) {
+      String head = route + " HTTP/1.0\r\nAuthorization: Bearer " + token + "\r\nContent-Length: ";
+      socket.getOutputStream().write((head + body.length() + "\r\n\r\n" + body).getBytes(UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), UTF_8);
+    }
+  }
+
+  private static Socket connect(AdminServer to) throws IOException {
+    Socket socket = new Socket(to.address().getAddress(), to.address().getPort());
+    socket.setSoTimeout(30_000);
+    return socket;
+  }
+}
