@@ -3,6 +3,7 @@ package io.raftlog.netty;
 import io.raftlog.NodeId;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.TransportListener;
+import java.nio.ByteBuffer;
 
 /**
  * Calls the transport's listener until stopped, and logs what it throws. Any thread may call it.
@@ -23,6 +24,10 @@ final class Delivery {
 
   void disconnected(NodeId peer) {
     deliver("onDisconnected", peer, () -> listener.onDisconnected(peer));
+  }
+
+  void stranger(NodeId from, ByteBuffer note) {
+    deliver("onStranger", from, () -> listener.onStranger(from, note));
   }
 
   private void deliver(String method, NodeId peer, Runnable call) {

@@ -74,7 +74,9 @@ record HandshakeMessage(
     UNKNOWN_NODE(3),
     WRONG_TARGET(4),
     UNSUPPORTED_VERSION(5),
-    NODE_ID_IN_USE(6);
+    NODE_ID_IN_USE(6),
+    /** Sent instead of a hello, before a note. Older builds close the connection on it. */
+    NOTE(7);
 
     private final int code;
 

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.raftlog.NodeId;
 import io.raftlog.netty.HandshakeMessage.Kind;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,7 @@ final class InboundHandshake extends HandshakeHandler {
 
   @Override
   void greeted(ChannelHandlerContext ctx, HandshakeMessage hello) {
-    if (hello.kind() != Kind.HELLO) {
+    if (hello.kind() != Kind.HELLO && hello.kind() != Kind.NOTE) {
       throw new CorruptedFrameException("began with an answer");
     }
     Refusal refusal = judge(ctx, hello);
@@ -36,7 +37,7 @@ final class InboundHandshake extends HandshakeHandler {
     }
   }
 
-  /** Welcomes the dialing node and returns null, or returns the reason to refuse it. */
+  /** Serves the dialing node and returns null, or returns the fault for which it is refused. */
   private @Nullable Refusal judge(ChannelHandlerContext ctx, HandshakeMessage hello) {
     PeerIdentity self = node().identity();
     if (!hello.clusterId().equals(self.clusterId())) {
@@ -54,10 +55,28 @@ final class InboundHandshake extends HandshakeHandler {
     if (hello.from().equals(self.node())) {
       return new Refusal(Kind.UNKNOWN_NODE, "the dialing node claims to be this one");
     }
+    if (hello.kind() == Kind.NOTE) {
+      ctx.pipeline().addLast("note", new NoteReader(node(), hello.from())).remove(this);
+      return null;
+    }
     PeerLink link = node().links().get(hello.from());
-    return link == null
-        ? new Refusal(Kind.UNKNOWN_NODE, "node " + hello.from() + " is not a member here")
-        : claim(ctx, hello, link);
+    if (link == null) {
+      refuseStranger(ctx, hello.from());
+      return null;
+    }
+    return claim(ctx, hello, link);
+  }
+
+  /** Logs no warning, because every new node is a stranger until it is added. */
+  private void refuseStranger(ChannelHandlerContext ctx, NodeId stranger) {
+    String detail = "node " + stranger + " is not a member here";
+    node()
+        .log()
+        .limitedInfo(
+            "stranger|" + remoteName(ctx),
+            () -> "handshake failed " + remoteName(ctx) + " reason=UNKNOWN_NODE: " + detail);
+    node().delivery().stranger(stranger, ByteBuffer.allocate(0));
+    answer(ctx, stranger, new Refusal(Kind.UNKNOWN_NODE, detail));
   }
 
   private @Nullable Refusal claim(
@@ -92,6 +111,10 @@ final class InboundHandshake extends HandshakeHandler {
 
   private void refuse(ChannelHandlerContext ctx, NodeId dialer, Refusal refusal) {
     logRefusal(ctx, refusal.kind().name(), refusal.detail());
+    answer(ctx, dialer, refusal);
+  }
+
+  private void answer(ChannelHandlerContext ctx, NodeId dialer, Refusal refusal) {
     HandshakeMessage answer =
         HandshakeMessage.of(refusal.kind(), node().identity(), dialer, refusal.detail());
     ctx.writeAndFlush(Unpooled.wrappedBuffer(answer.encode()))

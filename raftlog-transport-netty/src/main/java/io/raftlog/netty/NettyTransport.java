@@ -11,6 +11,7 @@ import io.raftlog.spi.PeerConnection;
 import io.raftlog.spi.Transport;
 import io.raftlog.spi.TransportContext;
 import io.raftlog.spi.TransportListener;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -151,6 +152,28 @@ public final class NettyTransport implements Transport {
   public Map<NodeId, PeerConnection> connections() {
     RunningTransport current = running;
     return current == null ? Map.of() : current.connections();
+  }
+
+  /** Replaces the members, and dials the new ones at once. Always returns true. */
+  @Override
+  public boolean setMembers(Map<NodeId, String> addresses) {
+    RunningTransport current = running;
+    if (current != null) {
+      current.setMembers(addresses);
+    }
+    return true;
+  }
+
+  /**
+   * Sends the note over a connection of its own, with TLS if that is configured. Drops the note if
+   * 4 notes to that node, or 128 in all, are still in flight.
+   */
+  @Override
+  public void introduce(NodeId to, String address, ByteBuffer note) {
+    RunningTransport current = running;
+    if (current != null) {
+      current.introduce(to, address, note);
+    }
   }
 
   /**

@@ -82,6 +82,14 @@ final class NodeLogger {
     }
   }
 
+  /** Logs a line at INFO, unless the key had one within the last interval. */
+  void limitedInfo(String key, Supplier<String> text) {
+    String suffix = tryAcquire(key, 1);
+    if (suffix != null) {
+      info(text.get() + suffix);
+    }
+  }
+
   /** Logs a line at WARN, unless the key had one within the last interval. */
   void limitedWarn(String key, Supplier<String> text) {
     String suffix = tryAcquire(key, 1);

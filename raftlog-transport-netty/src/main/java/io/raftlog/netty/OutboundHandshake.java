@@ -30,7 +30,7 @@ final class OutboundHandshake extends HandshakeHandler {
   void greeted(ChannelHandlerContext ctx, HandshakeMessage answer) {
     PeerIdentity self = node().identity();
     switch (answer.kind()) {
-      case HELLO -> throw new CorruptedFrameException("answered with a hello");
+      case HELLO, NOTE -> throw new CorruptedFrameException("answered with a hello");
       case WELCOME -> {
         if (!answer.clusterId().equals(self.clusterId())
             || !answer.from().equals(peer)
@@ -49,7 +49,10 @@ final class OutboundHandshake extends HandshakeHandler {
         proceed(ctx, peer);
       }
       case WRONG_CLUSTER, UNKNOWN_NODE, WRONG_TARGET, UNSUPPORTED_VERSION, NODE_ID_IN_USE -> {
-        logRefusal(ctx, answer.kind().name(), "refused, " + NodeLogger.quoted(answer.detail()));
+        // A new node is refused until it is added.
+        if (answer.kind() != Kind.UNKNOWN_NODE || dialer.isOverdue()) {
+          logRefusal(ctx, answer.kind().name(), "refused, " + NodeLogger.quoted(answer.detail()));
+        }
         dialer.refused(inWords(answer));
         ctx.close();
       }
@@ -66,7 +69,7 @@ final class OutboundHandshake extends HandshakeHandler {
               + NodeLogger.quoted(node().identity().clusterId());
       case WRONG_TARGET -> "node " + answer.from() + " answers at its address";
       case UNKNOWN_NODE -> "it does not have this node among its members";
-      case HELLO, WELCOME, UNSUPPORTED_VERSION, NODE_ID_IN_USE ->
+      case HELLO, NOTE, WELCOME, UNSUPPORTED_VERSION, NODE_ID_IN_USE ->
           "it refused this node: " + NodeLogger.quoted(answer.detail());
     };
   }
@@ -85,7 +88,7 @@ final class OutboundHandshake extends HandshakeHandler {
 
   @Override
   void closedEarly(ChannelHandlerContext ctx) {
-    if (!node().delivery().isStopped()) {
+    if (!node().delivery().isStopped() && !dialer.isStopped()) {
       logRefusal(ctx, "closed", "the connection was closed without an answer" + guess(ctx));
     }
   }

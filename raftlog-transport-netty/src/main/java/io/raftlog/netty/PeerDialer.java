@@ -10,6 +10,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.raftlog.NodeId;
 import io.raftlog.netty.address.Address;
+import io.raftlog.netty.address.DialProblem;
 import io.raftlog.netty.address.HostResolver;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.PeerConnection;
@@ -25,8 +26,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a connection to one member and sends frames over it. Any thread may call {@link #send} and
- * {@link #stop}; all else is owned by the member's event loop, which also serves the connection.
+ * Keeps a connection to one member and sends frames over it. Any thread may call {@link #send},
+ * {@link #stop} and {@link #hangUp}; all else is owned by the member's event loop, which also
+ * serves the connection.
  *
  * <p>The dialer resolves the member's name, connects, shakes hands, and waits until the connection
  * ends. After a pause it begins again. After a failed attempt, the next address of the name is
@@ -79,6 +81,13 @@ final class PeerDialer {
   /** The channel of the current attempt while it waits for the TCP connection. */
   private @Nullable Channel connecting;
 
+  /** The channel of the latest attempt, in any phase. */
+  private @Nullable Channel latest;
+
+  /** The attempt during which the member last dialed this node. */
+  private long dialedInAttempt;
+
+  private volatile boolean onAnotherHost;
   private int failures;
   private long apartSinceNanos;
   private long introducedNanos;
@@ -120,6 +129,7 @@ final class PeerDialer {
                   @Override
                   protected void initChannel(Channel channel) {
                     channels.add(channel);
+                    latest = channel;
                     Tls tls = node.settings().tls();
                     if (tls != null) {
                       tls.dial(channel, address);
@@ -203,6 +213,35 @@ final class PeerDialer {
     sender = null;
   }
 
+  /** Stops, and closes the connection. */
+  void hangUp() {
+    stop();
+    loop.execute(
+        () -> {
+          if (latest != null) {
+            latest.close();
+          }
+        });
+  }
+
+  boolean isStopped() {
+    return stopped;
+  }
+
+  Address address() {
+    return address;
+  }
+
+  /** Whether the IP address that was dialed last is not a loopback address. */
+  boolean isOnAnotherHost() {
+    return onAnotherHost;
+  }
+
+  /** Whether the member has been out of reach for long enough to warn of it. */
+  boolean isOverdue() {
+    return System.nanoTime() - apartSinceNanos >= node.settings().timing().patience().toNanos();
+  }
+
   /**
    * Called when the peer has dialed this node, and so is running. If the last attempt to connect
    * has failed, the next one is made now. Otherwise a member that comes back after a long time
@@ -216,6 +255,7 @@ final class PeerDialer {
             seenAt = inet.getAddress();
             loop.schedule(this::dialWhereSeen, HEAD_START_MILLIS, TimeUnit.MILLISECONDS);
           }
+          dialedInAttempt = attempt;
           if (failures > 0 && stopPausing()) {
             dial();
           }
@@ -303,6 +343,7 @@ final class PeerDialer {
     }
     phase = Phase.CONNECTING;
     target = next;
+    onAnotherHost = !next.isLoopbackAddress();
     long current = attempt;
     try {
       ChannelFuture connection = bootstrap.connect(new InetSocketAddress(next, address.port()));
@@ -339,7 +380,7 @@ final class PeerDialer {
     }
     Throwable cause = error instanceof CompletionException ? error.getCause() : error;
     problem = DialProblem.describe(cause, address, next);
-    if (System.nanoTime() - apartSinceNanos >= node.settings().timing().patience().toNanos()) {
+    if (isOverdue()) {
       node.log()
           .limitedWarn(
               "dial|" + peer,
@@ -382,6 +423,11 @@ final class PeerDialer {
     sender = null;
     if (!introduced) {
       failures++;
+      if (dialedInAttempt == attempt) {
+        // The member may have added this node just after it sent its refusal.
+        dial();
+        return;
+      }
     } else {
       apartSinceNanos = System.nanoTime();
       if (apartSinceNanos - introducedNanos >= node.settings().timing().maxBackoff().toNanos()) {

@@ -26,6 +26,7 @@ final class PeerLink {
   private final AtomicInteger open = new AtomicInteger();
   private final ReentrantLock lock = new ReentrantLock();
   private @Nullable Inbound inbound;
+  private volatile boolean removed;
 
   /** Called when the member has dialed this node, with the address from which it did. */
   private volatile Consumer<SocketAddress> dialedIn = from -> {};
@@ -98,6 +99,9 @@ final class PeerLink {
       warnIfOther(older, newer);
       older.channel().close();
     }
+    if (removed) { // during the handshake
+      newer.channel().eventLoop().execute(newer.channel()::close);
+    }
     dialedIn.accept(newer.channel().remoteAddress());
     return true;
   }
@@ -136,6 +140,21 @@ final class PeerLink {
     }
   }
 
+  /** Closes the inbound connection of a node that is no longer a member, and reports no loss. */
+  void close() {
+    Inbound last;
+    lock.lock();
+    try {
+      removed = true;
+      last = inbound;
+    } finally {
+      lock.unlock();
+    }
+    if (last != null) {
+      last.channel().close();
+    }
+  }
+
   /** Counts an introduced connection until it is closed. */
   void opened(Channel channel) {
     if (open.getAndIncrement() == 0) {
@@ -145,7 +164,7 @@ final class PeerLink {
   }
 
   private void closed() {
-    if (open.decrementAndGet() == 0 && !delivery.isStopped()) {
+    if (open.decrementAndGet() == 0 && !removed && !delivery.isStopped()) {
       log.peerChange(peer, "disconnected");
       delivery.disconnected(peer);
     }

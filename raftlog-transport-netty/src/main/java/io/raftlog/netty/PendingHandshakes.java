@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class PendingHandshakes {
   /**
-   * 64: far more than the members that reconnect at once, and at most 64 small buffers. With TLS
-   * each connection also has a TLS engine, and up to 64 KiB of an incomplete record.
+   * 64: far more than the members that reconnect at once, and at most 64 buffers of a greeting or a
+   * note. With TLS each connection also has a TLS engine, and up to 64 KiB of an incomplete record.
    */
   static final int CAPACITY = 64;
 

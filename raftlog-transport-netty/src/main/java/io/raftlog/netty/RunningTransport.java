@@ -23,12 +23,15 @@ import io.raftlog.NodeStartException.Reason;
 import io.raftlog.netty.address.Address;
 import io.raftlog.netty.address.HostResolver;
 import io.raftlog.netty.address.ListenAddress;
+import io.raftlog.netty.loop.EventLoopExecutor;
+import io.raftlog.netty.loop.LoopThreads;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.PeerConnection;
 import io.raftlog.spi.TransportContext;
 import io.raftlog.spi.TransportListener;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,6 +40,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -104,6 +108,9 @@ final class RunningTransport {
    */
   private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
+  /** Lookups of host names at a time: one for each of 128 members, and for each note. */
+  private static final int MAX_LOOKUPS = 128 + NoteSender.MAX_IN_FLIGHT;
+
   private final TransportSettings settings;
   private final LocalNode node;
   private final IoBackend backend;
@@ -120,8 +127,12 @@ final class RunningTransport {
   /** All sockets, the listening one too. */
   private final ChannelGroup channels;
 
-  private final Map<NodeId, PeerDialer> dialers = new HashMap<>();
+  private final Peers peers;
+  private final NoteSender notes;
   private final AtomicBoolean closing = new AtomicBoolean();
+
+  /** Whether the node listens on loopback without a {@code bindAddress} or a warning about it. */
+  private volatile boolean loopbackOnly;
 
   private RunningTransport(TransportSettings settings, TransportContext context, LocalNode node) {
     String prefix = "raftlog-" + context.self();
@@ -143,10 +154,14 @@ final class RunningTransport {
             false);
     channels = new DefaultChannelGroup(loops.next(), true);
     resolver =
-        new HostResolver(
-            settings.lookup(),
-            HostResolver.daemons(prefix + "-dns-"),
-            context.addresses().size() - 1);
+        new HostResolver(settings.lookup(), HostResolver.daemons(prefix + "-dns-"), MAX_LOOKUPS);
+    Bootstrap dialing = dialing();
+    peers =
+        new Peers(
+            node,
+            (link, address) ->
+                new PeerDialer(node, link, address, resolver, loops.next(), dialing, channels));
+    notes = new NoteSender(node, resolver, loops.next(), dialing, channels);
   }
 
   /**
@@ -173,7 +188,7 @@ final class RunningTransport {
     try {
       transport.reserveMemory();
       transport.listen(own, addresses);
-      transport.dial(addresses);
+      transport.dial(context.addresses());
       return transport;
     } catch (Throwable e) {
       transport.release();
@@ -260,6 +275,10 @@ final class RunningTransport {
                 + " backend="
                 + backend
                 + (settings.tls() == null ? " tls=off" : " tls=on"));
+    loopbackOnly =
+        configured == null
+            && chosen.warning() == null
+            && chosen.socket().getAddress().isLoopbackAddress();
     if (chosen.warning() != null) {
       node.log().warn(chosen.warning());
     }
@@ -324,52 +343,39 @@ final class RunningTransport {
         cause);
   }
 
-  private void dial(Map<NodeId, Address> addresses) {
-    Bootstrap bootstrap =
-        new Bootstrap()
-            .channelFactory(backend.sockets())
-            .option(ChannelOption.TCP_NODELAY, true)
-            .option(ChannelOption.SO_KEEPALIVE, true)
-            .option(ChannelOption.ALLOCATOR, allocator)
-            .option(readsOption(), reads())
-            .option(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark())
-            .option(
-                ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) settings.connectTimeout().toMillis());
-    addresses.forEach(
-        (peer, address) -> {
-          PeerLink link = node.links().get(peer);
-          if (link != null) {
-            PeerDialer dialer =
-                new PeerDialer(node, link, address, resolver, loops.next(), bootstrap, channels);
-            dialers.put(peer, dialer);
-            link.whenDialedIn(dialer::peerIsThere);
-          }
-        });
-    dialers.values().forEach(PeerDialer::start);
-    loops.next().schedule(this::sayWhoIsMissing, NEWS_MILLIS, TimeUnit.MILLISECONDS);
+  private Bootstrap dialing() {
+    return new Bootstrap()
+        .channelFactory(backend.sockets())
+        .option(ChannelOption.TCP_NODELAY, true)
+        .option(ChannelOption.SO_KEEPALIVE, true)
+        .option(ChannelOption.ALLOCATOR, allocator)
+        .option(readsOption(), reads())
+        .option(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark())
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) settings.connectTimeout().toMillis());
   }
 
-  /**
-   * Logs one line with all members that are not connected yet, as when this node is started first.
-   */
-  private void sayWhoIsMissing() {
-    List<String> missing = new ArrayList<>();
-    new TreeMap<>(connections())
-        .forEach(
-            (peer, connection) -> {
-              if (!connection.connected()) {
-                missing.add(peer + connection.problem().map(why -> " (" + why + ")").orElse(""));
-              }
-            });
-    if (!missing.isEmpty()) {
-      node.log().info("waiting for other members: " + String.join(", ", missing));
+  private void dial(Map<NodeId, String> addresses) {
+    peers.set(addresses);
+    loops.next().schedule(peers::sayWhoIsMissing, NEWS_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  void setMembers(Map<NodeId, String> addresses) {
+    peers.set(addresses);
+    if (loopbackOnly) {
+      try {
+        loops.next().schedule(peers::warnOfOtherHosts, NEWS_MILLIS, TimeUnit.MILLISECONDS);
+      } catch (RejectedExecutionException closed) {
+        // A closed transport needs no warning.
+      }
     }
   }
 
+  void introduce(NodeId to, String address, ByteBuffer note) {
+    notes.send(to, address, note);
+  }
+
   Map<NodeId, PeerConnection> connections() {
-    Map<NodeId, PeerConnection> connections = new HashMap<>();
-    dialers.forEach((peer, dialer) -> connections.put(peer, dialer.connection()));
-    return Map.copyOf(connections);
+    return peers.connections();
   }
 
   @SuppressWarnings("deprecation") // Netty 4.1 has it under this name only.
@@ -389,7 +395,7 @@ final class RunningTransport {
   }
 
   void send(NodeId to, Frame frame) {
-    PeerDialer dialer = dialers.get(to);
+    PeerDialer dialer = peers.dialer(to);
     if (dialer == null) {
       node.log().debug(() -> "dropping a frame to " + to + ", which is not a peer");
       return;
@@ -404,7 +410,7 @@ final class RunningTransport {
 
   /** The peer's dialer, or null; for tests, like the two methods below. */
   @Nullable PeerDialer dialer(NodeId peer) {
-    return dialers.get(peer);
+    return peers.dialer(peer);
   }
 
   /** The direct memory that is allocated for the connections' buffers, in bytes. */
@@ -432,7 +438,7 @@ final class RunningTransport {
   private void release() {
     long deadlineNanos = System.nanoTime() + CLOSE_NANOS;
     node.delivery().stop();
-    dialers.values().forEach(PeerDialer::stop);
+    peers.stop();
     resolver.close();
     // The sockets are closed before the event loops end. Otherwise: 1. An event loop is told to end
     // while it runs tasks. 2. It ends after them, without closing its sockets, which it does only

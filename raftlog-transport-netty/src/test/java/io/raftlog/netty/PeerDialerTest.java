@@ -9,6 +9,7 @@ import io.raftlog.NodeId;
 import io.raftlog.netty.address.Address;
 import io.raftlog.netty.address.HostLookup;
 import io.raftlog.netty.address.HostResolver;
+import io.raftlog.netty.loop.LoopThreads;
 import io.raftlog.spi.TransportContext;
 import java.time.Duration;
 import java.util.Map;

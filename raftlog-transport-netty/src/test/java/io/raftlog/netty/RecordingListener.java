@@ -3,6 +3,7 @@ package io.raftlog.netty;
 import io.raftlog.NodeId;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.TransportListener;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
@@ -15,6 +16,7 @@ final class RecordingListener implements TransportListener {
 
   private final List<Received> received = new CopyOnWriteArrayList<>();
   private final List<NodeId> disconnected = new CopyOnWriteArrayList<>();
+  private final List<NodeId> strangers = new CopyOnWriteArrayList<>();
   private volatile @Nullable BiConsumer<NodeId, Frame> instead;
 
   /** Hands frames to the test from now on, and remembers none. */
@@ -43,5 +45,14 @@ final class RecordingListener implements TransportListener {
 
   List<NodeId> disconnected() {
     return disconnected;
+  }
+
+  @Override
+  public void onStranger(NodeId from, ByteBuffer note) {
+    strangers.add(from);
+  }
+
+  List<NodeId> strangers() {
+    return strangers;
   }
 }

@@ -5,7 +5,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Resolves host names on threads of its own. Any thread may call it.
  *
  * <p>Netty's default resolver calls the JDK on the event loop. A name service that takes seconds to
- * answer for one dead peer would then hold up the traffic with all others. There is at most one
- * thread per peer, only while names are being resolved, and none when addresses are IP literals.
+ * answer for one dead peer would then hold up the traffic with all others. There is one thread for
+ * each lookup in progress, and none when addresses are IP literals.
  */
 public final class HostResolver implements AutoCloseable {
   /** How long an idle thread stays, in seconds: a little longer than the longest backoff. */
@@ -35,13 +35,12 @@ public final class HostResolver implements AutoCloseable {
     this.lookup = lookup;
     threads =
         new ThreadPoolExecutor(
-            Math.max(1, maxThreads),
+            0,
             Math.max(1, maxThreads),
             THREAD_IDLE_SECONDS,
             TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
+            new SynchronousQueue<>(),
             threadFactory);
-    threads.allowCoreThreadTimeOut(true);
   }
 
   /** Creates daemon threads whose names begin with {@code prefix}. */

@@ -23,7 +23,7 @@ final class ListenAddressTest {
           "localhost", "127.0.0.1");
 
   private final HostResolver resolver =
-      new HostResolver(ListenAddressTest::lookUp, HostResolver.daemons("resolver-"), 2);
+      new HostResolver(ListenAddressTest::lookUp, HostResolver.daemons("resolver-"), 32);
 
   private static InetAddress[] lookUp(String host) throws UnknownHostException {
     String address = Character.isDigit(host.charAt(0)) ? host : HOSTS.get(host);

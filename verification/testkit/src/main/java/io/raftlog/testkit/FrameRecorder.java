@@ -4,6 +4,7 @@ import io.raftlog.NodeId;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.TransportContext;
 import io.raftlog.spi.TransportListener;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -26,15 +27,24 @@ final class FrameRecorder implements TransportListener {
     }
   }
 
+  /** A call of {@link #onStranger}. */
+  record Note(NodeId from, ByteBuffer bytes) {}
+
   private final TransportContext context;
   private final Queue<Received> received = new ConcurrentLinkedQueue<>();
   private final Set<NodeId> disconnected = ConcurrentHashMap.newKeySet();
   private final Set<String> violations = ConcurrentHashMap.newKeySet();
+  private final Set<Note> notes = ConcurrentHashMap.newKeySet();
+
+  /** All nodes that were members at some time, because a removal may take effect late. */
+  private final Set<NodeId> admitted = ConcurrentHashMap.newKeySet();
+
   private volatile Predicate<Received> keeps = frame -> true;
   private volatile boolean closed;
 
   FrameRecorder(TransportContext context) {
     this.context = context;
+    admitted.addAll(context.addresses().keySet());
   }
 
   @Override
@@ -52,11 +62,21 @@ final class FrameRecorder implements TransportListener {
     disconnected.add(peer);
   }
 
-  private void check(String method, NodeId peer) {
+  @Override
+  public void onStranger(NodeId from, ByteBuffer note) {
+    checkOpen("onStranger");
+    notes.add(new Note(from, note));
+  }
+
+  private void checkOpen(String method) {
     if (closed) {
       violations.add(method + " of " + context.self() + " was called after close had returned");
     }
-    if (peer.equals(context.self()) || !context.addresses().containsKey(peer)) {
+  }
+
+  private void check(String method, NodeId peer) {
+    checkOpen(method);
+    if (peer.equals(context.self()) || !admitted.contains(peer)) {
       violations.add(method + " of " + context.self() + " named " + peer + ", no other member");
     }
   }
@@ -97,5 +117,13 @@ final class FrameRecorder implements TransportListener {
 
   Set<String> violations() {
     return Set.copyOf(violations);
+  }
+
+  void admit(Set<NodeId> members) {
+    admitted.addAll(members);
+  }
+
+  Set<Note> notes() {
+    return Set.copyOf(notes);
   }
 }

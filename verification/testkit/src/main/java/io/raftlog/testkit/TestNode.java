@@ -4,6 +4,9 @@ import io.raftlog.NodeId;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.Transport;
 import io.raftlog.spi.TransportContext;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -47,6 +50,19 @@ final class TestNode {
     long begin = System.nanoTime();
     transport.send(to, frame);
     longestSendNanos.accumulateAndGet(System.nanoTime() - begin, Math::max);
+  }
+
+  boolean setMembers(Map<NodeId, String> members) {
+    recorder.admit(members.keySet());
+    return transport.setMembers(members);
+  }
+
+  void introduce(NodeId to, String address, ByteBuffer note) {
+    transport.introduce(to, address, note);
+  }
+
+  String address() {
+    return Objects.requireNonNull(context.addresses().get(id()));
   }
 
   Optional<Executor> frameThread() {

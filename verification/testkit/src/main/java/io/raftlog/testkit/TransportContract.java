@@ -48,7 +48,7 @@ import org.junit.jupiter.api.TestInstance;
  * the fields of your class (a simulated network, for example), and different tests do not.
  */
 @TestInstance(TestInstance.Lifecycle.PER_METHOD)
-public abstract class TransportContract extends TransportFaults {
+public abstract class TransportContract extends TransportMembers {
   /**
    * The limit for the shortest of several closes: 5 s. If every close takes longer, the transport
    * waits for an event that does not happen. A single slow close may only have lacked processor

@@ -17,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 
@@ -204,13 +205,21 @@ abstract class TransportHarness {
 
   /** Sends a frame repeatedly, because a transport may drop it, until it has arrived. */
   final void deliver(TestNode from, TestNode to, Frame frame) {
-    Resender resender = new Resender(from, to, frame);
+    repeat(
+        "a frame from " + from.id() + " arrives at " + to.id(),
+        () -> from.send(to, frame),
+        () -> to.recorder().hasReceived(from.id(), frame));
+  }
+
+  /** Sends repeatedly until the condition holds. */
+  final void repeat(String what, Runnable send, BooleanSupplier condition) {
+    Resender resender = new Resender(send);
     patient()
         .until(
-            "a frame from " + from.id() + " arrives at " + to.id(),
+            what,
             () -> {
               resender.sendIfDue();
-              return to.recorder().hasReceived(from.id(), frame);
+              return condition.getAsBoolean();
             });
   }
 
@@ -231,24 +240,20 @@ abstract class TransportHarness {
     }
   }
 
-  /** Sends a frame repeatedly, with growing pauses. */
+  /** Sends repeatedly, with growing pauses. */
   private static final class Resender {
-    private final TestNode from;
-    private final TestNode to;
-    private final Frame frame;
+    private final Runnable send;
     private long dueNanos = System.nanoTime();
     private long pauseNanos = MIN_RESEND_PAUSE.toNanos();
 
-    Resender(TestNode from, TestNode to, Frame frame) {
-      this.from = from;
-      this.to = to;
-      this.frame = frame;
+    Resender(Runnable send) {
+      this.send = send;
     }
 
     void sendIfDue() {
       long now = System.nanoTime();
       if (now - dueNanos >= 0) {
-        from.send(to, frame);
+        send.run();
         dueNanos = now + pauseNanos;
         pauseNanos = Math.min(2 * pauseNanos, MAX_RESEND_PAUSE.toNanos());
       }

@@ -1,6 +1,7 @@
 package io.raftlog.testkit;
 
 import io.raftlog.NodeId;
+import io.raftlog.NodeStartException;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.TransportContext;
 import java.io.BufferedOutputStream;
@@ -109,6 +110,10 @@ final class PlainPeer {
     }
   }
 
+  String address() {
+    return context.addresses().get(peer);
+  }
+
   /** The thread. */
   void run() {
     while (!closed) {
@@ -125,7 +130,7 @@ final class PlainPeer {
           to.flush();
           writing = false;
         }
-      } catch (IOException broken) {
+      } catch (IOException | NodeStartException broken) {
         disconnect();
         if (fault == TransportFault.GIVES_UP_BROKEN_CONNECTIONS && everConnected) {
           return;

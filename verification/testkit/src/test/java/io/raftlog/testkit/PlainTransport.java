@@ -9,12 +9,12 @@ import io.raftlog.spi.TransportContext;
 import io.raftlog.spi.TransportListener;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,8 +31,11 @@ import org.jspecify.annotations.Nullable;
  * for each connection. To test the suite with, it can be given one fault. Thread-safe.
  */
 final class PlainTransport implements Transport {
+  /** Stands for the incarnation in the hello of a connection that carries a note. */
+  private static final String NOTE = "note";
+
   private final TransportFault fault;
-  private final Map<NodeId, PlainPeer> peers = new HashMap<>();
+  private final Map<NodeId, PlainPeer> peers = new ConcurrentHashMap<>();
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
   private final Set<Socket> accepted = ConcurrentHashMap.newKeySet();
   private final Map<String, String> incarnations = new ConcurrentHashMap<>();
@@ -56,13 +59,7 @@ final class PlainTransport implements Transport {
       throw new IllegalArgumentException("nobody to talk to");
     }
     startThread(this::acceptAll, "accept");
-    for (NodeId peer : given.addresses().keySet()) {
-      if (!peer.equals(given.self()) || fault == TransportFault.SENDS_TO_ITSELF) {
-        PlainPeer to = new PlainPeer(given, peer, fault);
-        peers.put(peer, to);
-        startThread(to::run, "to-" + peer);
-      }
-    }
+    dialNewPeers(given);
     if (fault == TransportFault.CONNECTS_BEFORE_IT_HAS_STARTED) {
       peers.values().forEach(PlainPeer::awaitConnected);
     }
@@ -130,6 +127,10 @@ final class PlainTransport implements Transport {
     try (socket) {
       DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
       PlainFrames.Hello hello = PlainFrames.Hello.read(in, fault);
+      if (hello.incarnation().equals(NOTE)) {
+        reportStranger(hello, ByteBuffer.wrap(in.readNBytes(MAX_NOTE_BYTES)));
+        return;
+      }
       from = admitted(hello);
       byte[] reused = new byte[1 << 20];
       while (from != null) {
@@ -156,7 +157,8 @@ final class PlainTransport implements Transport {
     if (otherCluster && fault != TransportFault.LETS_OTHER_CLUSTERS_IN) {
       return null;
     }
-    if (!context.addresses().containsKey(from) && fault != TransportFault.LETS_STRANGERS_IN) {
+    if (!admits(from)) {
+      reportStranger(hello, ByteBuffer.allocate(0));
       return null;
     }
     String known = incarnations.putIfAbsent(hello.from(), hello.incarnation());
@@ -167,7 +169,71 @@ final class PlainTransport implements Transport {
     return hello.to().equals(context.self().value()) ? from : null;
   }
 
-  private void deliver(NodeId from, Frame frame) {
+  private boolean admits(NodeId node) {
+    return peers.containsKey(node) || fault == TransportFault.LETS_STRANGERS_IN;
+  }
+
+  private void reportStranger(PlainFrames.Hello hello, ByteBuffer note) {
+    boolean ours =
+        hello.clusterId().equals(context.clusterId()) && hello.to().equals(context.self().value());
+    if ((ours || fault == TransportFault.TAKES_NOTES_FOR_OTHERS)
+        && fault != TransportFault.REPORTS_NO_STRANGERS) {
+      listener.onStranger(new NodeId(hello.from()), note);
+    }
+  }
+
+  @Override
+  public boolean setMembers(Map<NodeId, String> addresses) {
+    peers.forEach(
+        (id, peer) -> {
+          TransportFault keeps =
+              addresses.containsKey(id)
+                  ? TransportFault.KEEPS_OLD_ADDRESSES
+                  : TransportFault.KEEPS_REMOVED_MEMBERS;
+          if (!peer.address().equals(addresses.get(id)) && fault != keeps) {
+            peers.remove(id).close();
+          }
+        });
+    dialNewPeers(
+        new TransportContext(
+            context.clusterId(), context.self(), context.incarnation(), addresses));
+    return true;
+  }
+
+  private void dialNewPeers(TransportContext given) {
+    for (NodeId peer : given.addresses().keySet()) {
+      if (!peers.containsKey(peer)
+          && (!peer.equals(given.self()) || fault == TransportFault.SENDS_TO_ITSELF)) {
+        PlainPeer to = new PlainPeer(given, peer, fault);
+        peers.put(peer, to);
+        startThread(to::run, "to-" + peer);
+      }
+    }
+  }
+
+  @Override
+  public void introduce(NodeId to, String address, ByteBuffer note) {
+    byte[] bytes = new byte[fault == TransportFault.SHORTENS_NOTES ? 1 : note.remaining()];
+    note.duplicate().get(bytes);
+    startThread(
+        () -> {
+          try (Socket socket = new Socket()) {
+            socket.connect(parse(address));
+            DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+            new PlainFrames.Hello(context.clusterId(), context.self().value(), to.value(), NOTE)
+                .write(out);
+            out.write(bytes);
+          } catch (IOException | NodeStartException e) {
+            // A note is tried once.
+          }
+        },
+        "note");
+  }
+
+  private void deliver(NodeId from, Frame frame) throws IOException {
+    if (!admits(from)) {
+      throw new IOException(from + " was removed");
+    }
     if (closed && fault != TransportFault.DOES_NOT_WAIT_FOR_ITS_THREADS) {
       return;
     }

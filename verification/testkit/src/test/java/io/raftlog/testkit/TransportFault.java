@@ -43,6 +43,11 @@ enum TransportFault {
   DOES_NOT_WAIT_FOR_ITS_THREADS("shouldCallNobodyAfterCloseInTheMiddleOfTraffic"),
   THROWS_WHEN_CLOSED_BY_TWO("shouldCloseFromSeveralThreadsAtOnce"),
   THROWS_WHEN_INTERRUPTED("shouldCloseWhenTheCallerIsInterrupted"),
+  REPORTS_NO_STRANGERS("shouldReportAStrangerAndConnectOnceItIsAdded"),
+  KEEPS_REMOVED_MEMBERS("shouldExchangeNoFramesWithARemovedMember"),
+  KEEPS_OLD_ADDRESSES("shouldFollowAMemberToAnotherAddress"),
+  SHORTENS_NOTES("shouldDeliverNotesBetweenStrangers"),
+  TAKES_NOTES_FOR_OTHERS("shouldDropNotesForAnotherClusterOrNode"),
   DELIVERS_ONE_WAY("shouldDeliverBothWays");
 
   private final String test;

@@ -1,4 +1,4 @@
-package io.raftlog.netty;
+package io.raftlog.netty.loop;
 
 import io.netty.channel.EventLoop;
 import java.util.concurrent.Executor;
@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * a scheduled task only after it has looked at its connections. So after some tasks in a row, the
  * next one is scheduled. Any thread may submit tasks; the rest is owned by the event loop.
  */
-final class EventLoopExecutor implements Executor {
+public final class EventLoopExecutor implements Executor {
   /**
    * How long tasks may run in a row: 0.2 ms, enough for several tasks of a node that is not busy.
    */
@@ -19,7 +19,7 @@ final class EventLoopExecutor implements Executor {
   private final EventLoop loop;
   private long nanosInARow;
 
-  EventLoopExecutor(EventLoop loop) {
+  public EventLoopExecutor(EventLoop loop) {
     this.loop = loop;
   }
 

@@ -1,4 +1,4 @@
-package io.raftlog.netty;
+package io.raftlog.netty.loop;
 
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.List;
@@ -11,11 +11,11 @@ import java.util.concurrent.TimeUnit;
  * The threads are daemons, so a transport does not keep the process running. Any thread may call
  * it.
  */
-final class LoopThreads implements ThreadFactory {
+public final class LoopThreads implements ThreadFactory {
   private final String prefix;
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
 
-  LoopThreads(String prefix) {
+  public LoopThreads(String prefix) {
     this.prefix = prefix;
   }
 
@@ -28,14 +28,14 @@ final class LoopThreads implements ThreadFactory {
   }
 
   /** Whether the caller is one of these threads. */
-  boolean isCurrent() {
+  public boolean isCurrent() {
     return threads.contains(Thread.currentThread());
   }
 
   /**
    * Waits until the threads have ended, or until the deadline. An interrupt is restored afterwards.
    */
-  void join(long deadlineNanos) {
+  public void join(long deadlineNanos) {
     boolean interrupted = Thread.interrupted();
     for (Thread thread : threads) {
       long left = deadlineNanos - System.nanoTime();

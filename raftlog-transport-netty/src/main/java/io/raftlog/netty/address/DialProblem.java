@@ -1,7 +1,6 @@
-package io.raftlog.netty;
+package io.raftlog.netty.address;
 
 import io.netty.channel.ConnectTimeoutException;
-import io.raftlog.netty.address.Address;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -9,7 +8,7 @@ import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
 
 /** Says why an attempt to connect failed, in words that an operator can act on. */
-final class DialProblem {
+public final class DialProblem {
   private DialProblem() {}
 
   /**
@@ -18,7 +17,8 @@ final class DialProblem {
    * @param address the member's address as it was configured
    * @param target the IP address that was dialed, or null when there was none yet
    */
-  static String describe(@Nullable Throwable cause, Address address, @Nullable InetAddress target) {
+  public static String describe(
+      @Nullable Throwable cause, Address address, @Nullable InetAddress target) {
     if (cause instanceof UnknownHostException) {
       return "host name " + address.host() + " does not resolve";
     }

@@ -1,0 +1,167 @@
+package io.raftlog.netty;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoop;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.group.ChannelGroup;
+import io.raftlog.NodeId;
+import io.raftlog.netty.HandshakeMessage.Kind;
+import io.raftlog.netty.address.Address;
+import io.raftlog.netty.address.HostResolver;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+
+/**
+ * Sends each note over a connection of its own: a greeting of kind {@code NOTE}, then the bytes
+ * that {@link NoteReader} reads. The receiver closes the connection. Failures are logged at DEBUG,
+ * because the receiver may be gone for good. Any thread may call it.
+ */
+// Netty's futures may be ignored: a failure closes the connection, and that is handled.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class NoteSender {
+  /** 128 notes in flight, of 8 MiB at most. Further notes are dropped. */
+  static final int MAX_IN_FLIGHT = 128;
+
+  /** 4 notes in flight to one node, so that a silent node leaves places for the others. */
+  static final int MAX_IN_FLIGHT_PER_NODE = 4;
+
+  private final LocalNode node;
+  private final HostResolver resolver;
+  private final EventLoop loop;
+  private final Bootstrap bootstrap;
+  private final ChannelGroup channels;
+
+  /** The receiver of each note in flight. Owned by the event loop. */
+  private final List<NodeId> inFlight = new ArrayList<>();
+
+  NoteSender(
+      LocalNode node,
+      HostResolver resolver,
+      EventLoop loop,
+      Bootstrap bootstrap,
+      ChannelGroup channels) {
+    this.node = node;
+    this.resolver = resolver;
+    this.loop = loop;
+    this.bootstrap = bootstrap;
+    this.channels = channels;
+  }
+
+  /** Sends the note or drops it; neither blocks nor throws. */
+  void send(NodeId to, String address, ByteBuffer note) {
+    if (!NoteReader.isValidLength(note.remaining())) {
+      dropped(to, "it has " + note.remaining() + " bytes");
+      return;
+    }
+    try {
+      loop.execute(new Attempt(to, Address.parse(address), note.duplicate())::start);
+    } catch (IllegalArgumentException | RejectedExecutionException e) {
+      dropped(to, e);
+    }
+  }
+
+  private void dropped(NodeId to, Object why) {
+    node.log().debug(() -> "dropping a note to " + to + ": " + why);
+  }
+
+  /** One note on its way. Owned by the event loop. */
+  private final class Attempt extends ChannelInitializer<Channel> {
+    private final NodeId to;
+    private final Address address;
+    private final ByteBuffer note;
+
+    Attempt(NodeId to, Address address, ByteBuffer note) {
+      this.to = to;
+      this.address = address;
+      this.note = note;
+    }
+
+    void start() {
+      if (inFlight.size() >= MAX_IN_FLIGHT
+          || Collections.frequency(inFlight, to) >= MAX_IN_FLIGHT_PER_NODE) {
+        dropped(to, "too many notes are in flight");
+        return;
+      }
+      inFlight.add(to);
+      try {
+        resolver
+            .resolve(address)
+            .exceptionally(unknown -> List.of())
+            .thenAcceptAsync(found -> connect(found.iterator()), loop);
+      } catch (Throwable e) {
+        giveUp(e);
+      }
+    }
+
+    /** Tries the host's IP addresses until one accepts the connection. */
+    private void connect(Iterator<InetAddress> candidates) {
+      if (!candidates.hasNext() || node.delivery().isStopped()) {
+        giveUp("cannot connect to " + address);
+        return;
+      }
+      try {
+        ChannelFuture connection =
+            bootstrap.clone(loop).handler(this).connect(candidates.next(), address.port());
+        connection.addListener(
+            done -> {
+              if (done.isSuccess()) {
+                write(connection.channel());
+              } else if (!node.delivery().isStopped()) {
+                // Without a free file descriptor this listener runs on another thread.
+                loop.execute(() -> connect(candidates));
+              }
+            });
+      } catch (Throwable e) {
+        giveUp(e);
+      }
+    }
+
+    private void giveUp(Object why) {
+      inFlight.remove(to);
+      dropped(to, why);
+    }
+
+    @Override
+    protected void initChannel(Channel channel) {
+      channels.add(channel);
+      Tls tls = node.settings().tls();
+      if (tls != null) {
+        tls.dial(channel, address);
+      }
+      channel
+          .pipeline()
+          .addLast(
+              new SimpleChannelInboundHandler<ByteBuf>() {
+                @Override
+                protected void channelRead0(ChannelHandlerContext ctx, ByteBuf refusal) {
+                  dropped(to, "it was refused");
+                  ctx.close();
+                }
+
+                @Override
+                public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+                  dropped(to, cause);
+                  ctx.close();
+                }
+              });
+    }
+
+    private void write(Channel channel) {
+      channel.closeFuture().addListener(closed -> inFlight.remove(to));
+      NoteReader.limitTime(node, channel);
+      byte[] greeting = HandshakeMessage.of(Kind.NOTE, node.identity(), to, "").encode();
+      channel.writeAndFlush(Unpooled.wrappedBuffer(greeting, NoteReader.encode(note)));
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package io.raftlog.netty;
+
+import io.raftlog.NodeId;
+import io.raftlog.netty.address.Address;
+import io.raftlog.spi.PeerConnection;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a link and a dialer for each other member while the members change. Any thread may call it.
+ */
+final class Peers {
+  private final LocalNode node;
+  private final BiFunction<PeerLink, Address, PeerDialer> newDialer;
+  private final Map<NodeId, PeerDialer> dialers = new ConcurrentHashMap<>();
+
+  /** The members without a dialer, because their addresses cannot be parsed. */
+  private final Map<NodeId, PeerConnection> badAddresses = new ConcurrentHashMap<>();
+
+  /** Held while the members change, so that no dialer starts after {@link #stop}. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  private boolean stopped;
+
+  Peers(LocalNode node, BiFunction<PeerLink, Address, PeerDialer> newDialer) {
+    this.node = node;
+    this.newDialer = newDialer;
+  }
+
+  /** Replaces the members. Ignores this node's own address. */
+  void set(Map<NodeId, String> addresses) {
+    lock.lock();
+    try {
+      if (stopped) {
+        return;
+      }
+      for (PeerLink link : List.copyOf(node.links().values())) {
+        if (!addresses.containsKey(link.peer())) {
+          node.links().remove(link.peer());
+          link.close();
+          hangUp(link.peer());
+          badAddresses.remove(link.peer());
+        }
+      }
+      addresses.forEach(this::keepOrDial);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void keepOrDial(NodeId peer, String text) {
+    if (peer.equals(node.identity().node())) {
+      return;
+    }
+    PeerLink link =
+        node.links().computeIfAbsent(peer, id -> new PeerLink(id, node.delivery(), node.log()));
+    Address address;
+    try {
+      address = Address.parse(text);
+    } catch (IllegalArgumentException e) {
+      String problem = "address " + NodeLogger.quoted(text) + " " + e.getMessage();
+      badAddresses.put(peer, PeerConnection.failed(problem));
+      hangUp(peer);
+      node.log().limitedWarn("address|" + peer, () -> "peer=" + peer + " " + problem);
+      return;
+    }
+    PeerDialer before = dialers.get(peer);
+    if (before != null && before.address().equals(address)) {
+      return;
+    }
+    if (before != null) {
+      before.hangUp();
+    }
+    PeerDialer dialer = newDialer.apply(link, address);
+    dialers.put(peer, dialer);
+    badAddresses.remove(peer);
+    link.whenDialedIn(dialer::peerIsThere);
+    dialer.start();
+  }
+
+  private void hangUp(NodeId peer) {
+    PeerDialer dialer = dialers.remove(peer);
+    if (dialer != null) {
+      dialer.hangUp();
+    }
+  }
+
+  @Nullable PeerDialer dialer(NodeId peer) {
+    return dialers.get(peer);
+  }
+
+  Map<NodeId, PeerConnection> connections() {
+    Map<NodeId, PeerConnection> connections = new HashMap<>(badAddresses);
+    dialers.forEach((peer, dialer) -> connections.put(peer, dialer.connection()));
+    return Map.copyOf(connections);
+  }
+
+  /**
+   * Logs one line with all members that are not connected yet, as when this node is started first.
+   */
+  void sayWhoIsMissing() {
+    List<String> missing = new ArrayList<>();
+    new TreeMap<>(connections())
+        .forEach(
+            (peer, connection) -> {
+              if (!connection.connected()) {
+                missing.add(peer + connection.problem().map(why -> " (" + why + ")").orElse(""));
+              }
+            });
+    if (!missing.isEmpty()) {
+      node.log().info("waiting for other members: " + String.join(", ", missing));
+    }
+  }
+
+  /** For a node that listens on loopback: warns of members that cannot dial it. */
+  void warnOfOtherHosts() {
+    dialers.forEach(
+        (peer, dialer) -> {
+          if (dialer.isOnAnotherHost()) {
+            node.log()
+                .limitedWarn(
+                    "loopback",
+                    () ->
+                        "peer="
+                            + peer
+                            + " seems to be on another host, but this node listens on loopback;"
+                            + " restart it with a bindAddress such as 0.0.0.0:<port>");
+          }
+        });
+  }
+
+  /** Stops all dialers for good. The caller closes the sockets. */
+  void stop() {
+    lock.lock();
+    try {
+      stopped = true;
+      dialers.values().forEach(PeerDialer::stop);
+    } finally {
+      lock.unlock();
+    }
+  }
+}
