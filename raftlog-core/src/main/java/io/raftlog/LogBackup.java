@@ -86,7 +86,7 @@ public record LogBackup(
   public static LogBackup exportStopped(
       NodeStorage storage, String clusterId, String nodeId, String logId, Path file)
       throws IOException {
-    RaftLogNode.Builder.checkNames(clusterId, logId);
+    Names.check(clusterId, logId);
     storage.open(clusterId, new NodeId(nodeId));
     try (storage) {
       return LogExport.ofStopped(storage, logId, file);
@@ -123,7 +123,7 @@ public record LogBackup(
   public static LogBackup importInto(
       NodeStorage storage, String clusterId, String nodeId, Path file) throws IOException {
     NodeId node = new NodeId(nodeId);
-    RaftLogNode.Builder.checkNames(clusterId, verify(file).logId());
+    Names.check(clusterId, verify(file).logId());
     storage.open(clusterId, node);
     try (storage) {
       return LogImport.into(storage, file);

@@ -6,7 +6,6 @@ import io.raftlog.internal.node.NodeConfig;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.Transport;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,14 +13,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs this process's member of a cluster, with a replica of each configured log. Thread-safe.
- * Several nodes in one JVM are independent of each other.
+ * Runs this process's member of a cluster, with a replica of each log. Thread-safe. Several nodes
+ * in one JVM are independent of each other.
  *
  * <pre>{@code
  * RaftLogNode node = RaftLogNode.builder("n1")
@@ -54,9 +53,10 @@ public final class RaftLogNode implements AutoCloseable {
   /**
    * Returns one of this node's logs. Does not block.
    *
-   * @param logId the log's name, as passed to the builder
+   * @param logId the log's name, as passed to the builder or to {@link #createLog}
    * @return the log
-   * @throws IllegalArgumentException when no such log was configured
+   * @throws IllegalArgumentException when this node has no such log; {@code createLog} waits for
+   *     one that was just created elsewhere
    */
   public RaftLog log(String logId) {
     RaftLog log = node.log(Objects.requireNonNull(logId, "log id must not be null"));
@@ -65,6 +65,55 @@ public final class RaftLogNode implements AutoCloseable {
           "log \"" + logId + "\" is not configured on node " + node.id());
     }
     return log;
+  }
+
+  /**
+   * Creates or finds a log with default options; see {@link #createLog(String, LogOptions)}.
+   *
+   * @param logId the log's name
+   * @return the log
+   */
+  public CompletableFuture<RaftLog> createLog(String logId) {
+    return createLog(logId, LogOptions.DEFAULT);
+  }
+
+  /**
+   * Creates a log on all members, or finds it: calls with one name get the same log, on any node. A
+   * majority must be up; the other members get the log when they are back.
+   *
+   * <p>The future fails as an append does; calling again is safe. It fails with {@link
+   * IllegalStateException} when there are 4,096 created logs, or a member runs an older version.
+   *
+   * @param logId 1 to 64 letters, digits, dots, underscores and hyphens
+   * @param options the same on all members; a log that exists keeps its own
+   * @return the log, when it takes appends on this node
+   * @throws IllegalArgumentException when the id is malformed, or begins with {@code _raftlog.}
+   */
+  public CompletableFuture<RaftLog> createLog(String logId, LogOptions options) {
+    return node.createLog(
+        Names.logId(logId), Objects.requireNonNull(options, "options must not be null"));
+  }
+
+  /**
+   * Deletes a created log and its records on all members, if there is one. Its calls and
+   * subscriptions fail with {@link LogFailedException}. A later log of this name is a new one. The
+   * future fails as that of {@link #createLog(String, LogOptions)} does.
+   *
+   * @param logId the log's name
+   * @return completes when a majority has stored the deletion, and the log is gone on this node
+   * @throws IllegalArgumentException when the id is malformed, or the builder names the log
+   */
+  public CompletableFuture<Void> deleteLog(String logId) {
+    return node.deleteLog(Names.logId(logId));
+  }
+
+  /**
+   * The members of this node's cluster.
+   *
+   * @return adds and removes members, and reports their state
+   */
+  public Members members() {
+    return node.members();
   }
 
   /**
@@ -103,7 +152,7 @@ public final class RaftLogNode implements AutoCloseable {
    * @param options snapshots, request ids and comparisons
    * @param <S> the application's state machine
    * @return the running machine
-   * @throws IllegalArgumentException when no such log was configured
+   * @throws IllegalArgumentException when this node has no such log
    * @throws IllegalStateException when this node has a machine on that log that is not closed
    */
   public <S extends StateMachine> Replicated<S> replicated(
@@ -129,8 +178,8 @@ public final class RaftLogNode implements AutoCloseable {
   /**
    * Whether the node works without a restart of its process: each log works, or waits for something
    * that needs no restart, such as other nodes, a leader or a hanging disk. False only when the
-   * replica of a log has stopped for good ({@link LogStatus#failure}) or the node is closed. Does
-   * not block; any thread.
+   * replica of a log has stopped for good ({@link LogStatus#failure}) or the node is closed or
+   * removed. Does not block; any thread.
    *
    * <p>Use this method for a Kubernetes <b>liveness</b> probe: Kubernetes restarts a container
    * whose probe keeps failing. Do not use {@link #isReady} there: while a majority is missing, it
@@ -139,14 +188,14 @@ public final class RaftLogNode implements AutoCloseable {
    * @return whether the node is alive
    */
   public boolean isAlive() {
-    return node.statuses().allMatch(LogStatus::isAlive);
+    return node.isAlive();
   }
 
   /**
    * Whether this node can serve its logs now: they are formed, and for each this node knows the
-   * leader, votes, has caught up with what it knows to be committed, and has a storage that is not
-   * stuck. Its state machines have neither stopped nor are they restoring. The result may change at
-   * any time, for instance during an election. Does not block; any thread.
+   * leader, votes unless it is a learner, has caught up with what it knows to be committed, and has
+   * a storage that is not stuck. Its state machines have neither stopped nor are they restoring.
+   * The result may change at any time, for instance during an election. Does not block; any thread.
    *
    * <p>Use this method for a Kubernetes <b>readiness</b> probe: a pod whose probe fails gets no
    * traffic, and a rolling update waits for the probe before it stops the next pod.
@@ -163,14 +212,7 @@ public final class RaftLogNode implements AutoCloseable {
    * @return whether the node is ready
    */
   public boolean isReady() {
-    List<LogStatus> statuses = node.statuses().toList();
-    return statuses.stream().anyMatch(LogStatus::formed)
-        && node.areMachinesReady()
-        && statuses.stream().allMatch(status -> status.isReady() || isBeingAdded(status));
-  }
-
-  private static boolean isBeingAdded(LogStatus status) {
-    return !status.formed() && status.isAlive();
+    return node.isReady();
   }
 
   /**
@@ -215,8 +257,6 @@ public final class RaftLogNode implements AutoCloseable {
    * thread-safe.
    */
   public static final class Builder {
-    private static final Pattern LOG_ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
-    private static final int MAX_CLUSTER_ID_LENGTH = 64;
 
     private final List<String> faults = new ArrayList<>();
     private final String nodeId;
@@ -243,8 +283,10 @@ public final class RaftLogNode implements AutoCloseable {
     }
 
     /**
-     * Adds a member of the cluster; this node must be one of them. All nodes must be given the same
-     * members. A member's address may differ from node to node and from start to start.
+     * Adds a member of the cluster; this node must be one of them. The nodes that form a cluster
+     * must be given the same members. After the first change by {@link Members}, the list only says
+     * where to find the cluster. A member's address may differ from node to node and from start to
+     * start.
      *
      * @param memberId the member's node id
      * @param address where the transport reaches the member; for Netty host and port
@@ -370,12 +412,12 @@ public final class RaftLogNode implements AutoCloseable {
 
     private NodeConfig check() {
       List<String> found = new ArrayList<>(faults);
-      NodeId id = nodeId(nodeId, found);
+      NodeId id = Names.nodeId(nodeId, found);
       Map<NodeId, String> checkedMembers = new TreeMap<>();
       Map<String, String> idByAddress = new TreeMap<>();
       members.forEach(
           (memberId, address) -> {
-            NodeId member = nodeId(memberId, found);
+            NodeId member = Names.nodeId(memberId, found);
             if (member != null) {
               checkedMembers.put(member, address);
             }
@@ -397,10 +439,8 @@ public final class RaftLogNode implements AutoCloseable {
                 + " are possible; three or five are usual");
       }
       String cluster = clusterId == null ? "" : clusterId;
-      findBadNames(cluster, logs.keySet(), found);
-      if (logs.isEmpty()) {
-        found.add("log(...) must name at least one log");
-      }
+      Names.findBad(cluster, logs.keySet(), found);
+
       Transport givenTransport = transport;
       if (givenTransport == null) {
         found.add("transport(...) is missing");
@@ -414,41 +454,6 @@ public final class RaftLogNode implements AutoCloseable {
       }
       return new NodeConfig(
           id, cluster, checkedMembers, givenTransport, givenStorage, logs, callbacks);
-    }
-
-    /** Checks names that reach a storage without a builder. */
-    static void checkNames(String cluster, String logId) {
-      List<String> found = new ArrayList<>();
-      findBadNames(cluster, List.of(logId), found);
-      if (!found.isEmpty()) {
-        throw new IllegalArgumentException(String.join("; ", found));
-      }
-    }
-
-    private static void findBadNames(String cluster, Iterable<String> logIds, List<String> found) {
-      for (String logId : logIds) {
-        if (!LOG_ID.matcher(logId).matches()) {
-          found.add(
-              "log id must be 1 to 64 letters, digits, '.', '_' or '-', but is \"" + logId + "\"");
-        }
-      }
-      if (cluster.isBlank()
-          || cluster.length() > MAX_CLUSTER_ID_LENGTH
-          || !StandardCharsets.UTF_8.newEncoder().canEncode(cluster)) {
-        found.add(
-            "cluster(...) must name the cluster with 1 to 64 Unicode characters, is \""
-                + cluster
-                + "\"");
-      }
-    }
-
-    private static @Nullable NodeId nodeId(String value, List<String> faults) {
-      try {
-        return new NodeId(value);
-      } catch (IllegalArgumentException e) {
-        faults.add(String.valueOf(e.getMessage()));
-        return null;
-      }
     }
   }
 }

@@ -51,6 +51,8 @@ class ArchitectureTest {
   private static final String INTERNAL = API + ".internal.";
   private static final String APPEND = INTERNAL + "append";
   private static final String BACKUP = INTERNAL + "backup";
+  private static final String CATALOG = INTERNAL + "catalog";
+  private static final String CLUSTER = INTERNAL + "cluster";
   private static final String CORE = INTERNAL + "core";
   private static final String CORE_STATE = CORE + ".state";
   private static final String ENTRY = INTERNAL + "entry";
@@ -114,8 +116,10 @@ class ArchitectureTest {
               Set.of(API, SPI, ENTRY, MESSAGE, POSITION, CORE_STATE, CORE, PORT, LOG, APPEND)),
           Map.entry(
               MACHINE, Set.of(API, ENTRY, POSITION, CORE_STATE, PORT, LOG, APPEND, READ, REPLICA)),
-          Map.entry(BACKUP, Set.of(API, SPI, ENTRY, LOG, TRIM)),
+          Map.entry(BACKUP, Set.of(API, SPI, ENTRY, PORT, LOG, TRIM)),
           Map.entry(LOOP, Set.of(API, SPI, ENTRY, MESSAGE, WIRE, PORT, REPLICA)),
+          Map.entry(CATALOG, Set.of(API, SPI, ENTRY, CORE_STATE, PORT, LOG)),
+          Map.entry(CLUSTER, Set.of(API, SPI, ENTRY, CORE_STATE, PORT, REPLICA, LOOP, CATALOG)),
           Map.entry(SUBSCRIPTION, Set.of(API)),
           Map.entry(
               NODE,
@@ -135,6 +139,8 @@ class ArchitectureTest {
                   REPLICA,
                   LOOP,
                   BACKUP,
+                  CATALOG,
+                  CLUSTER,
                   MACHINE,
                   SUBSCRIPTION)));
 
@@ -152,7 +158,8 @@ class ArchitectureTest {
     READ,
     TRIM,
     REPLICA,
-    MACHINE
+    MACHINE,
+    CATALOG
   };
 
   private static final Set<String> NOT_DETERMINISTIC =

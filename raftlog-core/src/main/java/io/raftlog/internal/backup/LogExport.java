@@ -5,6 +5,7 @@ import io.raftlog.internal.entry.MalformedEntryException;
 import io.raftlog.internal.log.ImportState;
 import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.log.ShiftedStorage;
+import io.raftlog.internal.port.WriteWaiter;
 import io.raftlog.internal.trim.HeldLog;
 import io.raftlog.internal.trim.Holds;
 import io.raftlog.spi.LogStorage;
@@ -74,7 +75,7 @@ public final class LogExport {
   public static LogBackup ofStopped(NodeStorage storage, String logId, Path file)
       throws IOException {
     try {
-      LogStorage log = new ShiftedStorage(storage.openLog(logId, new WriteWaiter()));
+      LogStorage log = new ShiftedStorage(storage.openLog(logId, new WriteWaiter("export again")));
       StoredState stored = log.storedState();
       ImportState.checkComplete(logId, stored);
       if (stored.lastIndex() == 0) {

@@ -8,6 +8,7 @@ import io.raftlog.internal.log.Checkpoint;
 import io.raftlog.internal.log.ImportState;
 import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.log.ShiftedStorage;
+import io.raftlog.internal.port.WriteWaiter;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageException;
@@ -32,7 +33,7 @@ public final class LogImport {
   /** The entries of one write. One write is in progress while the next is read. */
   private static final int WRITE_BYTES = 4 << 20;
 
-  private final WriteWaiter waiter = new WriteWaiter();
+  private final WriteWaiter waiter = new WriteWaiter("import the file again");
   private final BackupReader reader;
   private final BackupScan scan;
   private final LogStorage storage;

@@ -22,6 +22,7 @@ import io.raftlog.internal.message.VoteRequest;
 import io.raftlog.internal.message.VoteResponse;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -333,6 +334,23 @@ public final class RaftCore {
     if (plan.version() >= state.plan.version()) {
       state.plan = plan;
     }
+  }
+
+  /**
+   * Begins an empty log with an entry that all its replicas make alike, so that a majority can
+   * elect the first leader. No replica leads in that entry's term.
+   *
+   * @return false if the log was formed before
+   */
+  public boolean found(UUID formation, Extent first) {
+    if (hardState().isFormed() || nextIndex() > 1) {
+      return false;
+    }
+    HardState old = hardState();
+    state.setHardState(
+        (old.term() < first.term() ? old.inTerm(first.term()) : old).formedAs(formation));
+    state.log.append(first, 0);
+    return true;
   }
 
   /** See {@link AppendRequest#isPlanned}. */

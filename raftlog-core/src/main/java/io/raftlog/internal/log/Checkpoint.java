@@ -121,7 +121,8 @@ public record Checkpoint(
     }
   }
 
-  static int crc(ByteBuffer checkpoint) {
+  /** The checksum of everything after the first four bytes. */
+  public static int crc(ByteBuffer checkpoint) {
     CRC32C crc = new CRC32C();
     crc.update(checkpoint.duplicate().position(4));
     return (int) crc.getValue();

@@ -125,6 +125,14 @@ public final class EntryTail {
     return seal(membership == null ? EntryKind.NO_OP : EntryKind.MEMBERSHIP, entry, index, term);
   }
 
+  /** Makes the first entry of a founded log. It has no time, so it is equal on all nodes. */
+  public static LogEntry founding(Membership founders) {
+    ByteBuffer entry = ByteBuffer.allocate(EntryLayout.HEADER_BYTES + founders.encodedBytes());
+    founders.encode(entry.duplicate().position(EntryLayout.HEADER_BYTES));
+    return LogEntry.seal(
+        new EntryHeader(EntryKind.MEMBERSHIP, entry.limit(), 0, 1, 1, 0, 0, 0), entry);
+  }
+
   /** Makes a trim entry. */
   public LogEntry trim(TrimState state, long index, long term) {
     ByteBuffer entry = ByteBuffer.allocate(EntryLayout.HEADER_BYTES + TrimState.BYTES);

@@ -58,20 +58,24 @@ public record Recovery(
       }
       checkMembers(config, recovery.core().memberships());
       return recovery;
-    } catch (MalformedEntryException e) {
-      throw contradiction(logId, e);
-    } catch (StorageException e) {
-      throw e.isCorruption()
-          ? contradiction(logId, e)
-          : new NodeStartException(
-              NodeStartException.Reason.DIRECTORY_UNUSABLE,
-              "log "
-                  + logId
-                  + ": the stored data cannot be read: "
-                  + e.getMessage()
-                  + ". Nothing was changed. Check the disk, and start the node again",
-              e);
+    } catch (MalformedEntryException | StorageException e) {
+      throw startFailure(logId, e);
     }
+  }
+
+  /** The failure of a start whose stored data is damaged, or cannot be read. */
+  public static NodeStartException startFailure(String logId, RuntimeException cause) {
+    if (cause instanceof StorageException ofStorage && !ofStorage.isCorruption()) {
+      return new NodeStartException(
+          NodeStartException.Reason.DIRECTORY_UNUSABLE,
+          "log "
+              + logId
+              + ": the stored data cannot be read: "
+              + cause.getMessage()
+              + ". Nothing was changed. Check the disk, and start the node again",
+          cause);
+    }
+    return contradiction(logId, cause);
   }
 
   /**

@@ -3,8 +3,14 @@ package io.raftlog.internal.node;
 import io.raftlog.LogFailedException;
 import io.raftlog.LogOptions;
 import io.raftlog.NodeClosedException;
+import io.raftlog.RaftLog;
 import io.raftlog.RaftLogException;
+import io.raftlog.Replicated;
+import io.raftlog.StateMachine;
+import io.raftlog.StateOptions;
+import io.raftlog.internal.cluster.LogHost;
 import io.raftlog.internal.core.state.CoreConfig;
+import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.entry.LogSettings;
 import io.raftlog.internal.log.ErasableLog;
 import io.raftlog.internal.log.Journal;
@@ -20,9 +26,9 @@ import io.raftlog.internal.wire.WireCodec;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -30,13 +36,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Opens and drops the logs of a node, without asking other nodes. Any thread: lookups never block,
  * and changes run one at a time.
  */
-final class LocalLogs {
+final class LocalLogs implements LogHost {
   /** Most bytes of entries in one message to a follower: 1 MiB, one fsync's worth. */
   private static final int MAX_APPEND_BYTES = 1 << 20;
 
@@ -126,6 +135,27 @@ final class LocalLogs {
     return byLogId.keySet();
   }
 
+  @Override
+  public Stream<Replica> replicas() {
+    return all().stream().map(log -> log.replica);
+  }
+
+  @Override
+  public Optional<Replica> replica(String logId) {
+    return Optional.ofNullable(byLogId(logId)).map(log -> log.replica);
+  }
+
+  @Override
+  public Optional<RaftLog> log(String logId) {
+    return Optional.ofNullable(byLogId(logId)).map(log -> log.api);
+  }
+
+  @Override
+  public <S extends StateMachine> Replicated<S> replicated(
+      String logId, Supplier<S> factory, StateOptions options) {
+    return require(logId).replicated(factory, options, callbacks);
+  }
+
   Collection<LocalLog> all() {
     return byLogId.values();
   }
@@ -138,20 +168,25 @@ final class LocalLogs {
    * @throws io.raftlog.NodeStartException when the stored log cannot be read or trusted
    * @throws NodeClosedException when the node is closed
    */
-  LocalLog open(String logId, String storageId, LogOptions options) {
+  @Override
+  public void open(
+      String logId,
+      String storageId,
+      LogOptions options,
+      MemberPlan plan,
+      Consumer<Replica> prepare) {
     changing.lock();
     try {
       checkOpen();
       if (byLogId.containsKey(logId) || byStorageId.containsKey(storageId)) {
         throw new IllegalStateException("log \"" + logId + "\" is open already");
       }
-      LocalLog log = recover(logId, storageId, options);
+      LocalLog log = recover(replicaConfig(logId, storageId, options, plan), options, prepare);
       if (isCreatedByUser(logId, storageId)) {
         heap.add(options);
       }
       byStorageId.put(storageId, log);
       byLogId.put(logId, log);
-      return log;
     } finally {
       changing.unlock();
     }
@@ -162,10 +197,10 @@ final class LocalLogs {
     return !logId.equals(storageId);
   }
 
-  private LocalLog recover(String logId, String storageId, LogOptions options) {
+  private LocalLog recover(ReplicaConfig settings, LogOptions options, Consumer<Replica> prepare) {
     Slot slot = loop.newSlot();
     Journal journal = new Journal(slot::wakeUp);
-    ErasableLog storage = new ErasableLog(config.storage().openLog(storageId, journal));
+    ErasableLog storage = new ErasableLog(config.storage().openLog(settings.storageId(), journal));
     ReplicaPorts ports =
         new ReplicaPorts(
             config.transport()::send,
@@ -178,13 +213,11 @@ final class LocalLogs {
             slot::wakeUp,
             config.transport()::connections,
             heap.budget());
-    Replica replica =
-        new Replica(
-            replicaConfig(logId, storageId, options), codec, ports, journal, System.nanoTime());
+    Replica replica = new Replica(settings, codec, ports, journal, System.nanoTime());
     NodeLog api =
         new NodeLog(
             config.id(),
-            logId,
+            settings.logId(),
             options,
             replica,
             subscriptions.some(),
@@ -192,16 +225,18 @@ final class LocalLogs {
             heap,
             timer,
             room.anotherLine());
+    prepare.accept(replica);
     loop.add(slot, replica);
     return new LocalLog(api, replica, options, storage);
   }
 
-  private ReplicaConfig replicaConfig(String logId, String storageId, LogOptions options) {
+  private ReplicaConfig replicaConfig(
+      String logId, String storageId, LogOptions options, MemberPlan plan) {
     CoreConfig core =
         new CoreConfig(
             config.id(),
             Objects.requireNonNull(incarnation),
-            List.copyOf(config.members().keySet()),
+            plan,
             options.electionTimeout().toNanos(),
             options.heartbeatInterval().toNanos(),
             MAX_APPEND_BYTES,
@@ -247,6 +282,11 @@ final class LocalLogs {
     }
   }
 
+  @Override
+  public void delete(String storageId) {
+    drop(storageId, new LogDroppedException("it was deleted"));
+  }
+
   private void stop(LocalLog log, LogDroppedException cause) {
     String logId = log.api.id();
     byLogId.remove(logId);
@@ -275,7 +315,8 @@ final class LocalLogs {
   }
 
   /** Closes the replicas and the state machines, after a change that is under way. Blocks. */
-  void close() {
+  @Override
+  public void close() {
     changing.lock();
     try {
       isClosed = true;

@@ -1,7 +1,9 @@
 package io.raftlog.internal.node;
 
 import io.raftlog.LogBackup;
+import io.raftlog.LogOptions;
 import io.raftlog.LogStatus;
+import io.raftlog.Members;
 import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.NodeStartException;
@@ -11,6 +13,10 @@ import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
 import io.raftlog.internal.backup.BackupTarget;
 import io.raftlog.internal.backup.LogExport;
+import io.raftlog.internal.catalog.Catalog;
+import io.raftlog.internal.cluster.ClusterAgent;
+import io.raftlog.internal.cluster.ClusterContext;
+import io.raftlog.internal.entry.Member;
 import io.raftlog.internal.loop.FrameRouter;
 import io.raftlog.internal.loop.NodeLoop;
 import io.raftlog.internal.loop.NonBlockingThread;
@@ -20,19 +26,21 @@ import io.raftlog.internal.subscription.Subscriptions;
 import io.raftlog.internal.wire.WireCodec;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageException;
-import io.raftlog.spi.TransportContext;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,6 +78,9 @@ public final class Node {
 
   private final CountDownLatch released = new CountDownLatch(1);
   private final CountDownLatch ended = new CountDownLatch(1);
+
+  /** Null until the storage is open. */
+  private @Nullable ClusterAgent cluster;
 
   private Node(NodeConfig config) {
     this.config = config;
@@ -148,14 +159,21 @@ public final class Node {
           damagedData);
     }
     logs.begin(incarnation);
-    config.logs().forEach((logId, options) -> logs.open(logId, logId, options));
-    config
-        .transport()
-        .start(
-            new TransportContext(config.clusterId(), config.id(), incarnation, config.members()),
-            new FrameRouter(config.id(), codec, loop, damagedData));
+    ClusterContext context =
+        new ClusterContext(
+            new Member(config.id(), incarnation),
+            config.members(),
+            new TreeMap<>(config.logs()),
+            config.transport(),
+            logs,
+            callbacks);
+    cluster =
+        new ClusterAgent(
+            context, config.storage(), new FrameRouter(config.id(), codec, loop, damagedData));
+    cluster.connect(config.clusterId());
     opened.add(config.transport());
     loop.start(config.transport().frameThread().orElse(null));
+    cluster.start();
     LOG.info(
         "node={} cluster={} started: address={} incarnation={} logs={}",
         config.id(),
@@ -165,17 +183,34 @@ public final class Node {
         config.logs().keySet());
   }
 
-  /** One of the node's logs, or null if no such log was configured. */
+  /** One of the node's logs, or null if it has no such log. */
   public @Nullable RaftLog log(String logId) {
-    LocalLog log = logs.byLogId(logId);
-    return log == null ? null : log.api;
+    return logId.equals(Catalog.LOG_ID) ? null : logs.log(logId).orElse(null);
   }
 
   public Set<String> logIds() {
-    return Collections.unmodifiableSet(new TreeSet<>(logs.logIds()));
+    Set<String> ids = new TreeSet<>(logs.logIds());
+    ids.remove(Catalog.LOG_ID);
+    return Collections.unmodifiableSet(ids);
   }
 
-  /** Exports a configured log on the calling thread; see {@link LogBackup#export}. */
+  public CompletableFuture<RaftLog> createLog(String logId, LogOptions options) {
+    return cluster().logs().create(logId, options);
+  }
+
+  public CompletableFuture<Void> deleteLog(String logId) {
+    return cluster().logs().delete(logId);
+  }
+
+  public Members members() {
+    return cluster().members();
+  }
+
+  private ClusterAgent cluster() {
+    return Objects.requireNonNull(cluster);
+  }
+
+  /** Exports a log on the calling thread; see {@link LogBackup#export}. */
   public LogBackup export(String logId, BackupTarget file) throws IOException {
     NonBlockingThread.checkMayWait();
     Replica replica = logs.require(logId).replica;
@@ -186,19 +221,38 @@ public final class Node {
         file);
   }
 
-  /** Starts a state machine on a configured log. */
+  /** Starts a state machine on a log. */
   public <S extends StateMachine> Replicated<S> replicated(
       String logId, Supplier<S> factory, StateOptions options) {
-    return logs.require(logId).replicated(factory, options, callbacks);
+    return logs.replicated(logId, factory, options);
   }
 
-  /** Whether all state machines can answer. One that is being added to the cluster is ignored. */
-  public boolean areMachinesReady() {
-    return logs.all().stream().allMatch(LocalLog::isMachineReady);
+  /** See {@link io.raftlog.RaftLogNode#isAlive}. */
+  public boolean isAlive() {
+    return cluster().isAlive() && logs.replicas().allMatch(replica -> replica.status().isAlive());
   }
 
-  public Stream<LogStatus> statuses() {
-    return logs.all().stream().map(log -> log.api.status());
+  /** See {@link io.raftlog.RaftLogNode#isReady}. */
+  public boolean isReady() {
+    List<LogStatus> statuses = logs.replicas().map(Replica::status).toList();
+    boolean isLearner = cluster().isLearner();
+    return cluster().isAlive()
+        && cluster().hasAllLogs()
+        && statuses.stream().anyMatch(LogStatus::formed)
+        && logs.all().stream()
+            .allMatch(log -> log.isMachineReady() || log.api.id().equals(Catalog.LOG_ID))
+        && statuses.stream()
+            .allMatch(
+                status ->
+                    status.isReady() || isBeingAdded(status) || (isLearner && keepsUp(status)));
+  }
+
+  private static boolean isBeingAdded(LogStatus status) {
+    return !status.formed() && status.isAlive();
+  }
+
+  private static boolean keepsUp(LogStatus status) {
+    return status.caughtUp() && status.storageDelay().compareTo(LogStatus.MAX_STORAGE_DELAY) < 0;
   }
 
   LocalLogs localLogs() {
@@ -231,6 +285,7 @@ public final class Node {
 
   private void closeFirst() {
     try {
+      NodeThreads.uninterruptibly(cluster()::close);
       logs.close();
       release();
     } finally {

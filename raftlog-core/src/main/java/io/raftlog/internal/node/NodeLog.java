@@ -28,6 +28,7 @@ import io.raftlog.internal.entry.RecordBodies;
 import io.raftlog.internal.entry.SubscriptionId;
 import io.raftlog.internal.log.ControlOutcome;
 import io.raftlog.internal.port.Callbacks;
+import io.raftlog.internal.port.Futures;
 import io.raftlog.internal.position.Subscribed;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.TransferCall;

@@ -16,6 +16,7 @@ import io.raftlog.internal.entry.EntryDraft;
 import io.raftlog.internal.entry.ProducerId;
 import io.raftlog.internal.entry.RecordBodies;
 import io.raftlog.internal.log.ControlOutcome;
+import io.raftlog.internal.port.Futures;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.raftlog.internal.node;
 
 import io.raftlog.internal.loop.NonBlockingThread;
+import io.raftlog.internal.port.Futures;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

@@ -19,6 +19,7 @@ import io.raftlog.internal.entry.EntryLayout;
 import io.raftlog.internal.entry.RecordBodies;
 import io.raftlog.internal.entry.SubscriptionId;
 import io.raftlog.internal.log.ControlOutcome;
+import io.raftlog.internal.port.Futures;
 import io.raftlog.internal.position.PositionTable;
 import io.raftlog.internal.position.Subscribed;
 import io.raftlog.internal.subscription.RecordSource;

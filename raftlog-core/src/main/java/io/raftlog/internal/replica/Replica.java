@@ -130,7 +130,7 @@ public final class Replica {
     this.applier = new LogApplier(tail, checkpoint, recovery.timeSteps());
     this.core = recovery.resume(config, tail, applier, pending, ports.random(), nowNanos);
     FollowerLags lags = new FollowerLags(core, tail, applier);
-    this.members = new ReplicaMembers(core, applier, loop);
+    this.members = new ReplicaMembers(core, tail, applier, loop);
     FeatureLevels levels = members.levels;
     accumulator.guardResults(levels, applier.tables());
     this.disks = new DiskGuard(core, storage, tail, accumulator, log);

@@ -4,10 +4,13 @@ import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.log.EntryTail;
 import io.raftlog.internal.log.LogApplier;
+import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.port.FeatureLevels;
 import io.raftlog.internal.port.LoopTasks;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +21,7 @@ public final class ReplicaMembers {
   final FeatureLevels levels = new FeatureLevels();
 
   private final RaftCore core;
+  private final EntryTail tail;
   private final LogApplier applier;
   private final LoopTasks loop;
   private volatile List<NodeId> peers = List.of();
@@ -25,8 +29,9 @@ public final class ReplicaMembers {
   private volatile Runnable listener = () -> {};
   private boolean isPlanned;
 
-  ReplicaMembers(RaftCore core, LogApplier applier, LoopTasks loop) {
+  ReplicaMembers(RaftCore core, EntryTail tail, LogApplier applier, LoopTasks loop) {
     this.core = core;
+    this.tail = tail;
     this.applier = applier;
     this.loop = loop;
     refresh();
@@ -41,8 +46,11 @@ public final class ReplicaMembers {
       levels.setPeers(peers, isPlanned);
     }
     if (committed != applier.membership()) {
-      committed = applier.membership();
-      listener.run();
+      Membership next = applier.membership();
+      committed = next;
+      if (next != null && next.planVersion() > 0) {
+        listener.run();
+      }
     }
   }
 
@@ -56,8 +64,8 @@ public final class ReplicaMembers {
     return committed;
   }
 
-  /** Sets a task that runs when another membership is committed. It never blocks. */
-  public void onCommitted(Runnable task) {
+  /** Sets a task that runs when a membership with a plan version is committed. It never blocks. */
+  public void onPlanCommitted(Runnable task) {
     listener = task;
   }
 
@@ -69,6 +77,17 @@ public final class ReplicaMembers {
   /** See {@link RaftCore#plan}. */
   public void plan(MemberPlan plan) {
     loop.execute(() -> core.plan(plan));
+  }
+
+  /** See {@link RaftCore#found}. To be called before the replica's first round. */
+  public void found(UUID formation, Membership founders) {
+    loop.execute(
+        () -> {
+          LogEntry first = EntryTail.founding(founders);
+          if (core.found(formation, first.extent())) {
+            tail.append(first);
+          }
+        });
   }
 
   /** See {@link RaftCore#campaign}. */

@@ -11,6 +11,7 @@ import io.raftlog.RaftLog;
 import io.raftlog.ReadOptions;
 import io.raftlog.StartAt;
 import io.raftlog.SubscribeOptions;
+import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.log.Journal;
 import io.raftlog.internal.port.LogDroppedException;
 import io.raftlog.memory.MemoryNetwork;
@@ -58,7 +59,10 @@ class LocalLogsTest {
   }
 
   private static RaftLog openWithOneRecord(Node node) {
-    RaftLog log = node.localLogs().open("orders", STORED, LogOptions.DEFAULT).api;
+    node.localLogs()
+        .open(
+            "orders", STORED, LogOptions.DEFAULT, MemberPlan.configured(List.of(A)), replica -> {});
+    RaftLog log = node.log("orders");
     log.append("p", 0, new byte[1]).join();
     return log;
   }

@@ -1,4 +1,4 @@
-package io.raftlog.internal.backup;
+package io.raftlog.internal.port;
 
 import io.raftlog.spi.StorageListener;
 import java.io.IOException;
@@ -8,10 +8,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Lets one thread wait for its writes. The storage calls the listener's methods on any thread. */
-final class WriteWaiter implements StorageListener {
+public final class WriteWaiter implements StorageListener {
   private final Semaphore reports = new Semaphore(0);
   private final AtomicLong durableId = new AtomicLong();
   private volatile @Nullable IOException failure;
+  private final String advice;
+
+  /** Takes what the user should do after a failure. */
+  public WriteWaiter(String advice) {
+    this.advice = advice;
+  }
 
   @Override
   public void onDurable(long writeId) {
@@ -22,12 +28,11 @@ final class WriteWaiter implements StorageListener {
   @Override
   public void onFailure(long writeId, Throwable cause) {
     failure =
-        new IOException(
-            "the storage failed: " + cause + "; check the disk, and import the file again", cause);
+        new IOException("the storage failed: " + cause + "; check the disk, and " + advice, cause);
     reports.release();
   }
 
-  void awaitDurable(long writeId) throws IOException {
+  public void awaitDurable(long writeId) throws IOException {
     while (durableId.get() < writeId) {
       IOException failed = failure;
       if (failed != null) {
@@ -37,7 +42,7 @@ final class WriteWaiter implements StorageListener {
         reports.acquire();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new InterruptedIOException("the import was interrupted; import the file again");
+        throw new InterruptedIOException("a write was interrupted; " + advice);
       }
     }
   }

@@ -1,40 +1,47 @@
-package io.raftlog.internal.node;
+package io.raftlog.internal.port;
 
 import io.raftlog.BackpressureException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Unwraps failures: a dependent stage wraps them in {@code CompletionException}, but callers shall
  * get the failure itself.
  */
-final class Futures {
+public final class Futures {
   private Futures() {}
 
   /** A future with the same result, which fails with the cause itself. */
-  static <T> CompletableFuture<T> unwrapped(CompletableFuture<T> stage) {
+  public static <T> CompletableFuture<T> unwrapped(CompletableFuture<T> stage) {
+    return unwrapped(stage, Runnable::run);
+  }
+
+  /** The same, completed by a task of an executor. */
+  public static <T> CompletableFuture<T> unwrapped(CompletableFuture<T> stage, Executor executor) {
     CompletableFuture<T> future = new CompletableFuture<>();
     var unused =
-        stage.whenComplete(
+        stage.whenCompleteAsync(
             (value, thrown) -> {
               if (thrown == null) {
                 future.complete(value);
               } else {
                 future.completeExceptionally(cause(thrown));
               }
-            });
+            },
+            executor);
     return future;
   }
 
   /** Whether a call was refused at once because too much is in flight. */
-  static boolean isRefused(CompletableFuture<?> called) {
+  public static boolean isRefused(CompletableFuture<?> called) {
     return called.isCompletedExceptionally()
         && cause(called.handle((value, thrown) -> thrown).join()) instanceof BackpressureException;
   }
 
   /** The failure without the exception that a stage has wrapped around it. */
-  static Throwable cause(Throwable thrown) {
+  public static Throwable cause(Throwable thrown) {
     @Nullable Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
     return cause == null ? thrown : cause;
   }

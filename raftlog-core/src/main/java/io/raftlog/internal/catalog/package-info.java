@@ -1,0 +1,10 @@
+/**
+ * What a cluster has agreed on: its members ({@code Roster}) and the logs that were created at run
+ * time. {@code Catalog} is the state machine that decides.
+ *
+ * <p>Depends on entry, core.state, port and log; cluster depends on it.
+ */
+@NullMarked
+package io.raftlog.internal.catalog;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,85 @@
+package io.raftlog.internal.cluster;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.catalog.Roster;
+import io.raftlog.internal.catalog.Seat;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/**
+ * Chooses the transport's members and their addresses, from the roster and the configuration. The
+ * agent's thread.
+ */
+final class AddressBook {
+  private final ClusterContext node;
+  private Map<NodeId, String> members;
+
+  AddressBook(ClusterContext node, LocalState first) {
+    this.node = node;
+    this.members = first.isRemoved() ? alone() : of(first);
+  }
+
+  Map<NodeId, String> members() {
+    return members;
+  }
+
+  /** Whether the transport can reach a node once that is a member. */
+  boolean canReach(NodeId id) {
+    return node.transport().setMembers(members) || members.containsKey(id);
+  }
+
+  void follow(LocalState state) {
+    set(of(state));
+  }
+
+  void leave() {
+    set(alone());
+  }
+
+  private void set(Map<NodeId, String> next) {
+    if (!next.equals(members) && node.transport().setMembers(next)) {
+      members = next;
+    }
+  }
+
+  private Map<NodeId, String> alone() {
+    return Map.of(node.id(), Objects.requireNonNull(node.configured().get(node.id())));
+  }
+
+  /**
+   * Configured nodes that the roster has never had are kept: this node's roster may be outdated.
+   */
+  private Map<NodeId, String> of(LocalState state) {
+    Roster roster = state.roster();
+    Map<NodeId, String> next = new TreeMap<>(alone());
+    BiConsumer<NodeId, String> add =
+        (id, address) -> {
+          if (!next.containsValue(address)) {
+            next.putIfAbsent(id, address);
+          }
+        };
+    roster.seats().forEach(seat -> add.accept(seat.id(), addressOf(seat, roster)));
+    state.departing().stream()
+        .flatMap(id -> roster.formerSeat(id).stream())
+        .forEach(seat -> add.accept(seat.id(), addressOf(seat, roster)));
+    node.configured()
+        .forEach(
+            (id, address) -> {
+              if (roster.formerSeat(id).isEmpty()) {
+                add.accept(id, address);
+              }
+            });
+    return Map.copyOf(next);
+  }
+
+  /** The configured address wins, unless the node has left that address. */
+  String addressOf(Seat seat, Roster roster) {
+    String configured = node.configured().getOrDefault(seat.id(), seat.address());
+    boolean isOutdated =
+        roster.former().stream()
+            .anyMatch(old -> old.id().equals(seat.id()) && old.address().equals(configured));
+    return isOutdated ? seat.address() : configured;
+  }
+}

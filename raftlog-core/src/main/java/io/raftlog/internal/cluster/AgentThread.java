@@ -1,0 +1,70 @@
+package io.raftlog.internal.cluster;
+
+import io.raftlog.internal.loop.NonBlockingThread;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs rounds on a thread of its own, which starts with the first wake-up. Any thread. */
+final class AgentThread {
+  /** The pause after which only a wake-up runs the next round. */
+  static final long UNTIL_WOKEN = Long.MAX_VALUE;
+
+  private static final Logger LOG = LoggerFactory.getLogger(AgentThread.class);
+
+  private final Thread thread;
+  private final LongSupplier round;
+  private final AtomicBoolean isStarted = new AtomicBoolean();
+
+  /** Set apart from the thread's permit, which any lock in a round may use up. */
+  private volatile boolean isWoken;
+
+  private volatile boolean isEnabled;
+
+  /** The round returns the longest pause before the next one, in nanoseconds. */
+  AgentThread(String name, LongSupplier round) {
+    this.thread = new NonBlockingThread(this::run, name);
+    this.round = round;
+  }
+
+  /** Lets wake-ups take effect, also earlier ones. */
+  void enable() {
+    isEnabled = true;
+    if (isWoken) {
+      wakeUp();
+    }
+  }
+
+  void wakeUp() {
+    isWoken = true;
+    if (isEnabled && isStarted.compareAndSet(false, true)) {
+      thread.start();
+    }
+    LockSupport.unpark(thread);
+  }
+
+  private void run() {
+    while (isEnabled) {
+      isWoken = false;
+      long pauseNanos = TimeUnit.SECONDS.toNanos(1);
+      try {
+        pauseNanos = round.getAsLong();
+      } catch (Throwable e) {
+        LOG.error("thread={} a round failed, will try again", thread.getName(), e);
+      }
+      if (!Thread.interrupted() && !isWoken) {
+        LockSupport.parkNanos(this, pauseNanos);
+      }
+    }
+  }
+
+  /** Waits for the end of the present round, after which there is none. */
+  void stop() throws InterruptedException {
+    isEnabled = false;
+    wakeUp();
+    thread.join();
+  }
+}

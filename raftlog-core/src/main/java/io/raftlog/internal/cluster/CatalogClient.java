@@ -1,0 +1,155 @@
+package io.raftlog.internal.cluster;
+
+import io.raftlog.LogFailedException;
+import io.raftlog.NoLeaderException;
+import io.raftlog.NodeClosedException;
+import io.raftlog.NodeId;
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.catalog.Decision;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps that calls share: waiting for the catalog, submitting to it, and waiting for the effect
+ * on this node. Any thread.
+ */
+final class CatalogClient {
+  /** Election timeouts in which a leader hears the versions of all members that are up. */
+  private static final int VERSION_TIMEOUTS = 4;
+
+  private final ClusterContext node;
+  private final CatalogLog catalog;
+  private final Reconciler reconciler;
+  private final Waits waits;
+
+  /** Set by calls that wait for the catalog. The agent's thread. */
+  private boolean isWanted;
+
+  private volatile @Nullable LogFailedException failure;
+
+  CatalogClient(ClusterContext node, CatalogLog catalog, Reconciler reconciler, Waits waits) {
+    this.node = node;
+    this.catalog = catalog;
+    this.reconciler = reconciler;
+    this.waits = waits;
+  }
+
+  /** Whether a call has waited for the catalog to be founded since the last time. */
+  boolean takeWanted() {
+    boolean was = isWanted;
+    isWanted = false;
+    return was;
+  }
+
+  /** Fails all calls that depend on this node's storage. */
+  void fail(Throwable cause) {
+    failure =
+        new LogFailedException(
+            RaftLogException.Fate.UNKNOWN,
+            "node "
+                + node.id()
+                + " cannot follow the cluster's logs and members; use another node: "
+                + cause,
+            cause);
+  }
+
+  boolean hasFailed() {
+    return failure != null;
+  }
+
+  /** Runs a user's call once this node has the catalog, which is founded if there is none. */
+  <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> steps) {
+    return waits.call(
+        () ->
+            inTime(
+                    new Founded(),
+                    "the cluster's catalog is not there yet. The logs must be formed, a majority up, and this node a member")
+                .thenCompose(local -> steps.get()));
+  }
+
+  /** The condition that this node has the catalog. */
+  private final class Founded implements Function<LocalState, Optional<LocalState>> {
+    private long leaderlessNanos = System.nanoTime();
+
+    @Override
+    public Optional<LocalState> apply(LocalState local) {
+      if (catalog.isOpen() || local.roster().isAgreed()) {
+        return Optional.of(local)
+            .filter(state -> catalog.isOpen() && state.roster().isAgreed() && !state.isRemoved());
+      }
+      List<NodeId> older = catalog.olderMembers();
+      isWanted |= older.isEmpty();
+      if (older.isEmpty() || node.anchor().flatMap(anchor -> anchor.status().leader()).isEmpty()) {
+        leaderlessNanos = System.nanoTime();
+      } else if (System.nanoTime() - leaderlessNanos
+          >= VERSION_TIMEOUTS * node.timing().electionTimeout().toNanos()) {
+        throw new IllegalStateException(
+            "one of the members "
+                + older
+                + " runs an older version, or has not been heard since the others started; update or start it, and call again");
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** Submits a command. Fails if the catalog refuses it, unless it is only outdated. */
+  CompletableFuture<Decision> submit(byte[] command) {
+    return catalog
+        .submit(command)
+        .thenApply(
+            decision ->
+                switch (decision.kind()) {
+                  case ACCEPTED, OUTDATED -> decision;
+                  case INVALID -> throw new IllegalArgumentException(decision.why());
+                  case CONFLICT -> throw new IllegalStateException(decision.why());
+                });
+  }
+
+  /**
+   * Waits for a condition on this node's state, without a time limit. It is checked on the agent's
+   * thread.
+   */
+  <T> CompletableFuture<T> until(Function<LocalState, Optional<T>> condition) {
+    return waits.until(
+        () -> {
+          LogFailedException failed = failure;
+          if (failed != null) {
+            throw failed;
+          }
+          LocalState local = reconciler.applied();
+          Optional<T> value = condition.apply(local);
+          if (value.isEmpty() && local.isRemoved()) {
+            throw new NodeClosedException(
+                "node " + node.id() + " was removed from the cluster; use another node");
+          }
+          return value;
+        });
+  }
+
+  /** As {@link #until}, for at most the append timeout, before a command is submitted. */
+  <T> CompletableFuture<T> inTime(Function<LocalState, Optional<T>> condition, String whyLate) {
+    return inTime(
+        condition,
+        () ->
+            new NoLeaderException(
+                "node " + node.id() + ": nothing was done, since " + whyLate + "; call again"));
+  }
+
+  /** As {@link #until}, for at most the append timeout. */
+  <T> CompletableFuture<T> inTime(
+      Function<LocalState, Optional<T>> condition, Supplier<RaftLogException> late) {
+    long deadlineNanos = System.nanoTime() + node.timing().appendTimeout().toNanos();
+    return until(
+        local -> {
+          Optional<T> value = condition.apply(local);
+          if (value.isEmpty() && System.nanoTime() - deadlineNanos >= 0) {
+            throw late.get();
+          }
+          return value;
+        });
+  }
+}

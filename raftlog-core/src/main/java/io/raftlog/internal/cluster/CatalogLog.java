@@ -1,0 +1,193 @@
+package io.raftlog.internal.cluster;
+
+import io.raftlog.LogOptions;
+import io.raftlog.NodeId;
+import io.raftlog.Replicated;
+import io.raftlog.Retention;
+import io.raftlog.StateOptions;
+import io.raftlog.StateStatus;
+import io.raftlog.internal.catalog.Catalog;
+import io.raftlog.internal.catalog.CatalogState;
+import io.raftlog.internal.catalog.Decision;
+import io.raftlog.internal.catalog.Fields;
+import io.raftlog.internal.core.state.MemberPlan;
+import io.raftlog.internal.entry.LogSettings;
+import io.raftlog.internal.entry.Membership;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the catalog on this node, from its first use on. Until then a cluster has no further log,
+ * and can return to an older version. Any thread.
+ *
+ * <p>Forming a log takes all members, but the first use shall need only a majority. So the
+ * builder's first log commits a membership of version {@link MemberPlan#FOUNDING}, and each node
+ * begins the catalog's log with those voters.
+ */
+final class CatalogLog {
+  private static final long SNAPSHOT_BYTES = 256 << 10;
+
+  /** Part of the first entry, so equal in all versions. */
+  private static final LogSettings SETTINGS = new LogSettings(10_000, Duration.ofDays(7).toNanos());
+
+  private final ClusterContext node;
+  private final FirstElections elections;
+  private final Runnable wakeUp;
+  private volatile @Nullable Replicated<Catalog> machine;
+  private volatile CatalogState state = CatalogState.configured(Map.of());
+
+  /** Whether this node has had all logs of the catalog once since its start. */
+  private volatile boolean hasCaughtUp;
+
+  CatalogLog(ClusterContext node, FirstElections elections, Runnable wakeUp) {
+    this.node = node;
+    this.elections = elections;
+    this.wakeUp = wakeUp;
+    node.builderReplicas().forEach(replica -> replica.members().onPlanCommitted(wakeUp));
+  }
+
+  /**
+   * Has the catalog founded, if this node leads the builder's first log and no member is too old.
+   */
+  void proposeFounding() {
+    if (machine == null && planned().isEmpty() && olderMembers().isEmpty()) {
+      MemberPlan plan =
+          new MemberPlan(
+              MemberPlan.FOUNDING, List.copyOf(node.configured().keySet()), List.of(), true);
+      node.anchor().ifPresent(anchor -> anchor.members().plan(plan));
+    }
+  }
+
+  /** The members that are not known to support a catalog. */
+  List<NodeId> olderMembers() {
+    return node.anchor().map(anchor -> anchor.members().olderPeers()).orElse(List.of());
+  }
+
+  private Optional<Membership> planned() {
+    return node.builderReplicas()
+        .flatMap(replica -> Stream.ofNullable(replica.members().committed()))
+        .filter(membership -> membership.planVersion() > 0)
+        .findFirst();
+  }
+
+  boolean isOpen() {
+    return machine != null;
+  }
+
+  boolean isDue(LocalState local) {
+    return machine == null
+        && !local.isRemoved()
+        && (local.roster().isAgreed() || node.builderLogs().isEmpty() || planned().isPresent());
+  }
+
+  /** Opens the log, and returns whether it did; {@link #startMachine} must follow. Blocks. */
+  boolean openIfDue(LocalState local) {
+    if (!isDue(local)) {
+      return false;
+    }
+    hasCaughtUp = node.anchor().filter(anchor -> anchor.status().isReady()).isPresent();
+    Optional<Membership> founders =
+        planned()
+            .filter(membership -> membership.planVersion() == MemberPlan.FOUNDING)
+            .map(
+                membership ->
+                    new Membership(membership.voters(), List.of(), SETTINGS, MemberPlan.FOUNDING));
+    node.logs()
+        .open(
+            Catalog.LOG_ID,
+            Catalog.LOG_ID,
+            options(),
+            local.plan(),
+            replica -> {
+              replica.members().onPlanCommitted(wakeUp);
+              founders.ifPresent(first -> replica.members().found(formation(first), first));
+            });
+    founders.ifPresent(first -> elections.add(Catalog.LOG_ID, first));
+    return true;
+  }
+
+  void startMachine() {
+    machine =
+        node.logs()
+            .replicated(
+                Catalog.LOG_ID,
+                () -> new Catalog(this::publish),
+                StateOptions.DEFAULT.withSnapshotBytes(SNAPSHOT_BYTES));
+    wakeUp.run();
+  }
+
+  private LogOptions options() {
+    LogOptions timing = node.timing();
+    return LogOptions.builder()
+        .electionTimeout(timing.electionTimeout())
+        .heartbeatInterval(timing.heartbeatInterval())
+        .appendTimeout(timing.appendTimeout())
+        .producerExpiry(timing.producerExpiry())
+        .retention(new Retention(Duration.ZERO, SNAPSHOT_BYTES, Retention.DEFAULT_HELD_BYTES))
+        .build();
+  }
+
+  private static UUID formation(Membership founders) {
+    return UUID.nameUUIDFromBytes(
+        Fields.encode(
+            out ->
+                Fields.writeList(
+                    founders.voters(),
+                    (voter, to) -> Fields.writeUuid(voter.incarnation(), to),
+                    out)));
+  }
+
+  private void publish(CatalogState next) {
+    state = next;
+    wakeUp.run();
+  }
+
+  /**
+   * The last state that the machine has applied. After a start it may be older than the stored
+   * copy.
+   */
+  CatalogState state() {
+    return state;
+  }
+
+  /** The committed voters of the catalog's log, unless they are changing. */
+  Optional<Membership> voters() {
+    return node.logs()
+        .replica(Catalog.LOG_ID)
+        .map(replica -> replica.members().committed())
+        .filter(membership -> !membership.isJoint());
+  }
+
+  /** Submits a command to the open catalog. */
+  CompletableFuture<Decision> submit(byte[] command) {
+    return Objects.requireNonNull(machine)
+        .submit(command)
+        .thenApply(answer -> Decision.decode(answer.value()));
+  }
+
+  /** Whether this node has opened the logs that were created before its start. */
+  boolean hasCaughtUp(LocalState local) {
+    Replicated<Catalog> running = machine;
+    if (running == null) {
+      return true;
+    }
+    if (!hasCaughtUp) {
+      boolean hasEntries = node.logs().replica(Catalog.LOG_ID).orElseThrow().status().caughtUp();
+      StateStatus status = running.status();
+      if (hasEntries
+          && status.isReady()
+          && status.lag() == 0
+          && local.catalog().revision() >= state.revision()) {
+        hasCaughtUp = true;
+      }
+    }
+    return hasCaughtUp;
+  }
+}

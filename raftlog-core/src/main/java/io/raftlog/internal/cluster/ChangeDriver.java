@@ -1,0 +1,179 @@
+package io.raftlog.internal.cluster;
+
+import io.raftlog.internal.catalog.Catalog;
+import io.raftlog.internal.catalog.CatalogCommands;
+import io.raftlog.internal.catalog.MemberRole;
+import io.raftlog.internal.catalog.Roster;
+import io.raftlog.internal.catalog.Seat;
+import io.raftlog.internal.entry.Member;
+import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.replica.Replica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Submits the commands that no call makes: the first roster, this node's incarnation, and the steps
+ * of a change. Every member does so, and the catalog takes the first. The agent's thread.
+ */
+final class ChangeDriver {
+  private static final Logger LOG = LoggerFactory.getLogger(ChangeDriver.class);
+  private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final ClusterContext node;
+  private final CatalogLog catalog;
+  private final Gossip gossip;
+  private CompletableFuture<?> submitted = CompletableFuture.completedFuture(true);
+
+  /** The roster for which the last command was submitted. */
+  private long submittedRevision = -1;
+
+  private boolean hasIdentified;
+  private long progressNanos = System.nanoTime();
+
+  ChangeDriver(ClusterContext node, CatalogLog catalog, Gossip gossip) {
+    this.node = node;
+    this.catalog = catalog;
+    this.gossip = gossip;
+  }
+
+  void work(LocalState local, long nowNanos) {
+    Roster roster = local.roster();
+    if (roster.phase() == Roster.Phase.SETTLED) {
+      progressNanos = nowNanos;
+    } else if (nowNanos - progressNanos >= PROGRESS_NANOS) {
+      progressNanos = nowNanos;
+      obstacle(local)
+          .ifPresent(what -> LOG.info("node={} the change of members waits: {}", node.id(), what));
+    }
+    boolean isFree =
+        submitted.isCompletedExceptionally()
+            || (submitted.isDone() && submittedRevision != roster.revision());
+    if (isFree && catalog.isOpen()) {
+      nextCommand(local)
+          .ifPresent(
+              command -> {
+                submittedRevision = roster.revision();
+                submitted = catalog.submit(command);
+              });
+    }
+  }
+
+  private Optional<byte[]> nextCommand(LocalState local) {
+    Roster roster = local.roster();
+    if (!roster.isAgreed()) {
+      return catalog.voters().flatMap(this::firstRoster);
+    }
+    Seat own = roster.seat(node.id()).orElse(null);
+    if (own == null || !local.hasLogsOfRoster()) {
+      return Optional.empty();
+    }
+    // Only once: two processes with one id would otherwise take turns for ever.
+    hasIdentified |= own.incarnation().equals(node.self().incarnation());
+    if (!hasIdentified) {
+      return Optional.of(CatalogCommands.identify(node.self()));
+    }
+    boolean isDue = roster.phase() != Roster.Phase.SETTLED && obstacle(local).isEmpty();
+    // Only an old member knows which logs the builders must have, until the new ones are checked.
+    boolean mayDecide = own.role() != MemberRole.NONE || roster.phase() == Roster.Phase.SWITCHING;
+    return isDue && mayDecide ? Optional.of(CatalogCommands.advance(roster)) : Optional.empty();
+  }
+
+  private Optional<byte[]> firstRoster(Membership founders) {
+    List<Seat> seats = new ArrayList<>();
+    for (Member voter : founders.voters()) {
+      String address = node.configured().get(voter.node());
+      if (address == null) {
+        return Optional.empty();
+      }
+      seats.add(
+          new Seat(voter.node(), address, voter.incarnation(), MemberRole.VOTER, MemberRole.VOTER));
+    }
+    return node.logs()
+        .replica(Catalog.LOG_ID)
+        .flatMap(replica -> replica.status().formationId())
+        .map(origin -> CatalogCommands.found(origin, seats));
+  }
+
+  /** Whether this node is joining, and has caught up with all logs. */
+  boolean isReadyToJoin(LocalState local) {
+    return local.roster().phase() == Roster.Phase.CATCHING_UP
+        && local
+            .roster()
+            .seat(node.id())
+            .filter(
+                seat -> seat.isJoining() && seat.incarnation().equals(node.self().incarnation()))
+            .isPresent()
+        && local.hasLogsOfRoster()
+        && node.logs()
+            .replicas()
+            .map(Replica::status)
+            .allMatch(status -> status.formed() && status.caughtUp());
+  }
+
+  /** What keeps the present phase from ending, in words for an operator. */
+  Optional<String> obstacle(LocalState local) {
+    Roster roster = local.roster();
+    for (Seat seat : roster.seats()) {
+      Optional<String> ofSeat = obstacle(seat, local);
+      if (ofSeat.isPresent()) {
+        return ofSeat.map(what -> "node " + seat.id() + " " + what);
+      }
+    }
+    boolean isCatchingUp = roster.phase() == Roster.Phase.CATCHING_UP;
+    List<String> late =
+        node.logs()
+            .replicas()
+            .filter(
+                replica -> {
+                  Membership committed = replica.members().committed();
+                  return committed == null
+                      || (!isCatchingUp
+                          && (committed.isJoint()
+                              || committed.planVersion() < roster.planVersion()));
+                })
+            .map(replica -> replica.config().logId())
+            .toList();
+    if (late.isEmpty()) {
+      return Optional.empty();
+    }
+    String logs = "logs=" + late.size() + " such as " + late.get(late.size() - 1);
+    return Optional.of(
+        isCatchingUp
+            ? "this node does not know that all logs are formed: " + logs
+            : "each new voter, and a majority of "
+                + local.plan().voters()
+                + ", must be up and have caught up: "
+                + logs);
+  }
+
+  private Optional<String> obstacle(Seat seat, LocalState local) {
+    boolean mustCatchUp = seat.isJoining() && local.roster().phase() == Roster.Phase.CATCHING_UP;
+    if (seat.id().equals(node.id())) {
+      return mustCatchUp && !isReadyToJoin(local)
+          ? Optional.of("is catching up")
+          : Optional.empty();
+    }
+    Note note = gossip.from(seat.id()).orElse(null);
+    if (note != null
+        && seat.target() != MemberRole.NONE
+        && note.logsHash() != node.builderLogsHash()) {
+      return Optional.of(
+          "has other logs in its builder than node " + node.id() + "; configure the same");
+    }
+    if (mustCatchUp && note == null) {
+      return Optional.of(
+          "does not answer at "
+              + seat.address()
+              + node.connection(seat.id()).problem().map(why -> " (" + why + ")").orElse("")
+              + "; start it with an empty storage, or cancel the change");
+    }
+    return mustCatchUp && note != null && note.kind() != Note.Kind.CAUGHT_UP
+        ? Optional.of("is catching up")
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,65 @@
+package io.raftlog.internal.cluster;
+
+import io.raftlog.LogOptions;
+import io.raftlog.NodeClosedException;
+import io.raftlog.NodeId;
+import io.raftlog.internal.catalog.Catalog;
+import io.raftlog.internal.entry.Member;
+import io.raftlog.internal.port.Callbacks;
+import io.raftlog.internal.replica.Replica;
+import io.raftlog.spi.PeerConnection;
+import io.raftlog.spi.Transport;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What the classes of this package know of their node.
+ *
+ * @param configured the builder's members
+ * @param builderLogs the builder's logs
+ * @param callbacks completes users' futures
+ */
+public record ClusterContext(
+    Member self,
+    Map<NodeId, String> configured,
+    NavigableMap<String, LogOptions> builderLogs,
+    Transport transport,
+    LogHost logs,
+    Callbacks callbacks) {
+  NodeId id() {
+    return self.node();
+  }
+
+  /**
+   * The builder's first log, which decides who founds the catalog; the catalog's own if there is
+   * none.
+   */
+  Optional<Replica> anchor() {
+    return logs.replica(builderLogs.isEmpty() ? Catalog.LOG_ID : builderLogs.firstKey());
+  }
+
+  /** The options whose timing the catalog's log has. */
+  LogOptions timing() {
+    return builderLogs.values().stream().findFirst().orElse(LogOptions.DEFAULT);
+  }
+
+  Stream<Replica> builderReplicas() {
+    return builderLogs.keySet().stream().flatMap(name -> logs.replica(name).stream());
+  }
+
+  /** Equal on nodes whose builders name the same logs. */
+  int builderLogsHash() {
+    return String.join("/", builderLogs.keySet()).hashCode();
+  }
+
+  /** The connection to a node; assumed to work if the transport does not say. */
+  PeerConnection connection(NodeId node) {
+    return transport.connections().getOrDefault(node, PeerConnection.CONNECTED);
+  }
+
+  NodeClosedException closed() {
+    return new NodeClosedException("node " + id() + " is closed; use another node");
+  }
+}

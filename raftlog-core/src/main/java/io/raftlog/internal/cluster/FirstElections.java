@@ -1,0 +1,51 @@
+package io.raftlog.internal.cluster;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.replica.Replica;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Saves a new log its first election timeout: one connected founder requests pre-votes until the
+ * others have opened the log too. Any thread adds; the agent's thread works.
+ */
+final class FirstElections {
+  private record Election(Replica replica, long endNanos) {}
+
+  private final ClusterContext node;
+  private final Runnable wakeUp;
+  private final Queue<Election> elections = new ConcurrentLinkedQueue<>();
+
+  FirstElections(ClusterContext node, Runnable wakeUp) {
+    this.node = node;
+    this.wakeUp = wakeUp;
+  }
+
+  /** Adds a log that has just been opened. */
+  void add(String logId, Membership founders) {
+    Replica replica = node.logs().replica(logId).orElseThrow();
+    List<NodeId> present =
+        founders.voterIds().stream().filter(id -> node.connection(id).connected()).toList();
+    if (!present.isEmpty()
+        && present
+            .get(Math.floorMod(replica.config().storageId().hashCode(), present.size()))
+            .equals(node.id())) {
+      elections.add(
+          new Election(
+              replica, System.nanoTime() + replica.config().core().electionTimeoutNanos()));
+      wakeUp.run();
+    }
+  }
+
+  /** Returns whether elections are left. */
+  boolean work(long nowNanos) {
+    elections.removeIf(
+        election ->
+            election.replica().members().committed() != null
+                || nowNanos - election.endNanos() >= 0);
+    elections.forEach(election -> election.replica().members().campaign(nowNanos));
+    return !elections.isEmpty();
+  }
+}

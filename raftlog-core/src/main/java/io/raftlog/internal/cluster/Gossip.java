@@ -1,0 +1,143 @@
+package io.raftlog.internal.cluster;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.catalog.Roster;
+import io.raftlog.internal.catalog.Seat;
+import io.raftlog.spi.Frame;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Sends this node's roster to its peers, and remembers their last notes. A node needs the roster
+ * before it can follow any leader that is new to it, so the catalog's log cannot bring it. The
+ * agent's thread.
+ */
+final class Gossip {
+  static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The interval while a change or a call waits for notes. */
+  private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** A peer counts as silent after this time without a note. */
+  private static final long SILENCE_NANOS = 3 * INTERVAL_NANOS;
+
+  private record Heard(Note note, long nanos) {}
+
+  private final ClusterContext node;
+  private final AddressBook addresses;
+  private final Map<NodeId, Heard> heard = new HashMap<>();
+
+  /** Removed nodes that have shown up, and are told so with the next introductions. */
+  private final Set<Seat> returned = new HashSet<>();
+
+  private Note.Kind sentKind = Note.Kind.PLAIN;
+  private long sentRevision;
+  private long sentNanos = System.nanoTime();
+  private long introducedNanos = sentNanos;
+
+  Gossip(ClusterContext node, AddressBook addresses) {
+    this.node = node;
+    this.addresses = addresses;
+  }
+
+  /**
+   * Notes an arrival. Returns its note, unless that comes from another cluster of the same name.
+   */
+  Optional<Note> receive(NoteInbox.Arrival arrival, Roster roster, long nowNanos) {
+    NodeId from = arrival.from();
+    if (!arrival.isFromPeer() && roster.seat(from).isEmpty()) {
+      roster.formerSeat(from).ifPresent(returned::add);
+    }
+    Note note = arrival.note();
+    if (note == null || isForeign(note, roster)) {
+      return Optional.empty();
+    }
+    if (arrival.isFromPeer() && note.kind() != Note.Kind.POLL && note.kind() != Note.Kind.ANSWER) {
+      heard.put(from, new Heard(note, nowNanos));
+    }
+    return Optional.of(note);
+  }
+
+  private boolean isForeign(Note note, Roster roster) {
+    return differ(roster.origin(), note.roster().origin())
+        || (note.logsHash() == node.builderLogsHash() && differ(formation(), note.formation()));
+  }
+
+  private static boolean differ(UUID left, UUID right) {
+    return !left.equals(right) && !left.equals(Seat.UNKNOWN) && !right.equals(Seat.UNKNOWN);
+  }
+
+  private UUID formation() {
+    return node.anchor().flatMap(anchor -> anchor.status().formationId()).orElse(Seat.UNKNOWN);
+  }
+
+  /** A peer's last note, unless the peer is silent or disconnected. */
+  Optional<Note> from(NodeId peer) {
+    return Optional.ofNullable(heard.get(peer))
+        .filter(last -> node.connection(peer).connected())
+        .map(Heard::note);
+  }
+
+  /**
+   * Sends the notes that are due. A cluster without a catalog sends none, unless a call wants one.
+   */
+  void work(Note.Kind kind, Roster roster, long nowNanos) {
+    heard.values().removeIf(last -> nowNanos - last.nanos() >= SILENCE_NANOS);
+    if (!roster.isAgreed() && kind == Note.Kind.PLAIN) {
+      return;
+    }
+    boolean isBusy = kind != Note.Kind.PLAIN || roster.phase() != Roster.Phase.SETTLED;
+    if (kind != sentKind
+        || roster.revision() != sentRevision
+        || nowNanos - sentNanos >= (isBusy ? BUSY_NANOS : INTERVAL_NANOS)) {
+      sentKind = kind;
+      sentRevision = roster.revision();
+      sentNanos = nowNanos;
+      addresses.members().keySet().stream()
+          .filter(id -> !id.equals(node.id()))
+          .forEach(peer -> send(peer, kind, roster, 0, LogsReport.EMPTY));
+    }
+    if (kind != Note.Kind.DEPARTED && nowNanos - introducedNanos >= INTERVAL_NANOS) {
+      introducedNanos = nowNanos;
+      Stream.concat(
+              returned.stream(),
+              roster.seats().stream().filter(seat -> !heard.containsKey(seat.id())))
+          .forEach(seat -> introduce(seat, roster));
+      returned.clear();
+    }
+  }
+
+  /** The time until the next note of a quiet cluster. */
+  long pauseNanos(long nowNanos) {
+    return INTERVAL_NANOS - (nowNanos - sentNanos) % INTERVAL_NANOS;
+  }
+
+  /** Reaches a node whose members may not include this one. */
+  private void introduce(Seat seat, Roster roster) {
+    if (!seat.id().equals(node.id()) && !seat.incarnation().equals(Seat.UNKNOWN)) {
+      Note note =
+          new Note(
+              Note.Kind.PLAIN,
+              seat.incarnation(),
+              formation(),
+              node.builderLogsHash(),
+              roster,
+              0,
+              LogsReport.EMPTY);
+      node.transport().introduce(seat.id(), addresses.addressOf(seat, roster), note.encode());
+    }
+  }
+
+  void send(NodeId to, Note.Kind kind, Roster roster, long pollId, LogsReport report) {
+    Note note =
+        new Note(kind, Seat.UNKNOWN, formation(), node.builderLogsHash(), roster, pollId, report);
+    node.transport().send(to, new Frame(Frame.Priority.CONTROL, note.encode(), List.of()));
+  }
+}

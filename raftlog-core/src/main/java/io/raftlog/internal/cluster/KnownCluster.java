@@ -1,0 +1,113 @@
+package io.raftlog.internal.cluster;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.catalog.CatalogState;
+import io.raftlog.internal.catalog.Roster;
+import io.raftlog.internal.catalog.Seat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the newest that this node has learned of the cluster, from the catalog and from notes. The
+ * agent's thread.
+ */
+final class KnownCluster {
+  private static final Logger LOG = LoggerFactory.getLogger(KnownCluster.class);
+
+  /**
+   * Election timeouts for which a removed node still gets entries. It needs two to finish its
+   * appends.
+   */
+  private static final int DEPARTURE_TIMEOUTS = 6;
+
+  private final ClusterContext node;
+  private final Gossip gossip;
+
+  /** Removed nodes that are closing their logs, each with the time when it is dropped anyway. */
+  private final Map<NodeId, Long> departing = new TreeMap<>();
+
+  private CatalogState catalog;
+  private volatile boolean isRemoved;
+
+  KnownCluster(ClusterContext node, Gossip gossip, LocalState stored) {
+    this.node = node;
+    this.gossip = gossip;
+    this.catalog = stored.catalog();
+    if (stored.isRemoved()) {
+      removed();
+    } else if (node.configured().size() == 1 && stored.roster().seats().size() > 1) {
+      LOG.warn(
+          "node={} is configured as the only member, so with an empty storage it would form a second cluster; configure the others too: {}",
+          node.id(),
+          stored.roster());
+    }
+  }
+
+  Roster roster() {
+    return catalog.roster();
+  }
+
+  /** Any thread. */
+  boolean isRemoved() {
+    return isRemoved;
+  }
+
+  void learn(CatalogState state, long nowNanos) {
+    learn(state.roster(), nowNanos);
+    if (state.revision() > catalog.revision()) {
+      catalog = state.withNewer(roster());
+    }
+  }
+
+  void learn(Roster next, long nowNanos) {
+    Roster old = roster();
+    if (isRemoved || next.revision() <= old.revision()) {
+      return;
+    }
+    catalog = catalog.withNewer(next);
+    if (!next.toString().equals(old.toString())) {
+      LOG.info("node={} members: {}", node.id(), next);
+    }
+    long endNanos = nowNanos + DEPARTURE_TIMEOUTS * node.timing().electionTimeout().toNanos();
+    old.ids(seat -> next.seat(seat.id()).isEmpty() && next.formerSeat(seat.id()).isPresent())
+        .forEach(id -> departing.put(id, endNanos));
+    if (removesThisNode(old, next)) {
+      removed();
+    }
+  }
+
+  /** A new node may have the id of a removed one, so the incarnation decides. */
+  private boolean removesThisNode(Roster old, Roster next) {
+    boolean wasJoining =
+        old.isAgreed()
+            && old.seat(node.id())
+                .filter(seat -> seat.incarnation().equals(Seat.UNKNOWN))
+                .isPresent();
+    return next.seat(node.id()).isEmpty()
+        && (wasJoining
+            || next.former().stream()
+                .anyMatch(seat -> seat.incarnation().equals(node.self().incarnation())));
+  }
+
+  private void removed() {
+    isRemoved = true;
+    LOG.warn(
+        "node={} was removed from the cluster, and closes its logs; stop it. To add it again, start it with an empty storage",
+        node.id());
+  }
+
+  /** What this node's storage and replicas shall be now. */
+  LocalState wanted(long nowNanos) {
+    departing.values().removeIf(endNanos -> nowNanos - endNanos >= 0);
+    departing
+        .keySet()
+        .removeIf(
+            id ->
+                roster().seat(id).isPresent()
+                    || gossip.from(id).filter(note -> note.kind() != Note.Kind.DEPARTED).isEmpty());
+    return new LocalState(catalog, List.copyOf(departing.keySet()), isRemoved);
+  }
+}

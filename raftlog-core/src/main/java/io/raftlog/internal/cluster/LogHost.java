@@ -1,0 +1,40 @@
+package io.raftlog.internal.cluster;
+
+import io.raftlog.LogOptions;
+import io.raftlog.RaftLog;
+import io.raftlog.Replicated;
+import io.raftlog.StateMachine;
+import io.raftlog.StateOptions;
+import io.raftlog.internal.core.state.MemberPlan;
+import io.raftlog.internal.replica.Replica;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The logs of this node, as the cluster's agent needs them. Any thread. */
+public interface LogHost {
+  /** Opens a log. Blocks. The replica is given to {@code prepare} before its first round. */
+  void open(
+      String logId,
+      String storageId,
+      LogOptions options,
+      MemberPlan plan,
+      Consumer<Replica> prepare);
+
+  /** Stops a log if it is open, and deletes its data. Blocks. */
+  void delete(String storageId);
+
+  /** Closes all logs in good order. Blocks. */
+  void close();
+
+  /** The replicas of all logs, the catalog's included. */
+  Stream<Replica> replicas();
+
+  Optional<Replica> replica(String logId);
+
+  Optional<RaftLog> log(String logId);
+
+  <S extends StateMachine> Replicated<S> replicated(
+      String logId, Supplier<S> factory, StateOptions options);
+}

@@ -1,0 +1,71 @@
+package io.raftlog.internal.cluster;
+
+import io.raftlog.LogStatus;
+import io.raftlog.NodeId;
+import io.raftlog.internal.catalog.Catalog;
+import io.raftlog.internal.catalog.Fields;
+import io.raftlog.internal.replica.Replica;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * One node's part of a cluster's status.
+ *
+ * @param isVoting whether the node votes in all its formed logs
+ * @param leads how many of the application's logs it leads
+ * @param behind the records that each member lacks in the logs that the node leads, or {@link
+ *     #UNKNOWN}
+ */
+record LogsReport(boolean isVoting, int leads, Map<NodeId, Long> behind) {
+  static final long UNKNOWN = -1;
+  static final LogsReport EMPTY = new LogsReport(false, 0, Map.of());
+
+  static LogsReport of(ClusterContext node) {
+    boolean hasFormed = false;
+    boolean isVoting = true;
+    int leads = 0;
+    Map<NodeId, Long> behind = new TreeMap<>();
+    for (Replica replica : node.logs().replicas().toList()) {
+      LogStatus status = replica.status();
+      hasFormed |= status.formed();
+      isVoting &= status.voting() || !status.formed();
+      if (status.role() == LogStatus.Role.LEADER
+          && !replica.config().logId().equals(Catalog.LOG_ID)) {
+        leads++;
+        behind.put(node.id(), 0L);
+        status
+            .peers()
+            .forEach(
+                peer -> behind.merge(peer.node(), peer.behind().orElse(UNKNOWN), LogsReport::sum));
+      }
+    }
+    return new LogsReport(hasFormed && isVoting, leads, behind);
+  }
+
+  static long sum(long left, long right) {
+    return left == UNKNOWN || right == UNKNOWN ? UNKNOWN : left + right;
+  }
+
+  void write(DataOutputStream out) throws IOException {
+    out.writeBoolean(isVoting);
+    out.writeInt(leads);
+    Fields.writeList(
+        behind.entrySet(),
+        (member, to) -> {
+          to.writeUTF(member.getKey().value());
+          to.writeLong(member.getValue());
+        },
+        out);
+  }
+
+  static LogsReport read(DataInputStream in) throws IOException {
+    LogsReport report = new LogsReport(in.readBoolean(), in.readInt(), new TreeMap<>());
+    for (int count = in.readInt(); count > 0; count--) {
+      report.behind().put(new NodeId(in.readUTF()), in.readLong());
+    }
+    return report;
+  }
+}

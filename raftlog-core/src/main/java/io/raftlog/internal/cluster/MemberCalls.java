@@ -1,0 +1,178 @@
+package io.raftlog.internal.cluster;
+
+import io.raftlog.ClusterStatus;
+import io.raftlog.MemberStatus;
+import io.raftlog.Members;
+import io.raftlog.NodeId;
+import io.raftlog.internal.catalog.Assignment;
+import io.raftlog.internal.catalog.CatalogCommands;
+import io.raftlog.internal.catalog.MemberRole;
+import io.raftlog.internal.catalog.Roster;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/** Implements {@link Members}. Any thread. */
+final class MemberCalls implements Members {
+  private static final int MAX_ADDRESS_BYTES = 255;
+
+  private final ClusterContext node;
+  private final CatalogClient client;
+  private final AddressBook addresses;
+  private final KnownCluster known;
+  private final StatusPolls polls;
+
+  MemberCalls(
+      ClusterContext node,
+      CatalogClient client,
+      AddressBook addresses,
+      KnownCluster known,
+      StatusPolls polls) {
+    this.node = node;
+    this.client = client;
+    this.addresses = addresses;
+    this.known = known;
+    this.polls = polls;
+  }
+
+  @Override
+  public CompletableFuture<Void> add(String nodeId, String address) {
+    return change(List.of(joining(nodeId, address, MemberRole.VOTER)));
+  }
+
+  @Override
+  public CompletableFuture<Void> addLearner(String nodeId, String address) {
+    return change(List.of(joining(nodeId, address, MemberRole.LEARNER)));
+  }
+
+  @Override
+  public CompletableFuture<Void> remove(String nodeId) {
+    return change(List.of(leaving(nodeId)));
+  }
+
+  @Override
+  public CompletableFuture<Void> replace(String oldNodeId, String newNodeId, String address) {
+    Assignment leaving = leaving(oldNodeId);
+    Assignment joining = joining(newNodeId, address, MemberRole.VOTER);
+    return leaving.id().equals(joining.id())
+        ? move(joining.id(), address)
+        : change(List.of(leaving, joining));
+  }
+
+  private static Assignment joining(String nodeId, String address, MemberRole role) {
+    int bytes =
+        Objects.requireNonNull(address, "address must not be null")
+            .getBytes(StandardCharsets.UTF_8)
+            .length;
+    if (bytes == 0
+        || bytes > MAX_ADDRESS_BYTES
+        || address.chars().anyMatch(Character::isISOControl)) {
+      throw new IllegalArgumentException(
+          "address must be 1 to "
+              + MAX_ADDRESS_BYTES
+              + " bytes of UTF-8 without control characters");
+    }
+    return new Assignment(id(nodeId), address, role);
+  }
+
+  private static Assignment leaving(String nodeId) {
+    return new Assignment(id(nodeId), "", MemberRole.NONE);
+  }
+
+  private static NodeId id(String nodeId) {
+    return new NodeId(Objects.requireNonNull(nodeId, "node id must not be null"));
+  }
+
+  private CompletableFuture<Void> change(List<Assignment> change) {
+    return client.call(
+        () ->
+            client
+                .inTime(local -> command(change), "a log of the builder is not formed")
+                .thenCompose(
+                    command ->
+                        submit(
+                            command,
+                            roster -> {
+                              if (!roster.leadsTo(change)) {
+                                throw new IllegalStateException(
+                                    "the change was cancelled, or undone by a later one: "
+                                        + roster);
+                              }
+                              return roster.has(change);
+                            })));
+  }
+
+  /** The command, once all logs are formed: none can be formed during a change. */
+  private Optional<byte[]> command(List<Assignment> change) {
+    if (change.stream()
+        .anyMatch(wanted -> wanted.role() != MemberRole.NONE && !addresses.canReach(wanted.id()))) {
+      throw new IllegalStateException(
+          "no node can be added: the transport, or a wrapper around it, lacks Transport.setMembers");
+    }
+    return node.builderReplicas().allMatch(replica -> replica.members().committed() != null)
+        ? Optional.of(CatalogCommands.change(change))
+        : Optional.empty();
+  }
+
+  /** A wrong address for a member that works could cost the quorum. */
+  private CompletableFuture<Void> move(NodeId id, String address) {
+    return client.call(
+        () ->
+            polls
+                .poll()
+                .thenCompose(
+                    status -> {
+                      for (MemberStatus member : status.members()) {
+                        if (member.node().equals(id)
+                            && member.connected()
+                            && !member.address().equals(address)) {
+                          throw new IllegalStateException(
+                              "node "
+                                  + id
+                                  + " is connected at "
+                                  + member.address()
+                                  + "; stop it there first");
+                        }
+                      }
+                      return submit(CatalogCommands.move(id, address), roster -> true);
+                    }));
+  }
+
+  @Override
+  public CompletableFuture<Void> cancel() {
+    return client.call(() -> submit(CatalogCommands.cancel(), roster -> roster.has(List.of())));
+  }
+
+  /**
+   * Completes when a roster after the command is as wanted, and removed nodes have closed their
+   * logs.
+   */
+  private CompletableFuture<Void> submit(byte[] command, Predicate<Roster> isDone) {
+    return client
+        .submit(command)
+        .thenCompose(
+            decision ->
+                client.until(
+                    local ->
+                        Optional.of(local.roster())
+                            .filter(
+                                roster ->
+                                    roster.revision() >= decision.rosterRevision()
+                                        && isDone.test(roster)
+                                        && (local.isRemoved() || local.departing().isEmpty()))))
+        .thenAccept(roster -> {});
+  }
+
+  @Override
+  public CompletableFuture<ClusterStatus> status() {
+    return polls.call();
+  }
+
+  @Override
+  public boolean isRemoved() {
+    return known.isRemoved();
+  }
+}

@@ -1,0 +1,80 @@
+package io.raftlog.internal.cluster;
+
+import io.raftlog.internal.catalog.Fields;
+import io.raftlog.internal.catalog.Roster;
+import java.nio.ByteBuffer;
+import java.util.UUID;
+
+/**
+ * What one node tells another about the cluster, apart from any log. It is the header of a frame,
+ * or an introduction. A reader ignores bytes after the fields that it knows.
+ *
+ * @param toIncarnation the receiver's, by the sender's roster. Only a member has been told it
+ * @param formation of the sender's {@link ClusterContext#anchor}; {@link Seat#UNKNOWN} if it has
+ *     none yet
+ * @param logsHash see {@link ClusterContext#builderLogsHash}
+ * @param pollId pairs a poll with its answer
+ * @param report empty unless this is an answer
+ */
+record Note(
+    Kind kind,
+    UUID toIncarnation,
+    UUID formation,
+    int logsHash,
+    Roster roster,
+    long pollId,
+    LogsReport report) {
+  /** Begins with a byte that no header of a log's message begins with. */
+  private static final int MAGIC = 0x004e_4f54;
+
+  /** The names are sent. */
+  enum Kind {
+    /** Only the roster. */
+    PLAIN,
+    /** A call waits for the catalog to be founded. */
+    WANTS_CATALOG,
+    /** The sender is joining, and has caught up with all logs. */
+    CAUGHT_UP,
+    /** The sender was removed, and has closed its logs. */
+    DEPARTED,
+    POLL,
+    ANSWER
+  }
+
+  static boolean isNote(ByteBuffer header) {
+    return header.remaining() >= Integer.BYTES
+        && header.get(header.position()) == 0
+        && header.duplicate().getInt() == MAGIC;
+  }
+
+  ByteBuffer encode() {
+    return ByteBuffer.wrap(
+        Fields.encode(
+            out -> {
+              out.writeInt(MAGIC);
+              out.writeUTF(kind.name());
+              Fields.writeUuid(toIncarnation, out);
+              Fields.writeUuid(formation, out);
+              out.writeInt(logsHash);
+              roster.write(out);
+              out.writeLong(pollId);
+              report.write(out);
+            }));
+  }
+
+  static Note decode(ByteBuffer bytes) {
+    return Fields.decode(
+        bytes,
+        in -> {
+          in.skipNBytes(Integer.BYTES);
+          return new Note(
+              Kind.valueOf(in.readUTF()),
+              Fields.readUuid(in),
+              Fields.readUuid(in),
+              in.readInt(),
+              Roster.read(in),
+              in.readLong(),
+              LogsReport.read(in));
+        });
+  }
+}

@@ -1,0 +1,107 @@
+package io.raftlog.internal.cluster;
+
+import io.raftlog.NodeStartException;
+import io.raftlog.internal.catalog.CatalogState;
+import io.raftlog.internal.catalog.CreatedLog;
+import io.raftlog.internal.catalog.StoredCatalog;
+import io.raftlog.internal.core.state.MemberPlan;
+import io.raftlog.spi.NodeStorage;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes this node's storage and replicas match a {@link LocalState}. It stores the state first, so
+ * a restart never opens a deleted log or forgets a plan. One thread at a time, which may block; any
+ * thread may ask.
+ */
+final class Reconciler {
+  private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
+
+  private final ClusterContext node;
+  private final StoredCatalog stored;
+  private final FirstElections elections;
+  private volatile LocalState applied;
+
+  /** Opens the builder's logs, and those of the stored copy. Blocks. */
+  Reconciler(ClusterContext node, NodeStorage storage, FirstElections elections) {
+    this.node = node;
+    this.elections = elections;
+    this.stored = new StoredCatalog(storage);
+    StoredCatalog.Copy copy =
+        stored
+            .read()
+            .orElseGet(
+                () ->
+                    new StoredCatalog.Copy(
+                        CatalogState.configured(node.configured()), List.of(), false));
+    LocalState found = new LocalState(copy.state(), List.of(), copy.isRemoved());
+    this.applied = found;
+    copy.deleted().forEach(node.logs()::delete);
+    node.builderLogs()
+        .forEach(
+            (name, options) -> node.logs().open(name, name, options, found.plan(), replica -> {}));
+    copy.state().logs().forEach(log -> open(log, found));
+  }
+
+  LocalState applied() {
+    return applied;
+  }
+
+  void apply(LocalState next) throws IOException {
+    if (applied.isRemoved()) {
+      return;
+    }
+    List<CreatedLog> deleted = onlyIn(applied, next);
+    if (next.isRemoved() || !next.catalog().equals(applied.catalog())) {
+      stored.write(
+          new StoredCatalog.Copy(
+              next.catalog(),
+              deleted.stream().map(CreatedLog::storageId).toList(),
+              next.isRemoved()));
+    }
+    MemberPlan plan = next.plan();
+    if (!plan.equals(applied.plan())) {
+      node.logs().replicas().forEach(replica -> replica.members().plan(plan));
+    }
+    for (CreatedLog log : deleted) {
+      node.logs().delete(log.storageId());
+      LOG.info("node={} log={} deleted", node.id(), log.name());
+    }
+    for (CreatedLog log : onlyIn(next, applied)) {
+      open(log, next);
+      elections.add(log.name(), log.template().founders());
+    }
+    if (next.isRemoved()) {
+      node.logs().close();
+    }
+    applied = next;
+  }
+
+  private static List<CreatedLog> onlyIn(LocalState state, LocalState other) {
+    Set<Long> numbers =
+        other.catalog().logs().stream().map(CreatedLog::number).collect(Collectors.toSet());
+    return state.catalog().logs().stream().filter(log -> !numbers.contains(log.number())).toList();
+  }
+
+  private void open(CreatedLog log, LocalState state) {
+    if (node.builderLogs().containsKey(log.name())) {
+      throw new NodeStartException(
+          NodeStartException.Reason.OTHER,
+          "log \"" + log.name() + "\" was made by createLog; take it out of this node's builder",
+          null);
+    }
+    UUID formation = log.formation(state.roster().origin());
+    node.logs()
+        .open(
+            log.name(),
+            log.storageId(),
+            log.template().options(),
+            state.plan(),
+            replica -> replica.members().found(formation, log.template().founders()));
+  }
+}

@@ -1,0 +1,148 @@
+package io.raftlog.internal.cluster;
+
+import io.raftlog.ClusterStatus;
+import io.raftlog.MemberStatus;
+import io.raftlog.NodeId;
+import io.raftlog.internal.catalog.MemberRole;
+import io.raftlog.internal.catalog.Roster;
+import io.raftlog.internal.catalog.Seat;
+import io.raftlog.spi.PeerConnection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Collects the members' reports for {@link io.raftlog.Members#status}. Any thread starts a poll;
+ * the rest runs on the agent's thread.
+ */
+final class StatusPolls {
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Calls within this time share a poll, and a poll that lacks answers is repeated after it. */
+  private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private final ClusterContext node;
+  private final Gossip gossip;
+  private final AddressBook addresses;
+  private final CatalogLog catalog;
+  private final ChangeDriver driver;
+  private final Supplier<LocalState> local;
+  private final Waits waits;
+
+  /** Each member's last answer. A poll's id is the time when it was sent. */
+  private final Map<NodeId, Note> answers = new HashMap<>();
+
+  private long polledNanos = System.nanoTime() - REPEAT_NANOS;
+
+  StatusPolls(
+      ClusterContext node,
+      Gossip gossip,
+      AddressBook addresses,
+      CatalogLog catalog,
+      ChangeDriver driver,
+      Supplier<LocalState> local,
+      Waits waits) {
+    this.node = node;
+    this.gossip = gossip;
+    this.addresses = addresses;
+    this.catalog = catalog;
+    this.driver = driver;
+    this.local = local;
+    this.waits = waits;
+  }
+
+  CompletableFuture<ClusterStatus> call() {
+    return waits.call(this::poll);
+  }
+
+  CompletableFuture<ClusterStatus> poll() {
+    long sinceNanos = System.nanoTime();
+    return waits.until(() -> collect(sinceNanos));
+  }
+
+  void onPoll(NodeId from, Note poll) {
+    gossip.send(from, Note.Kind.ANSWER, local.get().roster(), poll.pollId(), LogsReport.of(node));
+  }
+
+  void onAnswer(NodeId from, Note answer) {
+    answers.put(from, answer);
+    answers.keySet().retainAll(addresses.members().keySet());
+  }
+
+  private Optional<ClusterStatus> collect(long sinceNanos) {
+    LocalState state = local.get();
+    Map<NodeId, LogsReport> reports = new HashMap<>();
+    answers.forEach(
+        (member, answer) -> {
+          if (answer.pollId() - sinceNanos >= 0) {
+            reports.put(member, answer.report());
+          }
+        });
+    List<NodeId> older = catalog.olderMembers();
+    List<NodeId> asked =
+        state
+            .roster()
+            .ids(
+                seat ->
+                    !seat.id().equals(node.id())
+                        && !older.contains(seat.id())
+                        && node.connection(seat.id()).connected());
+    long now = System.nanoTime();
+    if (state.isRemoved()
+        || reports.keySet().containsAll(asked)
+        || now - sinceNanos >= PATIENCE_NANOS) {
+      reports.put(node.id(), LogsReport.of(node));
+      List<MemberStatus> members =
+          state.roster().seats().stream()
+              .map(seat -> member(seat, state.roster(), reports))
+              .toList();
+      return Optional.of(new ClusterStatus(members, change(state)));
+    }
+    if (now - polledNanos >= REPEAT_NANOS) {
+      polledNanos = now;
+      asked.forEach(
+          member -> gossip.send(member, Note.Kind.POLL, state.roster(), now, LogsReport.EMPTY));
+    }
+    return Optional.empty();
+  }
+
+  private MemberStatus member(Seat seat, Roster roster, Map<NodeId, LogsReport> reports) {
+    LogsReport own = reports.get(seat.id());
+    PeerConnection connection = own != null ? PeerConnection.CONNECTED : node.connection(seat.id());
+    if (own == null && connection.connected() && !catalog.olderMembers().contains(seat.id())) {
+      connection = PeerConnection.failed("it does not answer");
+    }
+    long behind =
+        reports.values().stream()
+            .flatMap(report -> Stream.ofNullable(report.behind().get(seat.id())))
+            .reduce(LogsReport::sum)
+            .orElse(LogsReport.UNKNOWN);
+    return new MemberStatus(
+        seat.id(),
+        addresses.addressOf(seat, roster),
+        seat.role() == MemberRole.VOTER && (own == null || own.isVoting()),
+        connection.connected(),
+        connection.problem(),
+        behind == LogsReport.UNKNOWN ? OptionalLong.empty() : OptionalLong.of(behind),
+        own == null ? 0 : own.leads());
+  }
+
+  private Optional<ClusterStatus.Change> change(LocalState state) {
+    Roster roster = state.roster();
+    if (roster.phase() == Roster.Phase.SETTLED) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new ClusterStatus.Change(
+            ClusterStatus.Phase.valueOf(roster.phase().name()),
+            roster.ids(Seat::isJoining),
+            roster.ids(Seat::isLeaving),
+            driver.obstacle(state)));
+  }
+}

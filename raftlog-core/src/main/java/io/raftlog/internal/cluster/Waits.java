@@ -1,0 +1,88 @@
+package io.raftlog.internal.cluster;
+
+import io.raftlog.BackpressureException;
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.catalog.Catalog;
+import io.raftlog.internal.port.Callbacks;
+import io.raftlog.internal.port.Futures;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets calls wait for conditions, which the agent's thread checks in each round. Any thread, but
+ * for {@link #work}.
+ */
+final class Waits {
+  /** Most calls of users that are not complete. */
+  private static final int MAX_CALLS = 2 * Catalog.MAX_LOGS;
+
+  private record Wait<T>(Supplier<Optional<T>> condition, CompletableFuture<T> future) {
+    boolean ends() {
+      try {
+        condition.get().ifPresent(future::complete);
+      } catch (RuntimeException e) {
+        future.completeExceptionally(e);
+      }
+      return future.isDone();
+    }
+  }
+
+  private final Callbacks callbacks;
+  private final Runnable wakeUp;
+  private final Queue<Wait<?>> waits = new ConcurrentLinkedQueue<>();
+  private final Semaphore room = new Semaphore(MAX_CALLS);
+  private volatile @Nullable RaftLogException closed;
+
+  Waits(Callbacks callbacks, Runnable wakeUp) {
+    this.callbacks = callbacks;
+    this.wakeUp = wakeUp;
+  }
+
+  /**
+   * Starts a user's call. Its future completes on the callback executor, with an unwrapped failure.
+   */
+  <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> steps) {
+    RaftLogException refusal = closed;
+    if (refusal != null) {
+      return CompletableFuture.failedFuture(refusal);
+    }
+    if (!room.tryAcquire()) {
+      return CompletableFuture.failedFuture(
+          new BackpressureException(
+              MAX_CALLS + " calls about logs and members are waiting; wait for them first"));
+    }
+    return Futures.unwrapped(
+        steps.get().whenComplete((value, thrown) -> room.release()), callbacks::execute);
+  }
+
+  /** Completes when the condition has a value, and fails when it throws. */
+  <T> CompletableFuture<T> until(Supplier<Optional<T>> condition) {
+    Wait<T> wait = new Wait<>(condition, new CompletableFuture<>());
+    waits.add(wait);
+    RaftLogException refusal = closed;
+    if (refusal != null) {
+      close(refusal);
+    }
+    wakeUp.run();
+    return wait.future();
+  }
+
+  /** Returns whether calls still wait. */
+  boolean work() {
+    waits.removeIf(Wait::ends);
+    return !waits.isEmpty();
+  }
+
+  /** Fails all calls, now and later. */
+  void close(RaftLogException cause) {
+    closed = cause;
+    for (Wait<?> wait = waits.poll(); wait != null; wait = waits.poll()) {
+      wait.future().completeExceptionally(cause);
+    }
+  }
+}

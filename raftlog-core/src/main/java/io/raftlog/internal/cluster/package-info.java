@@ -1,0 +1,17 @@
+/**
+ * Logs and members that change at run time. {@code ClusterAgent} is the entry point.
+ *
+ * <ul>
+ *   <li>Calls: {@code LogCalls}, {@code MemberCalls} and {@code StatusPolls}, through {@code
+ *       CatalogClient}.
+ *   <li>The catalog's beginning: {@code CatalogLog}. The steps of a change: {@code ChangeDriver}.
+ *   <li>This node's disk and replicas: {@code Reconciler}. Its connections: {@code AddressBook} and
+ *       {@code Gossip}.
+ * </ul>
+ *
+ * <p>Depends on catalog and replica; node depends on it.
+ */
+@NullMarked
+package io.raftlog.internal.cluster;
+
+import org.jspecify.annotations.NullMarked;

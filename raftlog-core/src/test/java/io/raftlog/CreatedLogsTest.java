@@ -1,0 +1,127 @@
+package io.raftlog;
+
+import static io.raftlog.ElasticCluster.soon;
+import static io.raftlog.TestCluster.bytes;
+import static io.raftlog.TestCluster.failure;
+import static io.raftlog.TestCluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Logs that are created and deleted at run time. */
+class CreatedLogsTest {
+  private final ElasticCluster cluster = new ElasticCluster();
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void shouldGiveConcurrentCallersOneLogWithOneSetOfOptions() {
+    cluster.form("a", "b", "c");
+    var first =
+        cluster
+            .node("a")
+            .createLog(
+                "t", TestCluster.fast().retention(new Retention(Duration.ofDays(1), 1, 2)).build());
+    var second =
+        cluster
+            .node("b")
+            .createLog(
+                "t", TestCluster.fast().retention(new Retention(Duration.ofDays(2), 3, 4)).build());
+
+    assertThat(get(get(first).append("p", 0, bytes("x"))).offset()).isZero();
+    assertThat(get(get(second).append("p", 1, bytes("y"))).offset()).isEqualTo(1);
+    assertThat(cluster.create("c", "t").retention())
+        .isEqualTo(get(first).retention())
+        .isEqualTo(get(second).retention())
+        .isNotEqualTo(Retention.FOREVER);
+    assertThat(cluster.node("c").logs()).containsExactly("orders", "t");
+    assertThat(cluster.create("c", "orders")).isSameAs(cluster.log("c"));
+  }
+
+  @Test
+  void shouldNeedOnlyAMajorityEvenForTheFirstLog() {
+    cluster.form("a", "b", "c");
+    cluster.stop("c");
+    get(cluster.create("a", "t").append("p", 0, bytes("x")));
+    cluster.stop("a");
+
+    cluster.start("c");
+
+    soon(() -> cluster.node("c").logs().contains("t"));
+    assertThat(get(cluster.node("c").log("t").append("p", 1, bytes("y"))).offset()).isEqualTo(1);
+  }
+
+  @Test
+  void shouldMakeANewLogOfADeletedNameAlsoOnANodeThatWasDown() {
+    cluster.form("a", "b", "c");
+    get(cluster.create("c", "t").append("p", 0, bytes("old")));
+    RaftLog old = cluster.create("b", "t");
+    Feed feed = old.subscribe(StartAt.earliest(), record -> {});
+    cluster.stop("c");
+
+    get(cluster.node("a").deleteLog("t"));
+
+    assertThat(cluster.node("a").logs()).containsExactly("orders");
+    assertThat(failure(feed.ended(), LogFailedException.class)).hasMessageContaining("deleted");
+    assertThat(get(cluster.create("b", "t").append("p", 0, bytes("new"))).offset()).isZero();
+    failure(old.append("p", 1, bytes("late")), LogFailedException.class);
+    cluster.start("c");
+    ReadResult read =
+        get(
+            cluster
+                .create("c", "t")
+                .read(0, ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE)));
+    assertThat(read.records()).map(TestCluster::text).containsExactly("p:0=new");
+    cluster.awaitReady();
+  }
+
+  @Test
+  void shouldHaveItsLogsAtTheStartAndGetThemBackAfterLosingItsStorage() {
+    cluster.logs = List.of();
+    cluster.form("a", "b", "c");
+    String longest = "x".repeat(64);
+    get(cluster.create("c", longest).append("p", 0, bytes("x")));
+
+    cluster.stop("c");
+    assertThat(cluster.start("c").logs()).containsExactly(longest);
+    cluster.stop("c");
+    cluster.startEmpty("c", "a");
+    cluster.awaitReady();
+
+    assertThat(cluster.node("c").log(longest).status().voting()).isTrue();
+    assertThat(cluster.node("c").log(longest).status().endOffset()).isEqualTo(1);
+  }
+
+  @Test
+  void shouldRefuseWrongNamesAndFailWaitingCallsAtTheClose() {
+    RaftLogNode node = cluster.startEmpty("a", "b");
+    assertThatThrownBy(() -> node.createLog("a/b")).hasMessageContaining("1 to 64");
+    assertThatThrownBy(() -> node.createLog("_raftlog.catalog")).hasMessageContaining("reserved");
+    assertThatThrownBy(() -> node.deleteLog("orders")).hasMessageContaining("builder");
+    var waiting = node.createLog("t");
+
+    node.close();
+
+    failure(waiting, NodeClosedException.class);
+    failure(node.deleteLog("t"), NodeClosedException.class);
+  }
+
+  @Test
+  void shouldRefuseAStartWhoseBuilderNamesACreatedLog() {
+    cluster.form("a");
+    cluster.create("a", "t");
+    cluster.stop("a");
+    cluster.logs = List.of("orders", "t");
+
+    assertThatThrownBy(() -> cluster.start("a"))
+        .isInstanceOf(NodeStartException.class)
+        .hasMessageContaining("createLog");
+  }
+}

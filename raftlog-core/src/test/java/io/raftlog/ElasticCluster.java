@@ -1,0 +1,133 @@
+package io.raftlog;
+
+import static io.raftlog.TestCluster.get;
+import static org.awaitility.Awaitility.await;
+
+import io.raftlog.memory.MemoryNetwork;
+import io.raftlog.memory.MemoryStorage;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Nodes in memory that come and go. A restart keeps a node's storage and its first configuration.
+ */
+final class ElasticCluster implements AutoCloseable {
+  final MemoryNetwork network = new MemoryNetwork();
+
+  /** The builder's logs of the nodes that start from now on. */
+  List<String> logs = List.of(TestCluster.LOG);
+
+  private final Map<String, MemoryStorage> storages = new HashMap<>();
+  private final Map<String, Set<String>> configured = new HashMap<>();
+  private final Map<String, RaftLogNode> nodes = new ConcurrentHashMap<>();
+
+  void form(String... ids) {
+    for (String id : ids) {
+      startEmpty(id, ids);
+    }
+    awaitReady();
+    if (!logs.isEmpty()) { // each node hears the versions of all
+      soon(
+          () ->
+              nodes.keySet().stream()
+                  .allMatch(
+                      id ->
+                          status(id).members().stream()
+                              .allMatch(member -> member.behind().isPresent())));
+    }
+  }
+
+  RaftLogNode startEmpty(String id, String... seeds) {
+    storages.put(id, new MemoryStorage());
+    configured.put(id, Stream.concat(Stream.of(id), Stream.of(seeds)).collect(Collectors.toSet()));
+    return start(id);
+  }
+
+  RaftLogNode start(String id) {
+    RaftLogNode.Builder builder =
+        RaftLogNode.builder(id)
+            .cluster("test")
+            .transport(network.transport())
+            .storage(storages.get(id));
+    configured.get(id).forEach(member -> builder.member(member, "at-" + member));
+    logs.forEach(log -> builder.log(log, TestCluster.FAST));
+    nodes.put(id, builder.start());
+    return node(id);
+  }
+
+  /** Starts a node that knows only one member, and has that member add it. */
+  void add(String id, String by) {
+    startEmpty(id, by);
+    get(members(by).add(id, "at-" + id));
+  }
+
+  void stop(String id) {
+    nodes.remove(id).close();
+    storages.put(id, storages.get(id).reopened());
+  }
+
+  RaftLogNode node(String id) {
+    return nodes.get(id);
+  }
+
+  Members members(String id) {
+    return node(id).members();
+  }
+
+  RaftLog log(String id) {
+    return node(id).log(TestCluster.LOG);
+  }
+
+  RaftLog create(String id, String log) {
+    return get(node(id).createLog(log, TestCluster.FAST));
+  }
+
+  ClusterStatus status(String id) {
+    return get(members(id).status());
+  }
+
+  List<String> voters(String id) {
+    return status(id).members().stream()
+        .filter(MemberStatus::voting)
+        .map(member -> member.node().value())
+        .toList();
+  }
+
+  void awaitWaitingFor(String id, String text) {
+    soon(
+        () ->
+            status(id)
+                .change()
+                .flatMap(ClusterStatus.Change::waitingFor)
+                .orElse("")
+                .contains(text));
+  }
+
+  void awaitReady() {
+    soon(() -> nodes.values().stream().allMatch(RaftLogNode::isReady));
+  }
+
+  static void soon(Callable<Boolean> condition) {
+    await().atMost(TestCluster.SOON).pollInterval(Duration.ofMillis(10)).until(condition);
+  }
+
+  static Throwable thrown(CompletableFuture<?> future) {
+    return get(future.handle((value, failure) -> failure));
+  }
+
+  @Override
+  public void close() {
+    nodes.values().stream()
+        .map(node -> CompletableFuture.runAsync(node::close, task -> new Thread(task).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+}
