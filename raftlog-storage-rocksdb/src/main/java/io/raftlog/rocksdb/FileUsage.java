@@ -10,8 +10,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -88,8 +90,8 @@ final class FileUsage {
     }
     nextFile = currentFile;
     if (files.ceilingKey(from) != null) {
-      int logs = database.read("the numbers of the logs", LogRegistry::nextNumber);
-      for (int log = Layout.NODE + 1; log < logs; log++) {
+      Map<String, Integer> logs = database.read("the numbers of the logs", LogRegistry::numbers);
+      for (int log : new TreeSet<>(logs.values())) {
         addSpans(log, from, currentFile);
       }
     }

@@ -2,12 +2,17 @@ package io.raftlog.rocksdb;
 
 import io.raftlog.rocksdb.index.Database;
 import io.raftlog.rocksdb.index.Layout;
+import java.util.Map;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /** Finds the numbers of logs in the database. Stateless. */
 final class LogRegistry {
+  /** The name under which the highest number of a deleted log stays taken. No log can have it. */
+  static final String DELETED = "";
+
   private LogRegistry() {}
 
   /** A log's number, or empty when the log is new. Called within {@link Database#read}. */
@@ -18,7 +23,7 @@ final class LogRegistry {
 
   /** Whether a stored log was ever trimmed. */
   static boolean isAnyTrimmed(Database database) throws RocksDBException {
-    for (int log = nextNumber(database) - 1; log > Layout.NODE; log--) {
+    for (int log : numbers(database).values()) {
       if (RecoveredLog.firstIndex(database, log) > 1) {
         return true;
       }
@@ -28,15 +33,20 @@ final class LogRegistry {
 
   /** The number for the next new log: one more than the highest that a log has. */
   static int nextNumber(Database database) throws RocksDBException {
-    int last = Layout.NODE;
+    return numbers(database).values().stream().reduce(Layout.NODE, Math::max) + 1;
+  }
+
+  /** The number of each log, and of {@link #DELETED}. */
+  static Map<String, Integer> numbers(Database database) throws RocksDBException {
+    Map<String, Integer> numbers = new TreeMap<>();
     try (RocksIterator iterator = database.iterator(database.metadata())) {
       iterator.seek(Layout.metadataKey(Layout.NODE, Layout.KIND_LOG));
       while (iterator.isValid() && Layout.isOf(iterator.key(), Layout.NODE, Layout.KIND_LOG)) {
-        last = Math.max(last, Layout.u32(iterator.value()));
+        numbers.put(Layout.logIdOf(iterator.key()), Layout.u32(iterator.value()));
         iterator.next();
       }
       iterator.status();
     }
-    return last + 1;
+    return numbers;
   }
 }

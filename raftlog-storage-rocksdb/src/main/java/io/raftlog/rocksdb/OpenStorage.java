@@ -28,10 +28,12 @@ import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +64,7 @@ final class OpenStorage {
   private final SpaceReclaimer reclaimer;
   private final Thread reclaimerThread;
   private final ReentrantLock opening = new ReentrantLock(true);
-  private final Set<String> openLogs = new HashSet<>();
+  private final Map<String, RocksDbLog> openLogs = new HashMap<>();
   private int nextLogNumber;
 
   private OpenStorage(
@@ -302,11 +304,11 @@ final class OpenStorage {
   LogStorage openLog(String logId, StorageListener listener) {
     opening.lock();
     try {
-      if (openLogs.contains(logId)) {
+      if (openLogs.containsKey(logId)) {
         throw new IllegalStateException("log " + logId + " is open already");
       }
-      LogStorage log = recover(logId, listener);
-      openLogs.add(logId);
+      RocksDbLog log = recover(logId, listener);
+      openLogs.put(logId, log);
       return log;
     } catch (StorageException e) {
       throw e.isCorruption()
@@ -324,7 +326,39 @@ final class OpenStorage {
     }
   }
 
-  private LogStorage recover(String logId, StorageListener listener) {
+  void deleteLog(String logId) {
+    opening.lock();
+    try {
+      OptionalInt number =
+          database.read("the number of log " + logId, db -> LogRegistry.numberOf(db, logId));
+      if (number.isEmpty() || logId.equals(LogRegistry.DELETED)) {
+        return;
+      }
+      LogDeletion deletion =
+          new LogDeletion(database, logId, number.getAsInt(), new CompletableFuture<>());
+      writer.submit(deletion);
+      deletion.done().join();
+      RocksDbLog open = openLogs.remove(logId);
+      if (open != null) {
+        open.trimmedTo(Long.MAX_VALUE);
+      }
+      reclaimer.trimmed(deletion.asTrim());
+      LOG.info("node={} log={} deleted from the storage", node, logId);
+    } catch (CompletionException e) {
+      throw new StorageException(
+          "log " + logId + " cannot be deleted: " + e.getMessage(), e.getCause());
+    } finally {
+      opening.unlock();
+    }
+  }
+
+  Set<String> logIds() {
+    Set<String> ids = database.read("the names of the logs", LogRegistry::numbers).keySet();
+    ids.remove(LogRegistry.DELETED);
+    return Set.copyOf(ids);
+  }
+
+  private RocksDbLog recover(String logId, StorageListener listener) {
     OptionalInt known =
         database.read("the number of log " + logId, db -> LogRegistry.numberOf(db, logId));
     final int number = known.isPresent() ? known.getAsInt() : nextLogNumber++;

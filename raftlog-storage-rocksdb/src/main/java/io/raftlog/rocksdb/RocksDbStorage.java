@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -126,6 +127,17 @@ public final class RocksDbStorage implements NodeStorage {
   @Override
   public LogStorage openLog(String logId, StorageListener listener) {
     return opened().openLog(logId, listener);
+  }
+
+  @Override
+  public boolean deleteLog(String logId) {
+    opened().deleteLog(logId);
+    return true;
+  }
+
+  @Override
+  public Optional<Set<String>> logIds() {
+    return Optional.of(opened().logIds());
   }
 
   @Override

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -298,6 +299,21 @@ class SpaceReclaimerTest {
       }
       log.write(null, index, List.of(TestLog.entry(index, 1, bytes)), null, first);
       log.awaitAll();
+    }
+  }
+
+  @Test
+  void shouldFreeTheFilesOfADeletedLog() {
+    try (RocksDbStorage node = open()) {
+      TestLog loud = new TestLog(node, "loud");
+      interleave(new TestLog(node, "quiet"), loud);
+      node.deleteLog("loud");
+      awaitBelow("wal", 2 * FILE);
+      assertThat(read(loud, 1)).isEmpty();
+    }
+    try (RocksDbStorage node = open()) {
+      assertThat(node.logIds()).contains(Set.of("quiet"));
+      assertQuietEntries(new TestLog(node, "quiet"), 1);
     }
   }
 }

@@ -21,6 +21,7 @@ import java.util.TreeSet;
  * default        0 u32, OPENED u8                             how often the node was opened, u64
  * default        0 u32, APPLIED u8                            last applied record of the WAL, u64
  * default        0 u32, LOG u8, log id (ASCII, 1 to 64)       log number u32
+ * default        0 u32, LOG u8                                highest number of a deleted log, u32
  * default        log number u32, HARD_STATE u8                the hard state's bytes
  * default        log number u32, CHECKPOINT u8                the checkpoint's bytes
  * default        log number u32, FIRST_INDEX u8               index u64; absent until the first trim
@@ -95,6 +96,10 @@ public final class Layout {
         .put(KIND_LOG)
         .put(id)
         .array();
+  }
+
+  public static String logIdOf(byte[] key) {
+    return new String(key, KIND_KEY_BYTES, key.length - KIND_KEY_BYTES, StandardCharsets.US_ASCII);
   }
 
   public static byte[] termStartKey(int logNumber, long index) {

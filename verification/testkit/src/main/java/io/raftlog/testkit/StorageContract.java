@@ -2,6 +2,7 @@ package io.raftlog.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlog.NodeStartException;
 import io.raftlog.spi.LogStorage;
@@ -42,6 +43,36 @@ public abstract class StorageContract extends StorageRecovery {
 
   /** Called by the author's subclass. */
   protected StorageContract() {}
+
+  @Test
+  void shouldDeleteLogsWhetherTheyAreOpenOrNot() {
+    // given
+    Path place = newPlace();
+    NodeStorage storage = opened(place);
+    assumeTrue(storage.deleteLog("unknown"), "the storage cannot delete logs");
+    TestLog kept = open(storage, "kept");
+    TestLog unopened = open(storage, "unopened");
+    TestLog deleted = open(storage, LOG);
+    List.of(kept, unopened, deleted).forEach(log -> log.appendSmall(3, 10));
+    deleted.write(SeededBytes.buffer(1, 20), 0, List.of(), SeededBytes.buffer(2, 20), 4);
+
+    // when: the writes may still be in progress
+    storage.deleteLog(LOG);
+    storage.deleteLog(LOG);
+    close(storage, kept, unopened);
+    NodeStorage again = opened(place);
+    again.deleteLog("unopened");
+
+    // then: the names are those of empty logs
+    again.logIds().ifPresent(ids -> assertThat(ids).containsExactly("kept"));
+    open(again, "kept", kept.model()).check();
+    for (String name : List.of(LOG, "unopened", LOG)) {
+      TestLog fresh = open(again, name);
+      fresh.appendSmall(1, 2);
+      fresh.check();
+      again.deleteLog(name);
+    }
+  }
 
   @Test
   void shouldCloseBeforeOpen() {

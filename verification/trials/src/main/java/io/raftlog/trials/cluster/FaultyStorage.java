@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -61,6 +62,16 @@ public final class FaultyStorage implements NodeStorage {
   public LogStorage openLog(String logId, StorageListener listener) {
     LogStorage log = storage.openLog(logId, new KillableListener(listener, killSwitch));
     return new FaultyLog(log);
+  }
+
+  @Override
+  public boolean deleteLog(String logId) {
+    return storage.deleteLog(logId);
+  }
+
+  @Override
+  public Optional<Set<String>> logIds() {
+    return storage.logIds();
   }
 
   @Override

@@ -1,0 +1,70 @@
+package io.raftlog.rocksdb;
+
+import io.raftlog.rocksdb.index.Batch;
+import io.raftlog.rocksdb.index.Database;
+import io.raftlog.rocksdb.index.Family;
+import io.raftlog.rocksdb.index.Layout;
+import io.raftlog.rocksdb.index.Trim;
+import java.util.concurrent.CompletableFuture;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+
+/**
+ * Deletes a log in one record, so a crash leaves all of it or nothing. Queued for the writer
+ * thread; its caller waits for it.
+ *
+ * <p>Deleted places can become visible again, see {@link UsedFiles}. So the log's number is never
+ * used again, and keeps a first index beyond all entries.
+ */
+record LogDeletion(Database database, String logId, int number, CompletableFuture<Void> done)
+    implements Task {
+  /** What the deletion is to the reclaimer. */
+  Trim asTrim() {
+    return new Trim(number, Long.MAX_VALUE, Long.MAX_VALUE);
+  }
+
+  @Override
+  public Object owner() {
+    return this;
+  }
+
+  @Override
+  public long bytes() {
+    return 0;
+  }
+
+  @Override
+  public boolean readsBeforeItWrites() {
+    return true;
+  }
+
+  @Override
+  public void addTo(Batch batch) throws RocksDBException {
+    Family metadata = database.metadata();
+    try (RocksIterator keys = database.iterator(metadata)) {
+      keys.seek(Layout.u32(number));
+      for (; keys.isValid() && Layout.logNumberOf(keys.key()) == number; keys.next()) {
+        batch.delete(metadata, keys.key());
+      }
+      keys.status();
+    }
+    batch.deleteRange(database.entries(), number, 0, Long.MAX_VALUE);
+    batch.deleteRange(database.offsets(), number, 0, Long.MAX_VALUE);
+    batch.put(
+        metadata, Layout.metadataKey(number, Layout.KIND_FIRST_INDEX), Layout.u64(Long.MAX_VALUE));
+    batch.delete(metadata, Layout.logKey(logId));
+    if (number > LogRegistry.numberOf(database, LogRegistry.DELETED).orElse(Layout.NODE)) {
+      batch.put(metadata, Layout.logKey(LogRegistry.DELETED), Layout.u32(number));
+    }
+  }
+
+  @Override
+  public void durable() {
+    done.complete(null);
+  }
+
+  @Override
+  public void failed(Throwable cause) {
+    done.completeExceptionally(cause);
+  }
+}
