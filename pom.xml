@@ -23,6 +23,7 @@
     <module>raftlog-admin</module>
     <module>raftlog-transport-netty</module>
     <module>raftlog-storage-rocksdb</module>
+    <module>raftlog-junit</module>
     <module>verification/lint</module>
     <module>verification/testkit</module>
     <module>verification/packaging</module>

@@ -62,6 +62,11 @@
         <artifactId>raftlog-storage-rocksdb</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.raftlog</groupId>
+        <artifactId>raftlog-junit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

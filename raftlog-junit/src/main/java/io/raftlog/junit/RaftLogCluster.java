@@ -1,0 +1,33 @@
+package io.raftlog.junit;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Inherited;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/**
+ * Gives each test a cluster of its own, as a parameter of type {@link TestCluster}. The test's
+ * {@code @BeforeEach} and {@code @AfterEach} methods get the same cluster. It is ready when it is
+ * passed, and closed after the test.
+ *
+ * <p>The annotation of a method replaces that of its class, which replaces that of an enclosing
+ * class.
+ */
+@Documented
+@Inherited
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.TYPE, ElementType.METHOD})
+@ExtendWith(ClusterExtension.class)
+public @interface RaftLogCluster {
+  /** {@return the number of nodes; their ids are n1, n2 and so on} */
+  int nodes() default 3;
+
+  /** {@return the ids of the logs; methods that take no log id use the first} */
+  String[] logs() default TestCluster.DEFAULT_LOG;
+
+  /** {@return how long each wait of the cluster may take before the test fails} */
+  int timeoutSeconds() default TestCluster.DEFAULT_TIMEOUT_SECONDS;
+}

@@ -1,0 +1,451 @@
+package io.raftlog.junit;
+
+import io.raftlog.Consistency;
+import io.raftlog.LogOptions;
+import io.raftlog.LogRecord;
+import io.raftlog.LogStatus;
+import io.raftlog.OffsetTrimmedException;
+import io.raftlog.PeerStatus;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.memory.MemoryNetwork;
+import io.raftlog.memory.MemoryStorage;
+import io.raftlog.spi.Transport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs real nodes with a network and disks in memory, and injects faults. Clusters share nothing,
+ * so tests may run in parallel. Any thread may look at the cluster and wait; one thread at a time
+ * may start and stop nodes.
+ *
+ * <p>A wait that exceeds the timeout throws an {@link AssertionError} with the status of every
+ * node.
+ */
+public final class TestCluster implements AutoCloseable {
+  static final String DEFAULT_LOG = "test";
+  static final int DEFAULT_TIMEOUT_SECONDS = 20;
+
+  private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(100);
+  private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(10);
+  private static final long POLL_MILLIS = 5;
+  private static final ReadOptions CONFIRMED =
+      ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE);
+
+  /** The latest start of a node. */
+  private record Host(RaftLogNode node, Transport transport, MemoryStorage disk) {
+    boolean isRunning() {
+      return node.logs().stream()
+          .anyMatch(log -> node.log(log).status().role() != LogStatus.Role.CLOSED);
+    }
+  }
+
+  private final MemoryNetwork network = new MemoryNetwork();
+  private final Map<String, Host> hosts = new ConcurrentHashMap<>();
+  private final List<Consumer<RaftLogNode>> startActions = new CopyOnWriteArrayList<>();
+  private final List<String> ids;
+  private final Map<String, LogOptions> logs;
+  private final String firstLog;
+  private final Duration timeout;
+  private final BiConsumer<String, RaftLogNode.Builder> customizer;
+  private volatile boolean closed;
+
+  private TestCluster(Builder builder) {
+    ids = IntStream.rangeClosed(1, builder.nodes).mapToObj(i -> "n" + i).toList();
+    logs =
+        builder.logs.isEmpty()
+            ? Map.of(DEFAULT_LOG, quickOptions().build())
+            : new LinkedHashMap<>(builder.logs);
+    firstLog = logs.keySet().iterator().next();
+    timeout = builder.timeout;
+    customizer = builder.customizer;
+  }
+
+  /**
+   * {@return a builder, for options that {@link RaftLogCluster} lacks, or other test frameworks}
+   */
+  public static Builder builder() {
+    return new Builder();
+  }
+
+  /** {@return log options with an election timeout of 100 ms and a heartbeat every 10 ms} */
+  public static LogOptions.Builder quickOptions() {
+    return LogOptions.builder()
+        .electionTimeout(ELECTION_TIMEOUT)
+        .heartbeatInterval(HEARTBEAT_INTERVAL);
+  }
+
+  /** {@return the running nodes, in the order of their numbers} */
+  public List<RaftLogNode> nodes() {
+    return ids.stream().map(this::host).filter(Host::isRunning).map(Host::node).toList();
+  }
+
+  /** {@return the latest node with this id, which is closed if it was killed or stopped} */
+  public RaftLogNode node(String id) {
+    return host(id).node();
+  }
+
+  private Host host(String id) {
+    Host host = hosts.get(id);
+    if (host == null) {
+      throw new IllegalArgumentException("node \"" + id + "\" is not among " + ids);
+    }
+    return host;
+  }
+
+  private Host host(RaftLogNode node) {
+    Host host = host(node.id().value());
+    if (host.node() != node) {
+      throw new IllegalArgumentException(
+          "node " + node.id() + " belongs to another cluster, or was restarted: use node(id)");
+    }
+    return host;
+  }
+
+  /** Waits for a leader of the first log, and returns that log on the leader's node. */
+  public RaftLog log() {
+    return log(firstLog);
+  }
+
+  /** Waits for a leader of a log, and returns that log on the leader's node. */
+  public RaftLog log(String logId) {
+    return leader(logId).log(logId);
+  }
+
+  /** Waits for a leader of the first log; see {@link #leader(String)}. */
+  public RaftLogNode leader() {
+    return leader(firstLog);
+  }
+
+  /**
+   * Waits for a leader that a majority confirms during this call, so never returns one that is cut
+   * off.
+   */
+  public RaftLogNode leader(String logId) {
+    return poll(
+        "a leader of log " + logId,
+        () -> nodes().stream().filter(node -> isConfirmedLeader(node.log(logId))).findFirst());
+  }
+
+  private boolean isConfirmedLeader(RaftLog log) {
+    LogStatus before = log.status();
+    if (before.role() != LogStatus.Role.LEADER) {
+      return false;
+    }
+    var read = log.read(before.endOffset(), CONFIRMED.withTimeout(ELECTION_TIMEOUT));
+    return await(read.handle((result, failure) -> failure == null))
+        && log.status().term() == before.term();
+  }
+
+  /** Waits for a leader of the first log, and returns the other running nodes. */
+  public List<RaftLogNode> followers() {
+    RaftLogNode leader = leader();
+    return nodes().stream().filter(node -> node != leader).toList();
+  }
+
+  /** Reads all retained records of the first log; see {@link #records(String)}. */
+  public List<LogRecord> records() {
+    return records(firstLog);
+  }
+
+  /** Reads all retained records of a log, including every append that was acknowledged before. */
+  public List<LogRecord> records(String logId) {
+    RaftLog log = log(logId);
+    long end = log.status().endOffset();
+    List<LogRecord> records = new ArrayList<>();
+    for (long offset = 0; offset < end; ) {
+      try {
+        ReadResult result = await(log.read(offset, 1024));
+        records.addAll(result.records());
+        offset = result.nextOffset();
+      } catch (OffsetTrimmedException e) {
+        records.clear();
+        offset = e.startOffset();
+      }
+    }
+    return records;
+  }
+
+  /**
+   * Runs an action on each running node now, and after each restart: to start a state machine, for
+   * example.
+   */
+  public void onStart(Consumer<RaftLogNode> action) {
+    nodes().forEach(action);
+    startActions.add(action);
+  }
+
+  /**
+   * Ends a node as a crash does: its connections break, and it hands nothing over. Its disk stays.
+   * Blocks until the node is closed.
+   */
+  public void kill(RaftLogNode node) {
+    host(node).transport().close();
+    node.close();
+  }
+
+  /** Closes a node in order: a leader hands over first. Blocks until the node is closed. */
+  public void stop(RaftLogNode node) {
+    host(node).node().close();
+  }
+
+  /**
+   * Kills a node if it runs, and returns a new node with the same id and disk. Does not wait until
+   * that is ready.
+   */
+  public RaftLogNode restart(RaftLogNode node) {
+    kill(node);
+    return start(node.id().value(), host(node).disk().reopened());
+  }
+
+  /** Does the same as {@link #restart}, but with an empty disk. */
+  public RaftLogNode restartEmpty(RaftLogNode node) {
+    kill(node);
+    return start(node.id().value(), new MemoryStorage());
+  }
+
+  private RaftLogNode start(String id, MemoryStorage disk) {
+    if (closed) {
+      throw new IllegalStateException("the cluster is closed");
+    }
+    Transport transport = network.transport();
+    RaftLogNode.Builder builder = RaftLogNode.builder(id).cluster("test");
+    ids.forEach(member -> builder.member(member, member));
+    logs.forEach(builder::log);
+    customizer.accept(id, builder);
+    RaftLogNode node = builder.transport(transport).storage(disk).start();
+    hosts.put(id, new Host(node, transport, disk));
+    startActions.forEach(action -> action.accept(node));
+    return node;
+  }
+
+  /**
+   * Cuts the given nodes off from all others until {@link #heal}, also across restarts. Partitions
+   * add up.
+   */
+  public void partition(RaftLogNode... side) {
+    List<Host> inside = Stream.of(side).map(this::host).toList();
+    for (Host other : hosts.values()) {
+      if (!inside.contains(other)) {
+        for (RaftLogNode node : side) {
+          cut(node, other.node());
+          cut(other.node(), node);
+        }
+      }
+    }
+  }
+
+  /** Drops messages in one direction until {@link #heal}. */
+  public void cut(RaftLogNode from, RaftLogNode to) {
+    network.cut(host(from).node().id(), host(to).node().id());
+  }
+
+  /** Ends all partitions and cuts. Restarts no node, and does not wait. */
+  public void heal() {
+    network.heal();
+  }
+
+  /** Waits until each running node is ready, and has every record that was acknowledged before. */
+  public void await() {
+    for (String logId : leader().logs()) {
+      long end = log(logId).status().endOffset();
+      await(
+          "offset " + end + " of log " + logId + " on all nodes",
+          () -> nodes().stream().allMatch(node -> isReadyAt(node, logId, end)));
+    }
+  }
+
+  /**
+   * Waits until a condition holds. An {@link AssertionError} from the condition counts as false.
+   */
+  public void await(BooleanSupplier condition) {
+    await("the condition", condition);
+  }
+
+  /** Does the same as {@link #await(BooleanSupplier)}, with a description for the failure. */
+  public void await(String description, BooleanSupplier condition) {
+    poll(description, () -> condition.getAsBoolean() ? Optional.of(true) : Optional.empty());
+  }
+
+  /** Waits for a future, and returns its result. Throws an unchecked failure without a wrapper. */
+  public <T> T await(Future<T> future) {
+    try {
+      return future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof RuntimeException cause) {
+        throw cause;
+      }
+      throw new AssertionError("the future has failed: " + e.getCause(), e);
+    } catch (TimeoutException e) {
+      throw timedOut("the future", e);
+    } catch (InterruptedException e) {
+      throw interrupted(e);
+    }
+  }
+
+  private static boolean isReadyAt(RaftLogNode node, String logId, long end) {
+    if (!node.isReady() || !node.logs().contains(logId)) {
+      return false;
+    }
+    LogStatus status = node.log(logId).status();
+    return status.isReady() && status.endOffset() >= end;
+  }
+
+  /** Repeats assertions until they pass. The last failure is the cause of a timeout. */
+  public void awaitAsserted(Runnable assertions) {
+    await(
+        "the assertions",
+        () -> {
+          assertions.run();
+          return true;
+        });
+  }
+
+  private <T> T poll(String description, Supplier<Optional<T>> probe) {
+    long startNanos = System.nanoTime();
+    AssertionError last = null;
+    do {
+      try {
+        Optional<T> found = probe.get();
+        if (found.isPresent()) {
+          return found.get();
+        }
+      } catch (AssertionError e) {
+        last = e;
+      }
+      try {
+        Thread.sleep(POLL_MILLIS);
+      } catch (InterruptedException e) {
+        throw interrupted(e);
+      }
+    } while (System.nanoTime() - startNanos < timeout.toNanos());
+    throw timedOut(description, last);
+  }
+
+  private AssertionError timedOut(String description, @Nullable Throwable cause) {
+    return new AssertionError(
+        "timed out after " + timeout.toMillis() + " ms waiting for " + description + "\n" + this,
+        cause);
+  }
+
+  private AssertionError interrupted(InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new AssertionError("interrupted while waiting\n" + this, cause);
+  }
+
+  /** {@return a line for each log on each node} */
+  @Override
+  public String toString() {
+    return ids.stream()
+        .map(this::node)
+        .flatMap(node -> node.logs().stream().map(log -> describe(node, log)))
+        .collect(Collectors.joining("\n"));
+  }
+
+  private static String describe(RaftLogNode node, String logId) {
+    LogStatus status = node.log(logId).status();
+    return "node=%s log=%s role=%s term=%s ready=%s endOffset=%s unreachable=%s%s"
+        .formatted(
+            node.id(),
+            logId,
+            status.role(),
+            status.term(),
+            status.isReady(),
+            status.endOffset(),
+            status.peers().stream()
+                .filter(peer -> !peer.connected())
+                .map(PeerStatus::node)
+                .toList(),
+            status.failure().map(failure -> " failure=" + failure).orElse(""));
+  }
+
+  /** Closes all nodes, and blocks until they are closed. May be called more than once. */
+  @Override
+  public void close() {
+    closed = true;
+    hosts.values().forEach(host -> host.node().close());
+  }
+
+  /** Configures a cluster. Not thread-safe. */
+  public static final class Builder {
+    private final Map<String, LogOptions> logs = new LinkedHashMap<>();
+    private int nodes = 3;
+    private Duration timeout = Duration.ofSeconds(DEFAULT_TIMEOUT_SECONDS);
+    private BiConsumer<String, RaftLogNode.Builder> customizer = (id, node) -> {};
+
+    private Builder() {}
+
+    /** Sets the number of nodes, from 1 to the limit of a cluster; default 3. */
+    public Builder nodes(int count) {
+      if (count < 1) {
+        throw new IllegalArgumentException("nodes must be at least 1, is " + count);
+      }
+      nodes = count;
+      return this;
+    }
+
+    /** Adds a log with {@link #quickOptions}. Without a log, the cluster has one named "test". */
+    public Builder log(String logId) {
+      return log(logId, quickOptions().build());
+    }
+
+    /** Adds a log, best with options that are built from {@link #quickOptions}. */
+    public Builder log(String logId, LogOptions options) {
+      if (logs.putIfAbsent(logId, options) != null) {
+        throw new IllegalArgumentException("log \"" + logId + "\" is given twice");
+      }
+      return this;
+    }
+
+    /** Sets how long each wait may take; default 20 seconds. */
+    public Builder timeout(Duration limit) {
+      if (limit.isNegative() || limit.isZero()) {
+        throw new IllegalArgumentException("timeout must be positive, is " + limit);
+      }
+      timeout = limit;
+      return this;
+    }
+
+    /**
+     * Adds an action that gets a node's id and builder before each start. Transport and storage
+     * stay the cluster's.
+     */
+    public Builder customize(BiConsumer<String, RaftLogNode.Builder> action) {
+      customizer = customizer.andThen(action);
+      return this;
+    }
+
+    /** Starts the nodes, and blocks until all are ready. The caller closes the cluster. */
+    public TestCluster start() {
+      TestCluster cluster = new TestCluster(this);
+      try {
+        cluster.ids.forEach(id -> cluster.start(id, new MemoryStorage()));
+        cluster.await();
+        return cluster;
+      } catch (RuntimeException | Error e) {
+        cluster.close();
+        throw e;
+      }
+    }
+  }
+}

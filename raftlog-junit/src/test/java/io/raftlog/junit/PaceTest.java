@@ -1,0 +1,21 @@
+package io.raftlog.junit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/** Measures how long a hundred tests take; docs/testing.md has the command. */
+@EnabledIfSystemProperty(named = "pace", matches = "true")
+class PaceTest {
+  @RepeatedTest(100)
+  @RaftLogCluster(logs = "orders")
+  void shouldKeepAnOrderWhenTheLeaderDies(TestCluster cluster) {
+    cluster.await(cluster.log().append("shop", 0, "tea".getBytes(UTF_8)));
+
+    cluster.kill(cluster.leader());
+
+    assertThat(cluster.records()).hasSize(1);
+  }
+}
