@@ -3,6 +3,7 @@ package io.raftlog;
 import io.raftlog.internal.backup.BackupTarget;
 import io.raftlog.internal.node.Node;
 import io.raftlog.internal.node.NodeConfig;
+import io.raftlog.spi.NodeObserver;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.Transport;
 import java.io.IOException;
@@ -160,6 +161,17 @@ public final class RaftLogNode implements AutoCloseable {
     Objects.requireNonNull(factory, "factory must not be null");
     Objects.requireNonNull(options, "options must not be null");
     return node.replicated(log(logId).id(), factory, options);
+  }
+
+  /**
+   * Adds an observer of all present and future logs, for metrics. Any thread.
+   *
+   * @param observer is called for the present logs before this method returns
+   * @return removes the observer when it is closed, after a refresh in progress. Ends with the
+   *     node, but not when the observer throws
+   */
+  public Feed observe(NodeObserver observer) {
+    return node.observe(Objects.requireNonNull(observer, "observer must not be null"));
   }
 
   LogBackup export(String logId, BackupTarget file) throws IOException {

@@ -61,6 +61,7 @@ class ArchitectureTest {
   private static final String MACHINE = INTERNAL + "machine";
   private static final String MESSAGE = INTERNAL + "message";
   private static final String NODE = INTERNAL + "node";
+  private static final String OBSERVE = INTERNAL + "observe";
   private static final String PORT = INTERNAL + "port";
   private static final String POSITION = INTERNAL + "position";
   private static final String PRODUCER = INTERNAL + "producer";
@@ -117,6 +118,7 @@ class ArchitectureTest {
           Map.entry(
               MACHINE, Set.of(API, ENTRY, POSITION, CORE_STATE, PORT, LOG, APPEND, READ, REPLICA)),
           Map.entry(BACKUP, Set.of(API, SPI, ENTRY, PORT, LOG, TRIM)),
+          Map.entry(OBSERVE, Set.of(API, SPI, PORT, LOG, APPEND, READ, REPLICA)),
           Map.entry(LOOP, Set.of(API, SPI, ENTRY, MESSAGE, WIRE, PORT, REPLICA)),
           Map.entry(CATALOG, Set.of(API, SPI, ENTRY, CORE_STATE, PORT, LOG)),
           Map.entry(CLUSTER, Set.of(API, SPI, ENTRY, CORE_STATE, PORT, REPLICA, LOOP, CATALOG)),
@@ -141,6 +143,7 @@ class ArchitectureTest {
                   BACKUP,
                   CATALOG,
                   CLUSTER,
+                  OBSERVE,
                   MACHINE,
                   SUBSCRIPTION)));
 

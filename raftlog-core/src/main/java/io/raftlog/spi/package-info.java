@@ -2,7 +2,7 @@
  * The interfaces that a transport or a storage implements: start with {@link
  * io.raftlog.spi.Transport} and {@link io.raftlog.spi.NodeStorage}. The contract suites of the
  * testkit module check an implementation against these rules, as far as a test can. The following
- * rules hold for all methods.
+ * rules hold for all their methods. {@link io.raftlog.spi.NodeObserver}, for metrics, has its own.
  *
  * <p><b>Buffers.</b> The contents of a {@link java.nio.ByteBuffer} are the bytes from its position
  * to its limit. They are opaque, so the buffer's byte order has no meaning. A buffer may be on the

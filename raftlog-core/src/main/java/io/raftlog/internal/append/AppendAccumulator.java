@@ -11,10 +11,12 @@ import io.raftlog.internal.entry.RecordBodies;
 import io.raftlog.internal.entry.RunKind;
 import io.raftlog.internal.log.ControlOutcome;
 import io.raftlog.internal.log.ReplicatedTables;
+import io.raftlog.internal.port.AppendStopwatch;
 import io.raftlog.internal.port.CacheRoom;
 import io.raftlog.internal.port.FeatureLevels;
 import io.raftlog.internal.port.InFlightShare;
 import io.raftlog.internal.port.MemoryBudget;
+import io.raftlog.internal.port.Probe;
 import io.raftlog.internal.port.ReplicaConfig;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -42,6 +44,7 @@ public final class AppendAccumulator {
   private final AtomicLong inFlightBytes = new AtomicLong();
   private final AtomicInteger inFlightAppends = new AtomicInteger();
 
+  private volatile @Nullable Probe probe;
   private volatile Runnable onRelease = () -> {};
   private volatile List<NodeId> fullDisks = List.of();
   private volatile Supplier<List<NodeId>> olderMembers = List::of;
@@ -76,11 +79,20 @@ public final class AppendAccumulator {
       ProducerId producer, long registration, long firstSequence, RecordBodies records) {
     BackpressureException refused = refusalOfRecords();
     if (refused != null) {
-      return CompletableFuture.failedFuture(refused);
+      return refuse(refused, probe);
     }
     long bytes = EntryDraft.bytesFor(producer, records);
+    Probe observed = probe;
+    AppendStopwatch stopwatch = AppendStopwatch.maybeStart(observed);
     return add(
-        bytes, batch -> batch.add(producer, registration, firstSequence, records, bytes).future);
+        bytes,
+        observed,
+        batch -> {
+          PendingAppend.Records append =
+              batch.add(producer, registration, firstSequence, records, bytes);
+          append.stopwatch = stopwatch;
+          return append.future;
+        });
   }
 
   /** Appends a control run; it does not get into the log if another one has come first. */
@@ -92,6 +104,7 @@ public final class AppendAccumulator {
     PendingAppend.Control control = new PendingAppend.Control(run);
     return add(
         control.reservedBytes,
+        null,
         batch -> {
           batch.add(control);
           return control.future;
@@ -137,18 +150,18 @@ public final class AppendAccumulator {
   }
 
   private <T> CompletableFuture<T> add(
-      long bytes, Function<AppendBatch, CompletableFuture<T>> append) {
+      long bytes, @Nullable Probe observed, Function<AppendBatch, CompletableFuture<T>> append) {
     BackpressureException refused = reserve(bytes);
     if (refused != null) {
       RaftLogException over = closed;
-      return CompletableFuture.failedFuture(over == null ? refused : over);
+      return refuse(over == null ? refused : over, observed);
     }
     @Nullable CompletableFuture<T> future = null;
     boolean worthWaking;
     lock.lock();
     try {
       if (closed != null) {
-        return CompletableFuture.failedFuture(closed);
+        return refuse(closed, observed);
       }
       future = append.apply(openBatch(bytes));
       long before = openBytes;
@@ -165,6 +178,13 @@ public final class AppendAccumulator {
       wakeUp.run();
     }
     return future;
+  }
+
+  private static <T> CompletableFuture<T> refuse(RaftLogException cause, @Nullable Probe observed) {
+    if (observed != null) {
+      observed.appendFailed(cause);
+    }
+    return CompletableFuture.failedFuture(cause);
   }
 
   private AppendBatch openBatch(long bytes) {
@@ -233,6 +253,31 @@ public final class AppendAccumulator {
     } else if (spareRoom.get() != null && room.isStale(lastUsed)) {
       spareRoom.set(null);
     }
+  }
+
+  /** Sets the port to the log's observers; null if there are none. */
+  public void observe(@Nullable Probe newProbe) {
+    probe = newProbe;
+  }
+
+  public @Nullable Probe probe() {
+    return probe;
+  }
+
+  /** Reports a failed append of records to the observers. */
+  public void reportFailure(RaftLogException cause) {
+    Probe observed = probe;
+    if (observed != null) {
+      observed.appendFailed(cause);
+    }
+  }
+
+  public int inFlightAppends() {
+    return inFlightAppends.get();
+  }
+
+  public long inFlightBytes() {
+    return inFlightBytes.get();
   }
 
   /** About how many bytes wait for the loop. */

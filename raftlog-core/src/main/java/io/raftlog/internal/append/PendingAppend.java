@@ -8,6 +8,7 @@ import io.raftlog.internal.entry.Subject;
 import io.raftlog.internal.log.ControlOutcome;
 import io.raftlog.internal.log.ReplicatedTables;
 import io.raftlog.internal.message.Verdict;
+import io.raftlog.internal.port.AppendStopwatch;
 import io.raftlog.internal.producer.Check;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,9 @@ public abstract sealed class PendingAppend {
   /** Whether it was in the log before it was first sent. */
   boolean duplicate;
 
+  /** Null unless it is timed for an observer. */
+  @Nullable AppendStopwatch stopwatch;
+
   /** The next and previous one in the order of the calls. */
   @Nullable PendingAppend next;
 
@@ -91,6 +95,9 @@ public abstract sealed class PendingAppend {
 
   /** Notes that it is handed to a leader, whose answer is to come. */
   void handedOn(long withRequest) {
+    if (stopwatch != null) {
+      stopwatch.handedOn();
+    }
     attempts++;
     requestId = withRequest;
     state = isMissing() ? State.OPEN : State.FOUND;
@@ -105,6 +112,13 @@ public abstract sealed class PendingAppend {
   void lookUp(ReplicatedTables committed) {
     if (isMissing() && takeResult(committed)) {
       state = state == State.ANSWERED ? State.READY : State.FOUND;
+    }
+  }
+
+  /** Called on the callback thread, just before its future succeeds. */
+  void stopTiming() {
+    if (stopwatch != null) {
+      stopwatch.acknowledged();
     }
   }
 

@@ -40,6 +40,7 @@ public final class PendingAppends implements CommitListener {
   private final ReplicatedTables committed;
   private final AppendAccumulator accumulator;
   private final Completions completions;
+  private final AppendTally tally;
   private final CallOrder order = new CallOrder();
 
   /** Batches being taken from the accumulator; some may stay here if memory runs out. */
@@ -64,6 +65,7 @@ public final class PendingAppends implements CommitListener {
     this.committed = committed;
     this.accumulator = accumulator;
     this.completions = completions;
+    this.tally = new AppendTally(accumulator);
   }
 
   void add(PendingAppend append) {
@@ -235,6 +237,7 @@ public final class PendingAppends implements CommitListener {
     boolean appended = !append.duplicate && append.attempts > 0;
     AppendResult.Outcome outcome =
         appended ? AppendResult.Outcome.APPENDED : AppendResult.Outcome.DUPLICATE;
+    tally.succeeded(append, appended);
     complete(append, append.future, new AppendResult(found.offset(), found.timestamp(), outcome));
   }
 
@@ -242,12 +245,14 @@ public final class PendingAppends implements CommitListener {
     completions.add(
         () -> {
           accumulator.release(append.reservedBytes); // first: a callback may append again
+          append.stopTiming();
           future.complete(outcome);
         });
     remove(append);
   }
 
   private void fail(PendingAppend append, RaftLogException cause) {
+    tally.failed(append, cause);
     completions.add(
         () -> {
           accumulator.release(append.reservedBytes);
@@ -389,6 +394,7 @@ public final class PendingAppends implements CommitListener {
         settle(subject);
       }
     }
+    tally.report();
   }
 
   /** Fails the appends whose deadline has passed. */
@@ -447,6 +453,7 @@ public final class PendingAppends implements CommitListener {
       }
     }
     arriving.clear();
+    tally.report();
   }
 
   /**

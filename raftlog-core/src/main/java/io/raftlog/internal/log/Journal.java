@@ -4,6 +4,7 @@ import io.raftlog.internal.core.Effects;
 import io.raftlog.internal.core.ForgottenEntriesException;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.state.HardState;
+import io.raftlog.internal.port.Probe;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.StorageException;
 import io.raftlog.spi.StorageListener;
@@ -46,6 +47,8 @@ public final class Journal implements StorageListener {
   private long lastCheckpointWriteId;
   private long lastCheckpointBytes;
   private long nowNanos;
+  private long writingNanos;
+  private volatile @Nullable Probe probe;
 
   public Journal(Runnable wakeUp) {
     this.wakeUp = wakeUp;
@@ -69,7 +72,20 @@ public final class Journal implements StorageListener {
 
   /** Sets the time of this round of the loop. */
   public void setNow(long now) {
+    if (!inFlight.isEmpty()) {
+      writingNanos += now - nowNanos;
+    }
     nowNanos = now;
+  }
+
+  /** See {@link Probe#writingNanos}. */
+  public long writingNanos() {
+    return writingNanos;
+  }
+
+  /** Sets the port to the log's observers; null if there are none. Any thread. */
+  public void observe(@Nullable Probe newProbe) {
+    probe = newProbe;
   }
 
   /**
@@ -172,6 +188,10 @@ public final class Journal implements StorageListener {
     while (!inFlight.isEmpty() && inFlight.peek().storageWriteId() <= durableId) {
       InFlight done = inFlight.remove();
       coreWriteId = Math.max(coreWriteId, done.coreWriteId());
+      Probe observed = probe;
+      if (observed != null) {
+        observed.written(nowNanos - done.sinceNanos());
+      }
     }
     return coreWriteId;
   }

@@ -19,7 +19,7 @@ public final class LogApplier {
   private final EntryTail tail;
   private final ReplicatedTables tables;
   private final MachineLink machine = new MachineLink();
-  private Marks marks;
+  private volatile Marks marks;
 
   /** A snapshot whose index the log has not reached yet. */
   private @Nullable Checkpoint awaited;

@@ -4,6 +4,7 @@ import io.raftlog.internal.entry.EntryHeader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.ToLongFunction;
 
 /**
@@ -33,12 +34,16 @@ public final class Marks {
 
   private int thinAtSize = MIN_THINNED;
 
+  /** Bytes after the base, for other threads; negative if unknown. */
+  private volatile long retainedBytes;
+
   /** The marks of an untrimmed log whose checkpoint has none. */
   static Marks unmeasuredUpTo(long index, long endOffset, long logTimeNanos) {
     Marks made = new Marks();
     if (index > 0) {
       made.marks.add(new Mark(index, endOffset, 0, logTimeNanos));
       made.isMeasured = false;
+      made.publish();
     }
     return made;
   }
@@ -49,6 +54,17 @@ public final class Marks {
     if (marks.size() >= thinAtSize) {
       thin();
     }
+    publish();
+  }
+
+  private void publish() {
+    retainedBytes = isMeasured && !marks.isEmpty() ? last().bytes() - base().bytes() : -1;
+  }
+
+  /** The bytes of the entries after the base, if all are measured; any thread. */
+  public OptionalLong retainedBytes() {
+    long bytes = retainedBytes;
+    return bytes < 0 ? OptionalLong.empty() : OptionalLong.of(bytes);
   }
 
   private void thin() {
@@ -97,6 +113,7 @@ public final class Marks {
     marks.removeIf(mark -> mark.index() < base.index());
     baseTerm = term;
     isMeasured = true;
+    publish();
   }
 
   /** The last of the entries from index 1 on that have no marks; 0 if there are none. */
@@ -114,6 +131,7 @@ public final class Marks {
     all.addAll(marks.subList(2, marks.size()));
     marks = all;
     isMeasured = true;
+    publish();
   }
 
   int encodedBytes() {
@@ -136,6 +154,7 @@ public final class Marks {
     for (int count = from.getInt(); count > 0; count--) {
       read.marks.add(new Mark(from.getLong(), from.getLong(), from.getLong(), from.getLong()));
     }
+    read.publish();
     return read;
   }
 }

@@ -1,6 +1,7 @@
 package io.raftlog.internal.log;
 
 import io.raftlog.internal.port.CacheRoom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,7 @@ public final class TailCache {
   /** The age of each entry in {@link CacheRoom}, in the same slots. Loop thread only. */
   private long[] ages = new long[INITIAL_SLOTS];
 
-  private long bytes;
+  private final AtomicLong bytes = new AtomicLong();
 
   public TailCache(long capacityBytes, CacheRoom room, long nextIndex) {
     this.capacityBytes = capacityBytes;
@@ -61,7 +62,7 @@ public final class TailCache {
     }
     slots.set((int) (entry.index() & (slots.length() - 1)), entry);
     ages[(int) (entry.index() & (ages.length - 1))] = room.add(entry.length());
-    bytes += entry.length();
+    bytes.addAndGet(entry.length());
     range = new Range(slots, now.from(), entry.index());
   }
 
@@ -89,7 +90,7 @@ public final class TailCache {
   public void evict(long keepAfter) {
     Range now = range;
     long from = now.from();
-    long left = bytes;
+    long left = bytes.get();
     while (from <= keepAfter
         && from <= now.to()
         && (left > capacityBytes || room.isStale(ages[(int) (from & (ages.length - 1))]))) {
@@ -119,7 +120,7 @@ public final class TailCache {
   private void remove(Range now, long index) {
     LogEntry removed = now.slots().getAndSet((int) (index & (now.slots().length() - 1)), null);
     if (removed != null) {
-      bytes -= removed.length();
+      bytes.addAndGet(-removed.length());
       room.remove(removed.length());
     }
   }
@@ -158,6 +159,10 @@ public final class TailCache {
       }
     }
     return null;
+  }
+
+  public long bytes() {
+    return bytes.get();
   }
 
   public long fromIndex() {

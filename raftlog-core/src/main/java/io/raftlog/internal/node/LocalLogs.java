@@ -14,8 +14,10 @@ import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.entry.LogSettings;
 import io.raftlog.internal.log.ErasableLog;
 import io.raftlog.internal.log.Journal;
+import io.raftlog.internal.loop.LogLineLimiter;
 import io.raftlog.internal.loop.NodeLoop;
 import io.raftlog.internal.loop.Slot;
+import io.raftlog.internal.observe.Observers;
 import io.raftlog.internal.port.Callbacks;
 import io.raftlog.internal.port.LogDroppedException;
 import io.raftlog.internal.port.ReplicaConfig;
@@ -64,6 +66,8 @@ final class LocalLogs implements LogHost {
    */
   private static final int SESSION_RANDOM_BITS = 20;
 
+  final Observers observers;
+
   private final NodeConfig config;
   private final NodeLoop loop;
   private final WireCodec codec;
@@ -100,6 +104,7 @@ final class LocalLogs implements LogHost {
     this.callbacks = callbacks;
     this.subscriptions = subscriptions;
     this.timer = timer;
+    this.observers = new Observers(config.id(), new LogLineLimiter()::isDue);
     this.heap = new HeapShares(config.logs().values(), Runtime.getRuntime().maxMemory());
     this.blockingReads = NodeThreads.blockingReads(config.id());
     this.catchUpReads = NodeThreads.catchUpReads(config.id());
@@ -227,6 +232,9 @@ final class LocalLogs implements LogHost {
             room.anotherLine());
     prepare.accept(replica);
     loop.add(slot, replica);
+    if (!api.id().startsWith(ReplicaConfig.RESERVED_PREFIX)) {
+      observers.opened(api, replica, journal);
+    }
     return new LocalLog(api, replica, options, storage);
   }
 
@@ -290,6 +298,7 @@ final class LocalLogs implements LogHost {
   private void stop(LocalLog log, LogDroppedException cause) {
     String logId = log.api.id();
     byLogId.remove(logId);
+    observers.removed(logId);
     LogFailedException failure =
         new LogFailedException(
             RaftLogException.Fate.NOT_APPENDED, "log " + logId + ": " + cause.getMessage(), cause);

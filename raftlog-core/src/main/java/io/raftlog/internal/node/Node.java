@@ -1,5 +1,6 @@
 package io.raftlog.internal.node;
 
+import io.raftlog.Feed;
 import io.raftlog.LogBackup;
 import io.raftlog.LogOptions;
 import io.raftlog.LogStatus;
@@ -24,6 +25,7 @@ import io.raftlog.internal.port.Callbacks;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.subscription.Subscriptions;
 import io.raftlog.internal.wire.WireCodec;
+import io.raftlog.spi.NodeObserver;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageException;
 import java.io.IOException;
@@ -259,6 +261,10 @@ public final class Node {
     return logs;
   }
 
+  public Feed observe(NodeObserver observer) {
+    return logs.observers.add(observer);
+  }
+
   public NodeId id() {
     return config.id();
   }
@@ -291,6 +297,7 @@ public final class Node {
     } finally {
       released.countDown();
     }
+    logs.observers.close();
     LOG.info("node={} closed", config.id());
   }
 

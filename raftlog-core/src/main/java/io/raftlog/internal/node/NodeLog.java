@@ -27,6 +27,7 @@ import io.raftlog.internal.entry.ProducerId;
 import io.raftlog.internal.entry.RecordBodies;
 import io.raftlog.internal.entry.SubscriptionId;
 import io.raftlog.internal.log.ControlOutcome;
+import io.raftlog.internal.observe.ObservedReads;
 import io.raftlog.internal.port.Callbacks;
 import io.raftlog.internal.port.Futures;
 import io.raftlog.internal.position.Subscribed;
@@ -151,6 +152,11 @@ final class NodeLog implements RaftLog, ProducerLog {
   }
 
   @Override
+  public void refused(RaftLogException cause) {
+    replica.appends().reportFailure(cause);
+  }
+
+  @Override
   public void complete(Runnable task) {
     callbacks.execute(task);
   }
@@ -244,7 +250,7 @@ final class NodeLog implements RaftLog, ProducerLog {
     if (offset < 0) {
       throw new IllegalArgumentException("offset must not be negative, is " + offset);
     }
-    return replica.reader().read(offset, readOptions, System.nanoTime());
+    return ObservedReads.read(replica, offset, readOptions);
   }
 
   @Override

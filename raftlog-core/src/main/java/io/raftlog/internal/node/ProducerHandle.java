@@ -148,12 +148,12 @@ final class ProducerHandle implements Producer {
     lock.lock();
     try {
       if (ended != null) {
-        return CompletableFuture.failedFuture(ended);
+        return refuse(ended);
       }
       long bytes = EntryDraft.bytesFor(producer, own);
       long mostBytes = waiting > 0 ? log.maxWaitingBytes() : log.maxInFlightBytes();
       if (window.size() >= MAX_WINDOW || (!window.isEmpty() && windowBytes + bytes > mostBytes)) {
-        return CompletableFuture.failedFuture(windowIsFull());
+        return refuse(windowIsFull());
       }
       Unsettled append = new Unsettled(nextSequence, own, bytes);
       if (waiting > 0) {
@@ -183,6 +183,11 @@ final class ProducerHandle implements Producer {
   public <T> CompletableFuture<T> whenRoom(Supplier<CompletableFuture<T>> call)
       throws InterruptedException {
     return room.await(call);
+  }
+
+  private CompletableFuture<AppendResult> refuse(RaftLogException cause) {
+    log.refused(cause);
+    return CompletableFuture.failedFuture(cause);
   }
 
   private BackpressureException windowIsFull() {

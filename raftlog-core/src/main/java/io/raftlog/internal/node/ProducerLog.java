@@ -1,6 +1,7 @@
 package io.raftlog.internal.node;
 
 import io.raftlog.AppendResult;
+import io.raftlog.RaftLogException;
 import io.raftlog.internal.append.AppendAccumulator;
 import io.raftlog.internal.entry.ControlRun;
 import io.raftlog.internal.entry.ProducerId;
@@ -20,6 +21,9 @@ interface ProducerLog {
 
   /** Throws if records exceed a limit, so that they can never be appended. */
   void checkLimits(ProducerId producer, long firstSequence, RecordBodies records);
+
+  /** Tells the observers of an append that the producer itself has refused. */
+  default void refused(RaftLogException cause) {}
 
   long maxInFlightBytes();
 

@@ -8,6 +8,7 @@ import io.raftlog.OffsetOutOfRangeException;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLogException;
 import io.raftlog.ReadResult;
+import io.raftlog.internal.append.AppendAccumulator;
 import io.raftlog.internal.append.AppendFailures;
 import io.raftlog.internal.entry.MalformedEntryException;
 import io.raftlog.internal.log.CommittedRange;
@@ -18,6 +19,7 @@ import io.raftlog.internal.port.FailedRead;
 import io.raftlog.internal.port.LoopTasks;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.port.ReplicaPorts;
+import io.raftlog.spi.LogUsage;
 import io.raftlog.spi.StorageException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -405,6 +407,15 @@ final class CommittedRecords {
             + config.logId()
             + ": too many reads wait already, or no thread could be started for this one; read"
             + " again when some are done");
+  }
+
+  LogUsage usage(AppendAccumulator appends) {
+    return new LogUsage(
+        applier.marks().retainedBytes(),
+        cache.bytes(),
+        cold.bytes(),
+        appends.inFlightAppends(),
+        appends.inFlightBytes());
   }
 
   private static ReadResult result(long nextOffset, List<LogRecord> records, CommittedRange view) {

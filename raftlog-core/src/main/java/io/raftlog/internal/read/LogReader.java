@@ -7,9 +7,11 @@ import io.raftlog.RaftLogException;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.StaleReadException;
+import io.raftlog.internal.append.AppendAccumulator;
 import io.raftlog.internal.log.CommittedRange;
 import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.port.ReplicaConfig;
+import io.raftlog.spi.LogUsage;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -113,6 +115,11 @@ public final class LogReader {
    */
   public CompletableFuture<Long> offsetAt(long epochMillis) {
     return records.offsetAt(epochMillis);
+  }
+
+  /** The space that the log takes, with the appends in flight. */
+  public LogUsage usage(AppendAccumulator appends) {
+    return records.usage(appends);
   }
 
   private boolean mustBeConfirmed(ReadOptions options, long nowNanos) {

@@ -95,6 +95,15 @@ final class StoredEntryCache {
     room.remove(kept.entry().length());
   }
 
+  long bytes() {
+    lock.lock();
+    try {
+      return bytes;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   @Nullable LogEntry holding(long offset) {
     lock.lock();
     try {

@@ -1,0 +1,41 @@
+package io.raftlog.internal.observe;
+
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.internal.port.Probe;
+import io.raftlog.internal.replica.Replica;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
+
+/** Reads from a replica, and reports the outcome to its observers. Any thread. */
+public final class ObservedReads {
+  private ObservedReads() {}
+
+  /** Returns the reader's own future, so that the caller can cancel the read. */
+  public static CompletableFuture<ReadResult> read(
+      Replica replica, long offset, ReadOptions options) {
+    long calledNanos = System.nanoTime();
+    CompletableFuture<ReadResult> result = replica.reader().read(offset, options, calledNanos);
+    Probe probe = replica.appends().probe();
+    if (probe != null) {
+      var unused =
+          result.whenComplete(
+              (found, thrown) -> {
+                Throwable cause =
+                    thrown instanceof CompletionException ? thrown.getCause() : thrown;
+                if (found != null) {
+                  probe.read(options, found.records().size(), System.nanoTime() - calledNanos);
+                } else if (cause != null && !isFromCaller(cause)) {
+                  probe.readFailed(cause);
+                }
+              });
+    }
+    return result;
+  }
+
+  private static boolean isFromCaller(Throwable cause) {
+    return cause instanceof CancellationException || cause instanceof TimeoutException;
+  }
+}

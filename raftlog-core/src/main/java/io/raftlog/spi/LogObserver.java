@@ -1,0 +1,86 @@
+package io.raftlog.spi;
+
+import io.raftlog.LogStatus;
+import io.raftlog.Producer;
+import io.raftlog.RaftLogException;
+import io.raftlog.ReadOptions;
+
+/**
+ * Receives the events of one log on one node. Several threads call it at the same time, among them
+ * the thread that runs all replicas of the node. So its methods must be quick and must not block,
+ * except {@link #refresh} and {@link #closed}. The node catches whatever they throw, logs it, and
+ * keeps calling. No method may append, or close the node.
+ *
+ * <p>Appends are the appends of records that were called on this node, including the commands of a
+ * state machine. Commits of subscriptions are not among them.
+ */
+public interface LogObserver {
+  /**
+   * Reports the appends that have succeeded since the last call; about once for each batch.
+   *
+   * @param appends how many calls have added records
+   * @param records how many records they have added
+   * @param bytes their size, as it counts towards {@code maxInFlightBytes}
+   * @param duplicates how many other calls found their records in the log
+   */
+  default void appended(int appends, long records, long bytes, int duplicates) {}
+
+  /**
+   * Reports the latency of a successful append. Up to 500 appends a second, each is timed. Beyond
+   * that a random sample is, of at least one in 256.
+   *
+   * @param timing the parts of the latency
+   */
+  default void appendTimed(AppendTiming timing) {}
+
+  /**
+   * Reports an attempt to append that was refused or has failed. A {@link Producer} or a blocking
+   * call may try again, so the application does not see each failure.
+   *
+   * @param cause the reason
+   */
+  default void appendFailed(RaftLogException cause) {}
+
+  /**
+   * Reports that a write to this node's storage is durable.
+   *
+   * @param nanos how long the replica has waited for it
+   */
+  default void written(long nanos) {}
+
+  /**
+   * Reports a successful read of the application or of a subscription.
+   *
+   * @param options the read's options
+   * @param records how many records it has returned
+   * @param nanos how long it took, including a wait for new records
+   */
+  default void read(ReadOptions options, int records, long nanos) {}
+
+  /**
+   * Reports a read that was refused or has failed. A read that its caller ends is not reported.
+   *
+   * @param cause the reason
+   */
+  default void readFailed(Throwable cause) {}
+
+  /**
+   * Reports a change of role, term, leader or readiness.
+   *
+   * @param status the new status
+   */
+  default void statusChanged(LogStatus status) {}
+
+  /**
+   * Lets the observer look at what has no event, such as peers and subscriptions. Called about once
+   * a second, on a thread that does nothing else.
+   */
+  default void refresh() {}
+
+  /**
+   * Reports that the log, its node or the observation has ended. Called once, after the last {@link
+   * #refresh} and before a new log of the same name is opened. Events that are under way on other
+   * threads may still arrive.
+   */
+  default void closed() {}
+}

@@ -1,0 +1,21 @@
+package io.raftlog.spi;
+
+import java.util.OptionalLong;
+
+/**
+ * The space that a log takes on one node.
+ *
+ * @param retainedBytes the size of the committed entries that are not trimmed, without the
+ *     storage's overhead. Empty while the log has entries of an older version that this node has
+ *     not measured
+ * @param tailCacheBytes the newest entries in memory
+ * @param readCacheBytes older entries that are kept in memory after a read
+ * @param inFlightAppends appends of this node without an outcome
+ * @param inFlightBytes their size
+ */
+public record LogUsage(
+    OptionalLong retainedBytes,
+    long tailCacheBytes,
+    long readCacheBytes,
+    int inFlightAppends,
+    long inFlightBytes) {}
