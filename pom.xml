@@ -21,6 +21,7 @@
     <module>raftlog-bom</module>
     <module>raftlog-core</module>
     <module>raftlog-admin</module>
+    <module>raftlog-micrometer</module>
     <module>raftlog-transport-netty</module>
     <module>raftlog-storage-rocksdb</module>
     <module>raftlog-junit</module>
@@ -74,6 +75,8 @@
     <!-- What we ship with. -->
     <gson.version>2.15.0</gson.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <!-- That of Spring Boot 3.5. Not in dependencyManagement, where it would replace that of Spring Boot 4. -->
+    <micrometer.version>1.15.12</micrometer.version>
     <netty.version>4.2.18.Final</netty.version>
     <protobuf.version>4.36.2</protobuf.version>
     <rocksdb.version>11.8.1</rocksdb.version>

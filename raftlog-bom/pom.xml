@@ -54,6 +54,11 @@
       </dependency>
       <dependency>
         <groupId>io.raftlog</groupId>
+        <artifactId>raftlog-micrometer</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftlog</groupId>
         <artifactId>raftlog-transport-netty</artifactId>
         <version>${project.version}</version>
       </dependency>

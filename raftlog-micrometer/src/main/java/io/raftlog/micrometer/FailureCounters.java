@@ -1,0 +1,80 @@
+package io.raftlog.micrometer;
+
+import io.micrometer.core.instrument.Counter;
+import io.raftlog.AppendOutcomeUnknownException;
+import io.raftlog.BackpressureException;
+import io.raftlog.CorruptedLogException;
+import io.raftlog.NoLeaderException;
+import io.raftlog.OffsetOutOfRangeException;
+import io.raftlog.OffsetTrimmedException;
+import io.raftlog.ProducerFencedException;
+import io.raftlog.SequenceGapException;
+import io.raftlog.SequenceReusedException;
+import io.raftlog.StaleReadException;
+import io.raftlog.UnknownProducerException;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Counts failures by reason. Any thread. All counters exist from the start, since Prometheus cannot
+ * see the first increase of a new one.
+ */
+final class FailureCounters {
+  private static final Map<Class<?>, String> OF_APPENDS =
+      Map.of(
+          BackpressureException.class,
+          "backpressure",
+          NoLeaderException.class,
+          "no_leader",
+          AppendOutcomeUnknownException.class,
+          "outcome_unknown",
+          ProducerFencedException.class,
+          "fenced",
+          SequenceGapException.class,
+          "sequence",
+          SequenceReusedException.class,
+          "sequence",
+          UnknownProducerException.class,
+          "sequence");
+  private static final Map<Class<?>, String> OF_READS =
+      Map.of(
+          BackpressureException.class,
+          "backpressure",
+          NoLeaderException.class,
+          "no_leader",
+          StaleReadException.class,
+          "stale",
+          OffsetTrimmedException.class,
+          "trimmed",
+          OffsetOutOfRangeException.class,
+          "out_of_range",
+          CorruptedLogException.class,
+          "corrupted");
+
+  private final Map<Class<?>, Counter> counters = new HashMap<>();
+  private final Counter other;
+
+  private FailureCounters(
+      MeterGroup meters, String name, String description, Map<Class<?>, String> reasons) {
+    reasons.forEach(
+        (type, reason) -> counters.put(type, meters.counter(name, description, "reason", reason)));
+    other = meters.counter(name, description, "reason", "other");
+  }
+
+  static FailureCounters ofAppends(MeterGroup meters) {
+    return new FailureCounters(
+        meters,
+        "raftlog.append.failures",
+        "Attempts to append that were refused or failed",
+        OF_APPENDS);
+  }
+
+  static FailureCounters ofReads(MeterGroup meters) {
+    return new FailureCounters(
+        meters, "raftlog.read.failures", "Reads that were refused or failed", OF_READS);
+  }
+
+  void count(Throwable cause) {
+    counters.getOrDefault(cause.getClass(), other).increment();
+  }
+}

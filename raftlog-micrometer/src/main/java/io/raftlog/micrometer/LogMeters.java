@@ -1,0 +1,208 @@
+package io.raftlog.micrometer;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Timer;
+import io.raftlog.LogStatus;
+import io.raftlog.PeerStatus;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogException;
+import io.raftlog.ReadOptions;
+import io.raftlog.SubscriptionStatus;
+import io.raftlog.spi.AppendTiming;
+import io.raftlog.spi.LogObserver;
+import io.raftlog.spi.LogUsage;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/** Turns the events and the state of one log into meters. Threads as in {@link LogObserver}. */
+final class LogMeters implements LogObserver {
+  private final RaftLog log;
+  private final MeterGroup meters;
+  private final NodeMeters node;
+  private final Counter newAppends;
+  private final Counter duplicateAppends;
+  private final Counter appendedRecords;
+  private final Counter appendedBytes;
+  private final Timer appendDuration;
+  private final FailureCounters appendFailures;
+  private final Counter reads;
+  private final Counter readRecords;
+  private final Counter leaderChanges;
+  private final KeyedGauges connections;
+  private final KeyedGauges followerLags;
+  private final KeyedGauges subscriptionLags;
+  private final KeyedGauges subscriptionPositions;
+
+  /** The last term in which a leader was known; 0 before the first. */
+  private final AtomicLong leaderTerm = new AtomicLong();
+
+  LogMeters(RaftLog log, Supplier<LogUsage> usage, MeterGroup meters, NodeMeters node) {
+    this.log = log;
+    this.meters = meters;
+    this.node = node;
+    newAppends = appends(meters, "appended");
+    duplicateAppends = appends(meters, "duplicate");
+    appendedRecords =
+        meters.counter("raftlog.append.records", "Records that this node's appends added");
+    appendedBytes = meters.byteCounter("raftlog.append.size", "Size of the appended records");
+    appendDuration =
+        meters.timer("raftlog.append.duration", "Time from call to acknowledgement, of a sample");
+    appendFailures = FailureCounters.ofAppends(meters);
+    reads = meters.counter("raftlog.reads", "Successful reads, also those of subscriptions");
+    readRecords = meters.counter("raftlog.read.records", "Records that reads returned");
+    leaderChanges =
+        meters.counter("raftlog.leader.changes", "Leaders that followed an earlier one");
+    connections =
+        new KeyedGauges(meters, "raftlog.peer.connected", "1 if the peer can be reached", "peer");
+    followerLags =
+        new KeyedGauges(
+            meters, "raftlog.follower.lag", "Committed records that a follower lacks", "peer");
+    subscriptionLags =
+        new KeyedGauges(
+            meters, "raftlog.subscription.lag", "Records that are not done", "subscription");
+    subscriptionPositions =
+        new KeyedGauges(
+            meters,
+            "raftlog.subscription.position",
+            "First offset that is not done",
+            "subscription");
+    registerStatus();
+    registerUsage(usage);
+    refresh();
+  }
+
+  private static Counter appends(MeterGroup meters, String outcome) {
+    return meters.counter(
+        "raftlog.appends", "Successful appends that were called on this node", "outcome", outcome);
+  }
+
+  private void registerStatus() {
+    meters.flag(
+        "raftlog.leader",
+        "1 if this node leads",
+        () -> log.status().role() == LogStatus.Role.LEADER);
+    meters.flag(
+        "raftlog.leader.known",
+        "1 if this node knows a leader",
+        () -> log.status().leader().isPresent());
+    meters.flag(
+        "raftlog.log.ready", "1 if this node can serve the log", () -> log.status().isReady());
+    meters.gauge("raftlog.term", "The Raft term", () -> log.status().term());
+    meters.gauge(
+        "raftlog.log.start.offset", "First retained offset", () -> log.status().startOffset());
+    meters.gauge(
+        "raftlog.log.end.offset", "End of the committed records", () -> log.status().endOffset());
+    meters.duration(
+        "raftlog.storage.delay",
+        "Age of the oldest write that is not durable",
+        () -> log.status().storageDelay());
+  }
+
+  private void registerUsage(Supplier<LogUsage> usage) {
+    meters.bytes(
+        "raftlog.log.size",
+        "Size of the retained entries",
+        () -> orNaN(usage.get().retainedBytes()));
+    String cached = "Entries in memory";
+    meters.bytes("raftlog.cache.size", cached, () -> usage.get().tailCacheBytes(), "cache", "tail");
+    meters.bytes("raftlog.cache.size", cached, () -> usage.get().readCacheBytes(), "cache", "read");
+    meters.gauge(
+        "raftlog.inflight.appends",
+        "Appends without an outcome",
+        () -> usage.get().inFlightAppends());
+    meters.bytes(
+        "raftlog.inflight.size",
+        "Size of the appends without an outcome",
+        () -> usage.get().inFlightBytes());
+  }
+
+  private static double orNaN(OptionalLong value) {
+    return value.isPresent() ? (double) value.getAsLong() : Double.NaN;
+  }
+
+  @Override
+  public void appended(int appends, long records, long bytes, int duplicates) {
+    newAppends.increment(appends);
+    appendedRecords.increment((double) records);
+    appendedBytes.increment((double) bytes);
+    duplicateAppends.increment(duplicates);
+  }
+
+  @Override
+  public void appendTimed(AppendTiming timing) {
+    appendDuration.record(timing.totalNanos(), TimeUnit.NANOSECONDS);
+    node.appendTimed(timing);
+  }
+
+  @Override
+  public void appendFailed(RaftLogException cause) {
+    appendFailures.count(cause);
+  }
+
+  @Override
+  public void written(long nanos) {
+    node.writes.record(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  @Override
+  public void read(ReadOptions options, int records, long nanos) {
+    reads.increment();
+    readRecords.increment(records);
+    node.read(options, nanos);
+  }
+
+  @Override
+  public void readFailed(Throwable cause) {
+    node.readFailures.count(cause);
+  }
+
+  @Override
+  public void statusChanged(LogStatus status) {
+    if (status.leader().isPresent()) {
+      long before = leaderTerm.getAndAccumulate(status.term(), Math::max);
+      if (before != 0 && status.term() > before) {
+        leaderChanges.increment();
+      }
+    }
+  }
+
+  @Override
+  public void refresh() {
+    LogStatus status = log.status();
+    statusChanged(status); // for a leader from before the first event
+    if (status.isAlive()) { // a stopped replica keeps its last measurement
+      status.disk().ifPresent(node::diskMeasured);
+    }
+    show(status.peers(), log.subscriptions());
+  }
+
+  private void show(List<PeerStatus> peers, List<SubscriptionStatus> subscriptions) {
+    Map<String, Long> connected = new HashMap<>();
+    Map<String, Long> behind = new HashMap<>();
+    for (PeerStatus peer : peers) {
+      connected.put(peer.node().toString(), peer.connected() ? 1L : 0L);
+      peer.behind().ifPresent(records -> behind.put(peer.node().toString(), records));
+    }
+    connections.show(connected);
+    followerLags.show(behind);
+    Map<String, Long> lags = new HashMap<>();
+    Map<String, Long> positions = new HashMap<>();
+    for (SubscriptionStatus subscription : subscriptions) {
+      lags.put(subscription.name(), subscription.lag());
+      positions.put(subscription.name(), subscription.position());
+    }
+    subscriptionLags.show(lags);
+    subscriptionPositions.show(positions);
+  }
+
+  @Override
+  public void closed() {
+    show(List.of(), List.of());
+    meters.remove();
+  }
+}

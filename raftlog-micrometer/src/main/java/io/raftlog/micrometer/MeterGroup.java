@@ -1,0 +1,98 @@
+package io.raftlog.micrometer;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.TimeGauge;
+import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.binder.BaseUnits;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.DoubleStream;
+
+/** Registers meters with common tags, and removes them together. One thread at a time. */
+final class MeterGroup {
+  /** Micrometer's own histogram has about 70 buckets: too many series for 1,000 logs. */
+  private static final Duration[] BUCKETS =
+      DoubleStream.of(0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 10_000)
+          .mapToObj(millis -> Duration.ofNanos((long) (millis * 1e6)))
+          .toArray(Duration[]::new);
+
+  private final MeterRegistry registry;
+  private final Tags tags;
+  private final List<Meter> meters = new ArrayList<>();
+
+  MeterGroup(MeterRegistry registry, Tags tags) {
+    this.registry = registry;
+    this.tags = tags;
+  }
+
+  /** A group with one more tag, which is removed separately. */
+  MeterGroup another(String key, String value) {
+    return new MeterGroup(registry, tags.and(key, value));
+  }
+
+  Counter counter(String name, String description, String... more) {
+    return add(
+        Counter.builder(name).description(description).tags(tags.and(more)).register(registry));
+  }
+
+  Counter byteCounter(String name, String description) {
+    return add(
+        Counter.builder(name)
+            .description(description)
+            .baseUnit(BaseUnits.BYTES)
+            .tags(tags)
+            .register(registry));
+  }
+
+  Timer timer(String name, String description, String... more) {
+    return add(
+        Timer.builder(name)
+            .description(description)
+            .serviceLevelObjectives(BUCKETS)
+            .tags(tags.and(more))
+            .register(registry));
+  }
+
+  void gauge(String name, String description, Supplier<Number> value) {
+    add(Gauge.builder(name, value).description(description).tags(tags).register(registry));
+  }
+
+  void flag(String name, String description, BooleanSupplier value) {
+    gauge(name, description, () -> value.getAsBoolean() ? 1 : 0);
+  }
+
+  void bytes(String name, String description, Supplier<Number> value, String... more) {
+    add(
+        Gauge.builder(name, value)
+            .description(description)
+            .baseUnit(BaseUnits.BYTES)
+            .tags(tags.and(more))
+            .register(registry));
+  }
+
+  void duration(String name, String description, Supplier<Duration> value) {
+    add(
+        TimeGauge.builder(name, () -> value.get().toNanos(), TimeUnit.NANOSECONDS)
+            .description(description)
+            .tags(tags)
+            .register(registry));
+  }
+
+  private <M extends Meter> M add(M meter) {
+    meters.add(meter);
+    return meter;
+  }
+
+  void remove() {
+    meters.forEach(registry::remove);
+    meters.clear();
+  }
+}

@@ -1,0 +1,92 @@
+package io.raftlog.micrometer;
+
+import io.micrometer.core.instrument.Timer;
+import io.raftlog.Consistency;
+import io.raftlog.DiskSpace;
+import io.raftlog.RaftLogNode;
+import io.raftlog.ReadOptions;
+import io.raftlog.spi.AppendTiming;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the meters that the logs of a node share, as they share its disk and threads. Any thread.
+ */
+final class NodeMeters {
+  final Timer writes;
+  final FailureCounters readFailures;
+
+  private final Timer waiting;
+  private final Timer disk;
+  private final Timer network;
+  private final Timer callback;
+  private final Timer localReads;
+  private final Timer linearizableReads;
+  private volatile @Nullable DiskSpace space;
+
+  NodeMeters(RaftLogNode node, MeterGroup meters) {
+    writes = meters.timer("raftlog.storage.write", "Time until a write is durable");
+    readFailures = FailureCounters.ofReads(meters);
+    waiting = phase(meters, "waiting");
+    disk = phase(meters, "disk");
+    network = phase(meters, "network");
+    callback = phase(meters, "callback");
+    localReads = reads(meters, "local");
+    linearizableReads = reads(meters, "linearizable");
+    meters.flag("raftlog.node.alive", "0 if the node needs a restart", node::isAlive);
+    meters.flag("raftlog.node.ready", "1 if the node can serve all its logs", node::isReady);
+    meters.bytes(
+        "raftlog.disk.free", "Room on the storage's disk", () -> ofDisk(DiskSpace::freeBytes));
+    meters.bytes(
+        "raftlog.disk.used",
+        "Size of the storage's disk, less the room on it",
+        () -> ofDisk(known -> known.totalBytes() - known.freeBytes()));
+    meters.gauge(
+        "raftlog.disk.level", "0 ok, 1 low, 2 full, 3 exhausted", () -> ofDisk(NodeMeters::level));
+  }
+
+  private static Timer phase(MeterGroup meters, String phase) {
+    return meters.timer("raftlog.append.phase", "Parts of raftlog.append.duration", "phase", phase);
+  }
+
+  private static Timer reads(MeterGroup meters, String consistency) {
+    return meters.timer(
+        "raftlog.read.duration",
+        "Time of reads that do not wait for new records",
+        "consistency",
+        consistency);
+  }
+
+  private double ofDisk(ToLongFunction<DiskSpace> value) {
+    DiskSpace known = space;
+    return known == null ? Double.NaN : (double) value.applyAsLong(known);
+  }
+
+  private static long level(DiskSpace known) {
+    return switch (known.level()) {
+      case OK -> 0;
+      case LOW -> 1;
+      case FULL -> 2;
+      case EXHAUSTED -> 3;
+    };
+  }
+
+  void diskMeasured(DiskSpace measured) {
+    space = measured;
+  }
+
+  void appendTimed(AppendTiming timing) {
+    waiting.record(timing.waitingNanos(), TimeUnit.NANOSECONDS);
+    disk.record(timing.diskNanos(), TimeUnit.NANOSECONDS);
+    network.record(timing.networkNanos(), TimeUnit.NANOSECONDS);
+    callback.record(timing.callbackNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  void read(ReadOptions options, long nanos) {
+    if (options.waitFor().isZero()) {
+      Timer timer = options.consistency() == Consistency.LOCAL ? localReads : linearizableReads;
+      timer.record(nanos, TimeUnit.NANOSECONDS);
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.raftlog.micrometer;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.raftlog.Feed;
+import io.raftlog.RaftLogNode;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Publishes the metrics of a node to Micrometer. Thread-safe.
+ *
+ * <pre>{@code
+ * new RaftLogMetrics(node).bindTo(registry);
+ * }</pre>
+ *
+ * <p>All names begin with {@code raftlog.}, and each meter has the node's id in the tag {@code
+ * member}. The meters of logs, peers and subscriptions are added and removed with them, within
+ * about a second. All meters are removed when the node or this binder is closed.
+ */
+public final class RaftLogMetrics implements MeterBinder, AutoCloseable {
+  private final RaftLogNode node;
+  private final Tags tags;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Map<MeterRegistry, Feed> bindings = new HashMap<>();
+
+  /**
+   * Creates a binder without further tags.
+   *
+   * @param node a started node
+   */
+  public RaftLogMetrics(RaftLogNode node) {
+    this(node, Tags.empty());
+  }
+
+  /**
+   * Creates a binder.
+   *
+   * @param node a started node
+   * @param tags added to every meter. They must tell apart nodes with the same id in one registry
+   */
+  public RaftLogMetrics(RaftLogNode node, Iterable<Tag> tags) {
+    this.node = Objects.requireNonNull(node, "node must not be null");
+    this.tags = Tags.of("member", node.id().toString()).and(tags);
+  }
+
+  /**
+   * Registers the meters, which count from now on. Does nothing if this binder is bound to that
+   * registry already, or if the node is closed.
+   *
+   * @param registry gets the meters
+   */
+  @Override
+  public void bindTo(MeterRegistry registry) {
+    Objects.requireNonNull(registry, "registry must not be null");
+    lock.lock();
+    try {
+      bindings.computeIfAbsent(registry, this::bind);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private Feed bind(MeterRegistry registry) {
+    MeterGroup meters = new MeterGroup(registry, tags);
+    NodeMeters shared = new NodeMeters(node, meters);
+    Feed feed =
+        node.observe(
+            (log, usage) -> new LogMeters(log, usage, meters.another("log", log.id()), shared));
+    var unused = feed.ended().whenComplete((done, thrown) -> meters.remove());
+    return feed;
+  }
+
+  /**
+   * Removes the meters from all registries. The node keeps running, and the binder can be bound
+   * again.
+   */
+  @Override
+  public void close() {
+    lock.lock();
+    try {
+      bindings.values().forEach(Feed::close);
+      bindings.clear();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

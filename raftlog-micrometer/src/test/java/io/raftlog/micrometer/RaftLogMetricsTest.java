@@ -1,0 +1,222 @@
+package io.raftlog.micrometer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+import static org.awaitility.Awaitility.await;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.raftlog.LogOptions;
+import io.raftlog.LogStatus;
+import io.raftlog.Producer;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
+import io.raftlog.ReadOptions;
+import io.raftlog.Subscription;
+import io.raftlog.memory.MemoryNetwork;
+import io.raftlog.memory.MemoryStorage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class RaftLogMetricsTest {
+  private static final LogOptions OPTIONS =
+      LogOptions.builder()
+          .heartbeatInterval(Duration.ofMillis(30))
+          .electionTimeout(Duration.ofMillis(300))
+          .build();
+
+  private final PrometheusMeterRegistry registry =
+      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT).throwExceptionOnRegistrationFailure();
+  private final MemoryNetwork network = new MemoryNetwork();
+  private final List<RaftLogNode> nodes = new ArrayList<>();
+
+  @AfterEach
+  void close() {
+    nodes.forEach(RaftLogNode::close);
+  }
+
+  @Test
+  void shouldCountEveryAppendAndRead() throws Exception {
+    RaftLog log = observed(1).log("orders");
+    Producer producer = log.producer("p").get();
+    for (int i = 0; i < 3000; i++) {
+      var unused = producer.append(List.of(new byte[50], new byte[50]));
+    }
+    producer.flush().get();
+    int read = log.read(5990, ReadOptions.DEFAULT).get().records().size();
+
+    assertThat(count("raftlog.appends", "outcome", "appended")).isEqualTo(3000);
+    assertThat(count("raftlog.append.records")).isEqualTo(6000);
+    assertThat(count("raftlog.read.records")).isEqualTo(read);
+    assertThat(gauge("raftlog.cache.size", "cache", "tail")).isGreaterThan(300_000);
+    assertThat(gauge("raftlog.inflight.appends")).isZero();
+    assertThat(millis("raftlog.append.phase"))
+        .isPositive()
+        .isCloseTo(millis("raftlog.append.duration"), within(0.001));
+  }
+
+  @Test
+  void shouldShowThatATrimShrinksTheLog() throws Exception {
+    RaftLog log = observed(1).log("orders");
+    for (int i = 0; i < 10; i++) {
+      log.append("p", i, new byte[100_000]).get();
+    }
+    assertThat(gauge("raftlog.log.size")).isBetween(1e6, 1.01e6);
+
+    log.trimBefore(9).get();
+
+    until(() -> gauge("raftlog.log.size") < 300_000);
+    assertThat(log.read(0, ReadOptions.DEFAULT)).isCompletedExceptionally();
+    assertThat(count("raftlog.read.failures", "reason", "trimmed")).isEqualTo(1);
+  }
+
+  @Test
+  void shouldCountEachRefusalOfAProducerOnce() throws Exception {
+    RaftLogNode node = observed(3);
+    Producer producer = node.log("orders").producer("p").get();
+    network.isolate(node.id());
+
+    long refused =
+        Stream.generate(() -> producer.append(new byte[1]))
+            .limit(16_400)
+            .filter(CompletableFuture::isCompletedExceptionally)
+            .count();
+
+    assertThat(
+            (long)
+                count(
+                    "raftlog.append.failures",
+                    "member",
+                    node.id().toString(),
+                    "reason",
+                    "backpressure"))
+        .isPositive()
+        .isEqualTo(refused);
+  }
+
+  @Test
+  void shouldAddAndRemoveTheMetersOfASubscription() throws Exception {
+    RaftLog log = observed(1).log("orders");
+    log.append("p", 0, new byte[1]).get();
+
+    Subscription subscription = log.subscription("a\"b}").get();
+    until(() -> registry.scrape().contains("subscription=\"a\\\"b}\"} 1.0"));
+    subscription.remove().get();
+
+    until(() -> !registry.scrape().contains("subscription="));
+  }
+
+  @Test
+  void shouldAddAndRemoveTheMetersOfALog() throws Exception {
+    RaftLogNode node = observed(1);
+    int before = registry.getMeters().size();
+
+    for (int life = 0; life < 2; life++) {
+      node.createLog("extra").get().append("p", 0, new byte[1]).get();
+      assertThat(count("raftlog.append.records", "log", "extra")).isEqualTo(1);
+      node.deleteLog("extra").get();
+      until(() -> registry.getMeters().size() == before);
+    }
+  }
+
+  @Test
+  void shouldFollowAChangeOfLeader() {
+    RaftLogNode old = observed(3);
+    String id = old.id().toString();
+    until(() -> registry.find("raftlog.follower.lag").gauges().size() == 2);
+
+    network.isolate(old.id());
+
+    until(
+        () ->
+            registry.get("raftlog.leader.changes").counters().stream()
+                    .filter(changes -> changes.count() > 0)
+                    .count()
+                >= 2);
+    until(() -> registry.find("raftlog.follower.lag").tag("member", id).gauge() == null);
+    until(() -> gauge("raftlog.node.ready", "member", id) == 0);
+  }
+
+  @Test
+  void shouldLeaveNoMeterBehind() throws Exception {
+    start(1);
+    RaftLogNode node = nodes.get(0);
+    registry.config().commonTags("application", "shop");
+    RaftLogMetrics metrics = new RaftLogMetrics(node);
+    metrics.bindTo(registry);
+    metrics.close();
+    assertThat(registry.getMeters()).isEmpty();
+
+    metrics.bindTo(registry);
+    metrics.bindTo(registry);
+    node.log("orders").append("p", 0, new byte[1]).get();
+    assertThat(count("raftlog.append.records")).isEqualTo(1);
+    node.close();
+    assertThat(registry.getMeters()).isEmpty();
+  }
+
+  @Test
+  void shouldRemoveBucketsThatARegistryKeepsAsGauges() {
+    start(1);
+    MeterRegistry simple = new SimpleMeterRegistry();
+    new RaftLogMetrics(nodes.get(0)).bindTo(simple);
+
+    nodes.get(0).close();
+
+    assertThat(simple.getMeters()).isEmpty();
+  }
+
+  /** Starts a cluster with metrics, and returns its leader. */
+  private RaftLogNode observed(int size) {
+    start(size);
+    nodes.forEach(node -> new RaftLogMetrics(node).bindTo(registry));
+    until(() -> nodes.stream().allMatch(RaftLogNode::isReady));
+    return await()
+        .until(
+            () ->
+                nodes.stream()
+                    .filter(node -> node.log("orders").status().role() == LogStatus.Role.LEADER)
+                    .findAny(),
+            Optional::isPresent)
+        .orElseThrow();
+  }
+
+  private void start(int size) {
+    List<String> ids = List.of("n1", "n2", "n3").subList(0, size);
+    for (String id : ids) {
+      RaftLogNode.Builder builder = RaftLogNode.builder(id).cluster("test").log("orders", OPTIONS);
+      ids.forEach(member -> builder.member(member, member));
+      nodes.add(builder.transport(network.transport()).storage(new MemoryStorage()).start());
+    }
+  }
+
+  private static void until(Callable<Boolean> condition) {
+    await().atMost(Duration.ofSeconds(30)).until(condition);
+  }
+
+  private double count(String name, String... tags) {
+    return registry.get(name).tags(tags).counter().count();
+  }
+
+  private double gauge(String name, String... tags) {
+    return registry.get(name).tags(tags).gauge().value();
+  }
+
+  private double millis(String name) {
+    return registry.get(name).timers().stream()
+        .mapToDouble(timer -> timer.totalTime(TimeUnit.MILLISECONDS))
+        .sum();
+  }
+}
