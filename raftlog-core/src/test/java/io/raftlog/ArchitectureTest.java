@@ -67,6 +67,7 @@ class ArchitectureTest {
   private static final String PRODUCER = INTERNAL + "producer";
   private static final String READ = INTERNAL + "read";
   private static final String REPLICA = INTERNAL + "replica";
+  private static final String SCHEDULE = INTERNAL + "schedule";
   private static final String SUBSCRIPTION = INTERNAL + "subscription";
   private static final String TRIM = INTERNAL + "trim";
   private static final String WIRE = INTERNAL + "wire";
@@ -88,7 +89,9 @@ class ArchitectureTest {
           Map.entry(CORE, Set.of(NODE_ID, ENTRY, MESSAGE, CORE_STATE)),
           Map.entry(PRODUCER, Set.of(NODE_ID, ENTRY)),
           Map.entry(POSITION, Set.of(ENTRY)),
-          Map.entry(WIRE, Set.of(NODE_ID, ENTRY, MESSAGE, SPI + ".Frame", GENERATED)),
+          Map.entry(
+              WIRE,
+              Set.of(NODE_ID, ENTRY, MESSAGE, SPI + ".Frame", SPI + ".Frame$Priority", GENERATED)),
           Map.entry(GENERATED, Set.of()),
           Map.entry(PORT, Set.of(API, SPI, MESSAGE, CORE_STATE)),
           Map.entry(LOG, Set.of(API, SPI, ENTRY, PRODUCER, POSITION, CORE_STATE, CORE, PORT)),
@@ -119,7 +122,9 @@ class ArchitectureTest {
               MACHINE, Set.of(API, ENTRY, POSITION, CORE_STATE, PORT, LOG, APPEND, READ, REPLICA)),
           Map.entry(BACKUP, Set.of(API, SPI, ENTRY, PORT, LOG, TRIM)),
           Map.entry(OBSERVE, Set.of(API, SPI, PORT, LOG, APPEND, READ, REPLICA)),
-          Map.entry(LOOP, Set.of(API, SPI, ENTRY, MESSAGE, WIRE, PORT, REPLICA)),
+          Map.entry(LOOP, Set.of(API, SPI, ENTRY, MESSAGE, WIRE, PORT, REPLICA, SCHEDULE)),
+          Map.entry(
+              SCHEDULE, Set.of(API, SPI, ENTRY, MESSAGE, WIRE, CORE_STATE, CORE, PORT, REPLICA)),
           Map.entry(CATALOG, Set.of(API, SPI, ENTRY, CORE_STATE, PORT, LOG)),
           Map.entry(CLUSTER, Set.of(API, SPI, ENTRY, CORE_STATE, PORT, REPLICA, LOOP, CATALOG)),
           Map.entry(SUBSCRIPTION, Set.of(API)),
@@ -140,6 +145,7 @@ class ArchitectureTest {
                   TRIM,
                   REPLICA,
                   LOOP,
+                  SCHEDULE,
                   BACKUP,
                   CATALOG,
                   CLUSTER,
@@ -161,6 +167,7 @@ class ArchitectureTest {
     READ,
     TRIM,
     REPLICA,
+    SCHEDULE,
     MACHINE,
     CATALOG
   };

@@ -90,4 +90,10 @@ final class Leader implements Role {
     FollowerProgress progress = tracker.of(follower);
     return progress != null && progress.lastContactNanos - sinceNanos >= 0;
   }
+
+  @Override
+  public boolean isCaughtUp(NodeId follower) {
+    FollowerProgress progress = tracker.of(follower);
+    return progress != null && progress.isCaughtUp() && !progress.isPaused;
+  }
 }

@@ -315,11 +315,13 @@ final class LeaderLogic {
     if (leader.transferTarget != null && nowNanos - leader.transferDeadlineNanos >= 0) {
       leader.transferTarget = null;
     }
+    state.hasYielded &= leader.transferTarget != null;
     // Wait for an election timeout after the last transfer or the election: the last target may
     // still be a candidate, and a second one would split the vote.
     if (leader.lag.measure(nowNanos)
         && nowNanos - leader.transferDeadlineNanos >= state.config.electionTimeoutNanos()) {
       startTransfer(node -> true, nowNanos);
+      state.hasYielded = leader.transferTarget != null;
     }
   }
 

@@ -184,6 +184,17 @@ public final class RaftCore {
     }
   }
 
+  /** Transfers leadership for a lasting reason, so that {@link #hasYielded} holds afterwards. */
+  public void yieldLeadership(Predicate<NodeId> isEligible, long nowNanos) {
+    transferLeadership(isEligible, nowNanos);
+    state.hasYielded |= isTransferring();
+  }
+
+  /** Whether this replica's last leadership ended on request, or because of its slow disk. */
+  public boolean hasYielded() {
+    return state.hasYielded;
+  }
+
   /**
    * Notes that the connection to a peer was lost. If the peer leads, this follower soon requests
    * pre-votes; followers that still hear from the leader refuse them. If the leader has failed, all
@@ -299,6 +310,10 @@ public final class RaftCore {
   /** The last index that is known to be committed. */
   public long commitIndex() {
     return state.commitIndex();
+  }
+
+  public Quiescence quiescence() {
+    return new Quiescence(state, this);
   }
 
   /** The settings. */

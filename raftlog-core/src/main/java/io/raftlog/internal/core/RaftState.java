@@ -23,6 +23,9 @@ final class RaftState {
 
   MemberPlan plan;
 
+  /** See {@link RaftCore#hasYielded}. */
+  boolean hasYielded;
+
   /** The index of the last snapshot's tables. Entries up to it are committed when they arrive. */
   long snapshotIndex;
 
@@ -143,6 +146,17 @@ final class RaftState {
     leaderContactNanos = nowNanos;
     leaderContactKnown = true;
     resetElectionDeadline(nowNanos);
+  }
+
+  /** Notes a past contact, unless a later one is known or the connection was lost since. */
+  void maybeHeardFromLeader(long nanos) {
+    if (leaderContactKnown && nanos - leaderContactNanos > 0) {
+      heardFromLeader(nanos);
+    }
+  }
+
+  boolean hasLeaderContact() {
+    return leaderContactKnown;
   }
 
   void forgetLeaderContact() {

@@ -72,4 +72,9 @@ public sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
   default boolean hasHeard(NodeId follower, long sinceNanos) {
     return false;
   }
+
+  /** Whether this replica leads, and a follower is at most a heartbeat interval behind. */
+  default boolean isCaughtUp(NodeId follower) {
+    return false;
+  }
 }

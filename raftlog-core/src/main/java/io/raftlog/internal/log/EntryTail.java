@@ -62,6 +62,11 @@ public final class EntryTail {
     nowNanos = now;
   }
 
+  /** Counts time as log time in which the node ran, but had no work for this replica. */
+  public void slept(long nanos) {
+    nowNanos += nanos;
+  }
+
   /** Continues log time from the last leader's; it does not advance while there is no leader. */
   public void beginToLead() {
     logTimeMinusSteady = lastLogTime - nowNanos;

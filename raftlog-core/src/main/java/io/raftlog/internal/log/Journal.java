@@ -217,4 +217,8 @@ public final class Journal implements StorageListener {
   public @Nullable Throwable failure() {
     return failure.get();
   }
+
+  public boolean isWriting() {
+    return !inFlight.isEmpty();
+  }
 }

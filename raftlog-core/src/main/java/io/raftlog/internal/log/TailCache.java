@@ -172,4 +172,8 @@ public final class TailCache {
   public long toIndex() {
     return range.to();
   }
+
+  public CacheRoom room() {
+    return room;
+  }
 }

@@ -5,9 +5,11 @@ import io.raftlog.internal.entry.MalformedEntryException;
 import io.raftlog.internal.message.Envelope;
 import io.raftlog.internal.message.RaftMessage;
 import io.raftlog.internal.port.ReplicaConfig;
-import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.schedule.ScheduledLog;
+import io.raftlog.internal.schedule.Scheduler;
 import io.raftlog.internal.wire.Addressed;
 import io.raftlog.internal.wire.MalformedFrameException;
+import io.raftlog.internal.wire.NodeHeartbeat;
 import io.raftlog.internal.wire.WireCodec;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.TransportListener;
@@ -21,7 +23,7 @@ public final class FrameRouter implements TransportListener {
 
   private final NodeId self;
   private final WireCodec codec;
-  private final NodeLoop loop;
+  private final Scheduler scheduler;
   private final LogLineLimiter warnings = new LogLineLimiter();
 
   /** See {@link io.raftlog.spi.NodeStorage#damagedData}. */
@@ -31,15 +33,19 @@ public final class FrameRouter implements TransportListener {
     this.damagedData = damagedData;
     this.self = self;
     this.codec = codec;
-    this.loop = loop;
+    this.scheduler = loop.scheduler;
   }
 
   @Override
   public void onFrame(NodeId from, Frame frame) {
     try {
+      if (NodeHeartbeat.isIn(frame)) {
+        scheduler.receive(from, NodeHeartbeat.decode(frame));
+        return;
+      }
       Addressed addressed = codec.decode(frame.header());
       Envelope envelope = addressed.envelope();
-      Replica replica = loop.replica(addressed.logId());
+      ScheduledLog replica = scheduler.log(addressed.logId());
       if (replica == null) {
         // Logs that come and go at run time do so on one node after the other.
         if (!addressed.logId().startsWith(ReplicaConfig.RESERVED_PREFIX)) {
@@ -74,7 +80,7 @@ public final class FrameRouter implements TransportListener {
 
   @Override
   public void onDisconnected(NodeId peer) {
-    loop.disconnected(peer);
+    scheduler.disconnected(peer);
   }
 
   private void warn(NodeId from, String what) {

@@ -3,23 +3,22 @@ package io.raftlog.internal.loop;
 import io.raftlog.NodeId;
 import io.raftlog.internal.port.LogDroppedException;
 import io.raftlog.internal.replica.Replica;
-import java.util.Collection;
-import java.util.Map;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import io.raftlog.internal.schedule.Scheduler;
+import io.raftlog.internal.schedule.Slot;
+import io.raftlog.spi.Frame;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs all replicas of a node, in rounds, one at a time. If the transport lends the thread that
- * delivers frames, a wake-up runs a round there: that thread has brought most of the work, and
+ * Runs the rounds of a node's {@link Scheduler}, one at a time. If the transport lends the thread
+ * that delivers frames, a wake-up runs a round there: that thread has brought most of the work, and
  * sends the messages that result. The loop's own thread sleeps until the next deadline. It also
  * runs the rounds when no thread is lent, or when the lent thread refuses, drops or fails a round.
  */
@@ -30,15 +29,9 @@ public final class NodeLoop implements Runnable {
   private final Thread thread;
 
   /** Held by the thread that runs a round; it owns all replica state meanwhile. */
-  private final ReentrantLock turn = new ReentrantLock();
+  private final ReentrantLock turn = new ReentrantLock(true);
 
-  /** Changed while {@link #turn} is held. */
-  private final Map<String, Replica> byStorageId = new ConcurrentHashMap<>();
-
-  private final Collection<Replica> replicas = byStorageId.values();
-
-  /** Removed replicas that have got a call, which they still have to fail. */
-  private final Queue<Replica> late = new ConcurrentLinkedQueue<>();
+  final Scheduler scheduler;
 
   /** Runs rounds on the transport's thread; null as long as there is none, and while closing. */
   private volatile @Nullable Executor lentThread;
@@ -67,7 +60,8 @@ public final class NodeLoop implements Runnable {
    */
   private boolean isPausing;
 
-  public NodeLoop(NodeId node) {
+  public NodeLoop(NodeId node, BiConsumer<NodeId, Frame> send) {
+    scheduler = new Scheduler(node, send, System::nanoTime, this::wakeUp);
     thread = new NonBlockingThread(this, "raftlog-" + node);
   }
 
@@ -83,20 +77,18 @@ public final class NodeLoop implements Runnable {
   }
 
   public Slot newSlot() {
-    return new Slot(this);
+    return scheduler.newSlot();
   }
 
   /** Runs a replica from now on. Waits for the present round; not after {@link #beginClose}. */
   public void add(Slot slot, Replica replica) {
     turn.lock();
     try {
-      replicas.forEach(Replica::makeRoom); // for the entries that the new one has replayed
-      slot.replica = replica;
-      byStorageId.put(replica.config().storageId(), replica);
+      scheduler.add(slot, replica);
     } finally {
       turn.unlock();
     }
-    slot.wakeUp();
+    wakeOwnThread();
   }
 
   /** Stops a replica and frees its memory. From then on it writes and sends nothing. */
@@ -104,32 +96,11 @@ public final class NodeLoop implements Runnable {
     turn.lock();
     try {
       NonBlockingThread.lend();
-      byStorageId.remove(replica.config().storageId());
-      replica.tasks().fail(cause);
-      do {
-        replica.doWork(System.nanoTime());
-      } while (!replica.isClosed());
-      replica.makeRoom();
+      scheduler.remove(replica, cause);
     } finally {
       NonBlockingThread.takeBack();
       turn.unlock();
     }
-  }
-
-  void wakeUp(Slot slot) {
-    Replica replica = slot.replica;
-    if (replica != null && !byStorageId.containsKey(replica.config().storageId())) {
-      late.add(replica);
-    }
-    wakeUp();
-  }
-
-  @Nullable Replica replica(String storageId) {
-    return byStorageId.get(storageId);
-  }
-
-  void disconnected(NodeId peer) {
-    replicas.forEach(replica -> replica.disconnected(peer));
   }
 
   /** Makes the loop run a round soon; any thread. */
@@ -168,9 +139,8 @@ public final class NodeLoop implements Runnable {
     }
     try {
       NonBlockingThread.lend();
-      long now = System.nanoTime();
-      boolean hasThrown = runRound(now) != null;
-      if (hasThrown || closing || nextDeadlineNanos(now) - sleepsUntilNanos < 0) {
+      scheduler.runRound();
+      if (closing || scheduler.nextDeadlineNanos() - sleepsUntilNanos < 0) {
         wakeOwnThread();
       }
     } catch (Throwable e) {
@@ -195,53 +165,21 @@ public final class NodeLoop implements Runnable {
 
   /** Runs a round on the own thread, then sleeps. Returns whether it was the last round. */
   private boolean runRoundOnOwnThread() {
-    @Nullable Throwable thrown;
     turn.lock();
     try {
       lentThreadAsked.set(false); // a round dropped there must not block the next
-      long now = System.nanoTime();
-      thrown = runRound(now);
-      if (closing && replicas.stream().allMatch(Replica::isClosed)) {
+      woken = false;
+      scheduler.runRound();
+      if (closing && scheduler.isClosed()) {
         return true;
       }
-      sleepsUntilNanos = nextDeadlineNanos(now);
+      sleepsUntilNanos = scheduler.nextDeadlineNanos();
     } finally {
       turn.unlock();
     }
-    if (thrown == null) {
-      isPausing = false;
-      sleep();
-    } else {
-      pause(thrown);
-    }
+    isPausing = false;
+    sleep();
     return false;
-  }
-
-  /**
-   * Runs each replica once, also after another one has thrown. Returns what was thrown, or null.
-   */
-  private @Nullable Throwable runRound(long now) {
-    woken = false;
-    @Nullable Throwable thrown = null;
-    for (Replica replica : replicas) {
-      try {
-        replica.doWork(now);
-      } catch (Throwable e) {
-        thrown = e;
-      }
-    }
-    for (Replica removed = late.poll(); removed != null; removed = late.poll()) {
-      removed.doWork(now);
-    }
-    return thrown;
-  }
-
-  private long nextDeadlineNanos(long now) {
-    long next = TimeUnit.MINUTES.toNanos(1);
-    for (Replica replica : replicas) {
-      next = Math.min(next, replica.nextDeadlineNanos(now) - now);
-    }
-    return now + next;
   }
 
   private void sleep() {
@@ -277,7 +215,7 @@ public final class NodeLoop implements Runnable {
   public void beginClose() {
     lentThread = null;
     closing = true;
-    replicas.forEach(Replica::beginClose);
+    scheduler.beginClose();
     wakeUp();
   }
 

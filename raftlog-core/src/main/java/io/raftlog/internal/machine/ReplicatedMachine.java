@@ -78,6 +78,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     logStatus = log.replica.status();
     statusNanos = log.ports.nowNanos();
     log.replica.machine().attach(log.ports::wakeUp);
+    log.replica.tasks().wakeUp();
     feed.restore();
   }
 

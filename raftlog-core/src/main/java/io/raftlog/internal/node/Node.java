@@ -86,7 +86,7 @@ public final class Node {
 
   private Node(NodeConfig config) {
     this.config = config;
-    this.loop = new NodeLoop(config.id());
+    this.loop = new NodeLoop(config.id(), config.transport()::send);
     this.timer = new NodeTimer(config.id());
     Executor given = config.callbacks();
     if (given == null) {

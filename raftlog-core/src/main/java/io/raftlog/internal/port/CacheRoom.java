@@ -49,6 +49,10 @@ public final class CacheRoom {
     return addedBytes.get() - age >= capacityBytes;
   }
 
+  public long capacityBytes() {
+    return capacityBytes;
+  }
+
   /** The age that an entry added now would have. */
   public long now() {
     return addedBytes.get();

@@ -143,6 +143,10 @@ public final class WaitingReads {
     return byAwaitedEnd.isEmpty() && rounds.isEmpty();
   }
 
+  public boolean awaitsConfirmation() {
+    return !rounds.isEmpty();
+  }
+
   /**
    * When a read's deadline passes or a question to the leader is due again, or the given time if
    * that is earlier.

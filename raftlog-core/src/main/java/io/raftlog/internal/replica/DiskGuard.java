@@ -5,6 +5,7 @@ import io.raftlog.NodeId;
 import io.raftlog.internal.append.Admission;
 import io.raftlog.internal.append.AppendAccumulator;
 import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.core.Role;
 import io.raftlog.internal.entry.Membership;
 import io.raftlog.internal.log.EntryTail;
 import io.raftlog.internal.log.ReplicaLogger;
@@ -44,7 +45,7 @@ final class DiskGuard {
   /** Each member's last report about itself. */
   private DiskReport[] reports = {};
 
-  private Optional<DiskSpace> space = Optional.empty();
+  private volatile Optional<DiskSpace> space = Optional.empty();
 
   /** The members in the last append request's report. */
   private int namedByLeader;
@@ -97,6 +98,33 @@ final class DiskGuard {
     }
   }
 
+  /** Whether no member is known to have a full disk. */
+  boolean isCalm() {
+    if (core.role().kind() != Role.Kind.LEADER) {
+      return blocking == 0 && reports[self].fullMembers() == 0;
+    }
+    for (DiskReport report : reports) {
+      if (report.fullMembers() != 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Takes the storage's newest measurement between two rounds. Returns whether the disk is full.
+   */
+  boolean measure() {
+    Optional<DiskSpace> now = storage.space();
+    space = now;
+    return now.isPresent() && now.get().level().isFull();
+  }
+
+  void slept(long nanos) {
+    handoverNanos += nanos;
+  }
+
+  /** Any thread. */
   Optional<DiskSpace> space() {
     return space;
   }

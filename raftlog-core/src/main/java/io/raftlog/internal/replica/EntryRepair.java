@@ -226,4 +226,8 @@ final class EntryRepair {
   private static List<ByteBuffer> bytes(List<LogEntry> entries) {
     return entries.stream().map(entry -> entry.bytes().duplicate()).toList();
   }
+
+  boolean isIdle() {
+    return scanTo == 0 && waiting.isEmpty();
+  }
 }

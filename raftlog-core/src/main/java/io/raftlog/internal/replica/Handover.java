@@ -14,6 +14,7 @@ final class Handover {
   private final PendingAppends pending;
   private final AppendAccumulator accumulator;
   private long deadlineNanos;
+  private boolean hasBegun;
   private boolean isTransferAsked;
 
   Handover(RaftCore core, PendingAppends pending, AppendAccumulator accumulator) {
@@ -22,7 +23,17 @@ final class Handover {
     this.accumulator = accumulator;
   }
 
+  boolean hasBegun() {
+    return hasBegun;
+  }
+
+  /** Whether appends of this node have no outcome yet. */
+  boolean hasAppends() {
+    return !pending.isEmpty() || accumulator.waitingBytes() > 0;
+  }
+
   void begin(long nowNanos) {
+    hasBegun = true;
     deadlineNanos = nowNanos + 2 * core.config().electionTimeoutNanos();
   }
 
@@ -36,7 +47,7 @@ final class Handover {
     if (nowNanos - deadlineNanos >= 0) {
       return true;
     }
-    if (!pending.isEmpty() || accumulator.waitingBytes() > 0) {
+    if (hasAppends()) {
       return false;
     }
     if (core.role().kind() == Role.Kind.LEADER) {

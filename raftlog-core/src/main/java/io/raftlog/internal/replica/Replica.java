@@ -12,7 +12,6 @@ import io.raftlog.internal.append.Leadership;
 import io.raftlog.internal.append.PendingAppends;
 import io.raftlog.internal.core.Effects;
 import io.raftlog.internal.core.RaftCore;
-import io.raftlog.internal.core.Role;
 import io.raftlog.internal.log.Checkpoint;
 import io.raftlog.internal.log.EntryTail;
 import io.raftlog.internal.log.Journal;
@@ -76,9 +75,11 @@ public final class Replica {
   private final DiskGuard disks;
   private final Trimming trimming;
   private final EntryRepair repair;
+  private final Pacing pacing;
   private final ReplicaMembers members;
+  private final StatusBoard status;
 
-  private State state = State.RUNNING;
+  private boolean hasClosed;
 
   /** Why this replica has stopped, and whether all waiting calls have failed with that. */
   private @Nullable Throwable failure;
@@ -87,16 +88,6 @@ public final class Replica {
 
   /** The time of the present round. */
   private long roundNanos;
-
-  private final StatusBoard status;
-
-  /** What the loop does with this replica. */
-  private enum State {
-    RUNNING,
-    /** Hands leadership over, then closes. */
-    CLOSING,
-    CLOSED
-  }
 
   /**
    * Recovers a replica from its storage. Blocks while it reads what follows the last checkpoint.
@@ -120,9 +111,7 @@ public final class Replica {
         new TailCache(config.cacheBytes(), ports.memory().newest(), checkpoint.appliedIndex() + 1);
     this.tail = new EntryTail(config, cache, ports.wallMillis(), log, checkpoint);
     this.inbox = new Inbox(ports.wakeUp());
-    this.loop =
-        new LoopTasks(
-            inbox, () -> failure == null && state != State.CLOSED, this::fail, this::repair);
+    this.loop = new LoopTasks(inbox, () -> failure == null && !hasClosed, this::fail, this::repair);
     this.completions = new Completions(ports.callbacks());
     this.accumulator = new AppendAccumulator(config, ports.memory(), ports.wakeUp());
     this.failures = new AppendFailures(config.logId(), config.core().plan().voters());
@@ -153,7 +142,7 @@ public final class Replica {
         new MessageIntake(
             parts, pending, leadership, forwarded, dispatcher, readRounds, disks, trimming, repair);
     this.handover = new Handover(core, pending, accumulator);
-
+    this.pacing = new Pacing(parts, dispatcher, reading, handover, disks, trimming, repair);
     this.status = new StatusBoard(core, applier, journal, lags, disks, ports, nowNanos);
     makeRoom(); // before the next log is recovered: replayed entries would add up
     log.recovered(recovery, applier.view().endOffset());
@@ -222,7 +211,7 @@ public final class Replica {
 
   /** Queues a transfer of leadership for the loop; any thread. */
   void transferLeadership(List<NodeId> candidates) {
-    loop.execute(() -> core.transferLeadership(candidates::contains, roundNanos));
+    loop.execute(() -> core.yieldLeadership(candidates::contains, roundNanos));
   }
 
   /** Begins to close; leadership is handed over first. Any thread; see {@link #isClosed}. */
@@ -232,7 +221,7 @@ public final class Replica {
 
   /** Whether the replica is closed, or has failed and all waiting calls with it. Loop thread. */
   public boolean isClosed() {
-    return state == State.CLOSED || isFailureTold;
+    return hasClosed || isFailureTold;
   }
 
   /**
@@ -293,7 +282,7 @@ public final class Replica {
     makeRoom();
     trimming.work(nowNanos);
     repair.work(nowNanos);
-    if (state == State.CLOSING && handover.isOver(nowNanos)) {
+    if (handover.hasBegun() && handover.isOver(nowNanos)) {
       close();
     }
   }
@@ -354,8 +343,7 @@ public final class Replica {
   }
 
   private void beginClose(long nowNanos) {
-    if (state == State.RUNNING) {
-      state = State.CLOSING;
+    if (!handover.hasBegun()) {
       handover.begin(nowNanos);
       accumulator.close(failures.closed());
     }
@@ -367,7 +355,7 @@ public final class Replica {
     refuse(LogStatus.Role.CLOSED, closed, Optional.empty());
     pending.failClosed(closed);
     completions.flush();
-    state = State.CLOSED; // if memory runs out before this, the replica fails instead
+    hasClosed = true; // if memory runs out before this, the replica fails instead
     log.closed();
   }
 
@@ -401,15 +389,10 @@ public final class Replica {
     if (isClosed()) {
       return nowNanos + config.core().electionTimeoutNanos();
     }
-    long next = core.nextDeadlineNanos();
-    if (core.role().kind() != Role.Kind.LEADER) { // heartbeats run a leader's loop anyway
-      long beat = config.core().nextBeatNanos(nowNanos);
-      next = beat - next < 0 ? beat : next;
-    }
-    long dispatch = dispatcher.nextDeadlineNanos(nowNanos);
-    next = dispatch - next < 0 ? dispatch : next;
-    long close = handover.deadlineNanos();
-    next = state == State.CLOSING && close - next < 0 ? close : next;
-    return reading.nextDeadlineNanos(next);
+    return pacing.nextDeadlineNanos(nowNanos);
+  }
+
+  public Pacing pacing() {
+    return pacing;
   }
 }

@@ -1,5 +1,6 @@
 package io.raftlog.internal.replica;
 
+import io.raftlog.DiskSpace;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
 import io.raftlog.PeerStatus;
@@ -68,7 +69,8 @@ final class StatusBoard {
   LogStatus current() {
     LogStatus last = current;
     Map<NodeId, PeerConnection> known = connections.get();
-    if (known.isEmpty()) {
+    Optional<DiskSpace> disk = disks.space(); // it changes while the replica sleeps
+    if (known.isEmpty() && disk.equals(last.disk())) {
       return last;
     }
     return new LogStatus(
@@ -83,7 +85,7 @@ final class StatusBoard {
         last.caughtUp(),
         last.storageDelay(),
         last.peers().stream().map(peer -> connected(peer, known.get(peer.node()))).toList(),
-        last.disk(),
+        disk,
         last.fullDisks(),
         last.formationId());
   }

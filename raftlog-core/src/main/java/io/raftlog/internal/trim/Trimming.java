@@ -3,6 +3,10 @@ package io.raftlog.internal.trim;
 import io.raftlog.RaftLogException;
 import io.raftlog.internal.append.Admission;
 import io.raftlog.internal.append.PendingAppends;
+import io.raftlog.internal.core.Role;
+import io.raftlog.internal.entry.TrimState;
+import io.raftlog.internal.log.Mark;
+import io.raftlog.internal.log.Marks;
 import io.raftlog.internal.log.ReplicaParts;
 import io.raftlog.internal.message.Envelope;
 import io.raftlog.internal.message.SnapshotRequest;
@@ -15,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a replica's checkpoints, trims and snapshots. Owned by the loop thread. */
 public final class Trimming {
+  /** How often a sleeping leader applies an age limit within that age. */
+  private static final int CHECKS_PER_AGE = 256;
+
   private final ReplicaParts parts;
   private final TrimProposer proposer;
   private final TrimCalls calls;
@@ -75,6 +82,30 @@ public final class Trimming {
     receiver.work();
     measurement.work(nowNanos);
     checkpoints.writeIfDue(nowNanos);
+  }
+
+  /**
+   * How long an idle replica may sleep before a trim or a deletion can be due; 0 for not at all.
+   */
+  public long longestSleepNanos() {
+    if (!calls.isEmpty()) {
+      return 0;
+    }
+    long timeout = parts.core().config().electionTimeoutNanos();
+    Marks marks = parts.applier().marks();
+    TrimState state = parts.applier().tables().trim();
+    boolean isDeleting =
+        state.startOffset() > 0
+            && marks.floor(Mark::endOffset, state.startOffset()).index() > marks.base().index();
+    if (isDeleting || (state.isUsed() && marks.unmeasuredIndex() > 0)) {
+      return timeout;
+    }
+    long age = state.retentionOr(parts.config().retention()).age().toNanos();
+    boolean isAgeing =
+        age > 0
+            && parts.core().role().kind() == Role.Kind.LEADER
+            && state.startOffset() < parts.tail().endOffset();
+    return isAgeing ? Math.max(timeout, age / CHECKS_PER_AGE) : Long.MAX_VALUE;
   }
 
   /** Writes the checkpoint of a replica that closes. */

@@ -1,0 +1,124 @@
+package io.raftlog.internal.replica;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.append.AppendDispatcher;
+import io.raftlog.internal.core.Quiescence;
+import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.core.Role;
+import io.raftlog.internal.log.ReplicaParts;
+import io.raftlog.internal.port.CacheRoom;
+import io.raftlog.internal.port.FeatureLevels;
+import io.raftlog.internal.read.WaitingReads;
+import io.raftlog.internal.trim.Trimming;
+
+/** Tells the loop when a replica has to run, and whether it may sleep. Owned by the loop thread. */
+public final class Pacing {
+  /** A sleeping replica runs at least once in this many election timeouts: a minute by default. */
+  private static final int LONGEST_SLEEP_TIMEOUTS = 120;
+
+  private final ReplicaParts parts;
+  private final RaftCore core;
+  private final Quiescence quiescence;
+  private final AppendDispatcher dispatcher;
+  private final WaitingReads reading;
+  private final Handover handover;
+  private final DiskGuard disks;
+  private final Trimming trimming;
+  private final EntryRepair repair;
+
+  Pacing(
+      ReplicaParts parts,
+      AppendDispatcher dispatcher,
+      WaitingReads reading,
+      Handover handover,
+      DiskGuard disks,
+      Trimming trimming,
+      EntryRepair repair) {
+    this.parts = parts;
+    this.core = parts.core();
+    this.quiescence = core.quiescence();
+    this.dispatcher = dispatcher;
+    this.reading = reading;
+    this.handover = handover;
+    this.disks = disks;
+    this.trimming = trimming;
+    this.repair = repair;
+  }
+
+  long nextDeadlineNanos(long nowNanos) {
+    long next = core.nextDeadlineNanos();
+    if (core.role().kind() != Role.Kind.LEADER) { // heartbeats run a leader's loop anyway
+      next = earlier(next, core.config().nextBeatNanos(nowNanos));
+    }
+    next = earlier(next, dispatcher.nextDeadlineNanos(nowNanos));
+    return reading.nextDeadlineNanos(
+        handover.hasBegun() ? earlier(next, handover.deadlineNanos()) : next);
+  }
+
+  private static long earlier(long left, long right) {
+    return left - right < 0 ? left : right;
+  }
+
+  /** Whether the replica runs, and all members understand heartbeats between nodes. */
+  public boolean usesNodeHeartbeats() {
+    return parts.loop().isRunning().getAsBoolean()
+        && !handover.hasBegun()
+        && parts.levels().common() >= FeatureLevels.MEMBERS;
+  }
+
+  /** Whether this log's heartbeats would carry no news from this replica. */
+  public boolean isSettled() {
+    return quiescence.isSettled() && disks.isCalm() && !parts.applier().isRestoring();
+  }
+
+  /** See {@link Quiescence#vouch}. */
+  public boolean vouch(NodeId peer, long heardNanos, long coveredNanos) {
+    return quiescence.vouch(peer, heardNanos, coveredNanos);
+  }
+
+  /** How long a settled replica may sleep while its peers are vouched for; 0 for not at all. */
+  public long longestSleepNanos(long nowNanos) {
+    if (handover.hasAppends()
+        || reading.awaitsConfirmation()
+        || quiescence.isConfirming()
+        || !repair.isIdle()
+        || parts.journal().isWriting()) {
+      return 0;
+    }
+    long nanos =
+        Math.min(
+            trimming.longestSleepNanos(),
+            LONGEST_SLEEP_TIMEOUTS * core.config().electionTimeoutNanos());
+    return Math.max(0, reading.nextDeadlineNanos(nowNanos + nanos) - nowNanos);
+  }
+
+  /** Ends a sleep, during which the node has run for this long. */
+  public void slept(long nanos) {
+    parts.tail().slept(nanos);
+    disks.slept(nanos);
+  }
+
+  /** Updates the disk in the status. Returns whether it is full. */
+  public boolean measureDisk() {
+    try {
+      return disks.measure();
+    } catch (Throwable e) {
+      parts.loop().fail(e); // as in a round: the other logs go on
+      return false;
+    }
+  }
+
+  /** Whether a write has taken an election timeout, and is not durable yet. */
+  public boolean isDiskSlow() {
+    return parts.journal().delayNanos() >= core.config().electionTimeoutNanos();
+  }
+
+  /** The memory that this log's cache shares with the others. */
+  public CacheRoom room() {
+    return parts.tail().cache().room();
+  }
+
+  public RaftCore core() {
+    return core;
+  }
+}
