@@ -60,6 +60,7 @@ final class Rounds {
           case READ,
               RESTART,
               IDLE,
+              MANY_LOGS,
               SLOW_FOLLOWER,
               CATCH_UP,
               MIXED,

@@ -3,6 +3,7 @@ package io.raftlog.benchmarks;
 import io.raftlog.benchmarks.kernels.KernelScenario;
 import io.raftlog.benchmarks.scenario.CatchUpScenario;
 import io.raftlog.benchmarks.scenario.IdleScenario;
+import io.raftlog.benchmarks.scenario.ManyLogsScenario;
 import io.raftlog.benchmarks.scenario.MixedScenario;
 import io.raftlog.benchmarks.scenario.ReadScenario;
 import io.raftlog.benchmarks.scenario.RestartScenario;
@@ -31,8 +32,10 @@ enum Workload {
   READ,
   /** A node with many records is restarted. */
   RESTART,
-  /** Many logs, idle and under load. */
+  /** Sixteen logs, idle and under load. */
   IDLE,
+  /** A thousand idle logs; one load on 1, 16 and 256 logs. */
+  MANY_LOGS,
   /** The storage of one follower is slow. */
   SLOW_FOLLOWER,
   /** A follower catches up after it was down. */
@@ -57,6 +60,7 @@ enum Workload {
       case READ -> Optional.of(new ReadScenario());
       case RESTART -> Optional.of(new RestartScenario());
       case IDLE -> Optional.of(new IdleScenario());
+      case MANY_LOGS -> Optional.of(new ManyLogsScenario());
       case SLOW_FOLLOWER -> Optional.of(new SlowFollowerScenario());
       case CATCH_UP -> Optional.of(new CatchUpScenario());
       case MIXED -> Optional.of(new MixedScenario());

@@ -27,6 +27,7 @@ final class ScenarioSection {
     titles.put("read", "Reading back, and following the tail");
     titles.put("restart", "A node that is opened again");
     titles.put("idle", "Sixteen logs, idle and under load");
+    titles.put("many-logs", "Many logs");
     titles.put("slow-follower", "A slow follower");
     titles.put("catch-up", "A follower that was down");
     titles.put("retention", "A log with a retention");
