@@ -17,10 +17,10 @@ import java.util.UUID;
  * @param leader the leader that this replica knows. Empty until the log is formed; afterwards
  *     present while this node and a majority can reach the leader
  * @param voting whether this replica votes and counts towards a majority. False until the log is
- *     formed, and on a node whose storage was emptied until its re-admission is complete. This is
- *     what the replica knows: if a disk was replaced and the old disk comes back, the value is true
- *     until the node learns that its vote is gone. So before you stop another node, make an append
- *     on this node, wait until it succeeds, and check this value again
+ *     formed, on a learner, and on a node whose storage was emptied until its re-admission is
+ *     complete. This is what the replica knows: if a disk was replaced and the old disk comes back,
+ *     the value is true until the node learns that its vote is gone. So before you stop another
+ *     node, make an append on this node, wait until it succeeds, and check this value again
  * @param startOffset the first offset that is retained
  * @param endOffset the end of what this node knows to be committed, exclusive
  * @param failure why the replica has stopped for good, if it has
@@ -221,8 +221,8 @@ public record LogStatus(
 
   /**
    * Whether this node can serve the log now: the log is formed, this node knows a leader, votes and
-   * has caught up, and its storage is not stuck. For readiness probes use {@link
-   * RaftLogNode#isReady}, which checks all logs and describes the configuration.
+   * has caught up, and its storage is not stuck. Never true on a learner. For readiness probes use
+   * {@link RaftLogNode#isReady}, which checks all logs and describes the configuration.
    *
    * @return whether the replica is ready
    */

@@ -30,7 +30,10 @@ public final class NodeStartException extends RaftLogException {
      * log.
      */
     COPIED_DIRECTORY,
-    /** The stored log was formed with other members than those configured. */
+    /**
+     * The stored log was formed with other members than those configured, and this node knows of no
+     * change by {@link Members}.
+     */
     MEMBERS_DIFFER,
     /** The stored format is newer than this version of raftlog can read. */
     NEWER_FORMAT,

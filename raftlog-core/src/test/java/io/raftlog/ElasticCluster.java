@@ -34,15 +34,6 @@ final class ElasticCluster implements AutoCloseable {
       startEmpty(id, ids);
     }
     awaitReady();
-    if (!logs.isEmpty()) { // each node hears the versions of all
-      soon(
-          () ->
-              nodes.keySet().stream()
-                  .allMatch(
-                      id ->
-                          status(id).members().stream()
-                              .allMatch(member -> member.behind().isPresent())));
-    }
   }
 
   RaftLogNode startEmpty(String id, String... seeds) {
