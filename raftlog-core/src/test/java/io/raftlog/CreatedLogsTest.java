@@ -1,6 +1,7 @@
 package io.raftlog;
 
 import static io.raftlog.ElasticCluster.soon;
+import static io.raftlog.ElasticCluster.thrown;
 import static io.raftlog.TestCluster.bytes;
 import static io.raftlog.TestCluster.failure;
 import static io.raftlog.TestCluster.get;
@@ -123,5 +124,22 @@ class CreatedLogsTest {
     assertThatThrownBy(() -> cluster.start("a"))
         .isInstanceOf(NodeStartException.class)
         .hasMessageContaining("createLog");
+  }
+
+  /** This storage and this transport have none of the optional methods. */
+  @Test
+  void shouldDeleteALogWhenTheDisksAreFull() {
+    try (TestCluster plain = TestCluster.started(1)) {
+      RaftLogNode node = plain.node("n1");
+      plain.disk("n1").log("_raftlog.catalog").fillTo(DiskSpace.Level.EXHAUSTED);
+      get(get(node.createLog("t")).append("p", 0, bytes("x")));
+
+      get(node.deleteLog("t"));
+
+      assertThat(thrown(node.members().add("n2", "elsewhere")))
+          .hasMessageContaining("Transport.setMembers");
+      plain.kill("n1");
+      assertThat(plain.start("n1").logs()).containsExactly("orders");
+    }
   }
 }

@@ -159,8 +159,12 @@ final class ChangeDriver {
           : Optional.empty();
     }
     Note note = gossip.from(seat.id()).orElse(null);
+    boolean takesPart = seat.role() != MemberRole.NONE || seat.target() != MemberRole.NONE;
+    boolean isNew =
+        local.roster().seat(node.id()).filter(own -> own.role() == MemberRole.NONE).isPresent();
+    // A new node also compares itself with leaving ones, which may be the only old members.
     if (note != null
-        && seat.target() != MemberRole.NONE
+        && (isNew ? takesPart : seat.target() != MemberRole.NONE)
         && note.logsHash() != node.builderLogsHash()) {
       return Optional.of(
           "has other logs in its builder than node " + node.id() + "; configure the same");

@@ -2,7 +2,6 @@ package io.raftlog.internal.cluster;
 
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
-import io.raftlog.internal.catalog.Catalog;
 import io.raftlog.internal.catalog.Fields;
 import io.raftlog.internal.replica.Replica;
 import java.io.DataInputStream;
@@ -32,8 +31,7 @@ record LogsReport(boolean isVoting, int leads, Map<NodeId, Long> behind) {
       LogStatus status = replica.status();
       hasFormed |= status.formed();
       isVoting &= status.voting() || !status.formed();
-      if (status.role() == LogStatus.Role.LEADER
-          && !replica.config().logId().equals(Catalog.LOG_ID)) {
+      if (status.role() == LogStatus.Role.LEADER && replica.config().isOfUser()) {
         leads++;
         behind.put(node.id(), 0L);
         status

@@ -242,7 +242,7 @@ public final class Node {
         && cluster().hasAllLogs()
         && statuses.stream().anyMatch(LogStatus::formed)
         && logs.all().stream()
-            .allMatch(log -> log.isMachineReady() || log.api.id().equals(Catalog.LOG_ID))
+            .allMatch(log -> log.isMachineReady() || !log.replica.config().isOfUser())
         && statuses.stream()
             .allMatch(
                 status ->

@@ -43,4 +43,9 @@ public record ReplicaConfig(
 
   /** Begins the storage ids of the logs that do not come from the node's builder. */
   public static final String RESERVED_PREFIX = "_raftlog.";
+
+  /** Whether this is a log of the application, rather than the catalog's. */
+  public boolean isOfUser() {
+    return !logId.startsWith(RESERVED_PREFIX);
+  }
 }

@@ -12,9 +12,11 @@ import io.raftlog.internal.log.ReplicaLogger;
 import io.raftlog.internal.message.AppendRequest;
 import io.raftlog.internal.message.DiskReport;
 import io.raftlog.internal.message.Envelope;
+import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.spi.LogStorage;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +32,7 @@ final class DiskGuard {
   private static final int HANDOVER_TIMEOUTS = 2;
 
   private final RaftCore core;
-  private final LogStorage storage;
+  private final Supplier<Optional<DiskSpace>> disk;
   private final EntryTail tail;
   private final AppendAccumulator accumulator;
   private final ReplicaLogger log;
@@ -62,13 +64,16 @@ final class DiskGuard {
   private long handoverNanos;
 
   DiskGuard(
+      ReplicaConfig config,
       RaftCore core,
       LogStorage storage,
       EntryTail tail,
       AppendAccumulator accumulator,
       ReplicaLogger log) {
     this.core = core;
-    this.storage = storage;
+    // The catalog uses the reserve: deleting a log and replacing a node are remedies for a full
+    // disk.
+    this.disk = config.isOfUser() ? storage::space : Optional::empty;
     this.tail = tail;
     this.accumulator = accumulator;
     this.log = log;
@@ -115,7 +120,7 @@ final class DiskGuard {
    * Takes the storage's newest measurement between two rounds. Returns whether the disk is full.
    */
   boolean measure() {
-    Optional<DiskSpace> now = storage.space();
+    Optional<DiskSpace> now = disk.get();
     space = now;
     return now.isPresent() && now.get().level().isFull();
   }
@@ -158,7 +163,7 @@ final class DiskGuard {
    */
   void work(@Nullable Admission admission, long nowNanos) {
     followMembers();
-    space = storage.space();
+    space = disk.get();
     DiskSpace.Level level = space.isPresent() ? space.get().level() : DiskSpace.Level.OK;
     boolean isExhausted = level == DiskSpace.Level.EXHAUSTED;
     reports[self] =

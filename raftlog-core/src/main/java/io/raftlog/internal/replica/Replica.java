@@ -122,7 +122,7 @@ public final class Replica {
     this.members = new ReplicaMembers(core, tail, applier, loop);
     FeatureLevels levels = members.levels;
     accumulator.guardResults(levels, applier.tables());
-    this.disks = new DiskGuard(core, storage, tail, accumulator, log);
+    this.disks = new DiskGuard(config, core, storage, tail, accumulator, log);
     this.replicator = new Replicator(config, codec, ports, loop, core, lags, levels, disks);
 
     this.dispatcher =

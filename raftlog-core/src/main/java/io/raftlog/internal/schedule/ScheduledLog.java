@@ -4,7 +4,6 @@ import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.Role;
 import io.raftlog.internal.message.Envelope;
-import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.replica.Pacing;
 import io.raftlog.internal.replica.Replica;
 import java.nio.ByteBuffer;
@@ -87,7 +86,7 @@ public final class ScheduledLog {
   }
 
   boolean isOfUser() {
-    return !replica.config().logId().startsWith(ReplicaConfig.RESERVED_PREFIX);
+    return replica.config().isOfUser();
   }
 
   void run(long nowNanos) {
