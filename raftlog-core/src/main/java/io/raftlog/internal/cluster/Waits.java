@@ -57,7 +57,7 @@ final class Waits {
               MAX_CALLS + " calls about logs and members are waiting; wait for them first"));
     }
     return Futures.unwrapped(
-        steps.get().whenComplete((value, thrown) -> room.release()), callbacks::execute);
+        steps.get().whenComplete((value, thrown) -> room.release()), callbacks);
   }
 
   /** Completes when the condition has a value, and fails when it throws. */

@@ -19,6 +19,8 @@ final class FollowerProgress {
      * One at a time: the matching index is not known, or the next entries are no longer in memory.
      */
     PROBE,
+    /** Requests without entries: the logs have diverged, so entries would probably be rejected. */
+    SEARCH,
     /** Pipelined. */
     REPLICATE,
     /** Heartbeats only: the follower lacks entries that are trimmed, and gets a snapshot. */
@@ -138,6 +140,12 @@ final class FollowerProgress {
     inFlightBytes = 0;
   }
 
+  /** Sends no entries until the logs are found to match. The next heartbeat is due at once. */
+  void search(long neverNanos) {
+    mode = Mode.SEARCH;
+    lastSentNanos = neverNanos;
+  }
+
   void awaitSnapshot() {
     mode = Mode.SNAPSHOT;
   }
@@ -248,7 +256,7 @@ final class FollowerProgress {
     boolean isProbeAnswered = match >= probeFirstIndex && requestId >= probeRequestId;
     boolean isPlaceFound = match >= nextIndex - 1;
     matchIndex = Math.max(matchIndex, match);
-    if (mode == Mode.SNAPSHOT && isPlaceFound) {
+    if ((mode == Mode.SNAPSHOT || mode == Mode.SEARCH) && isPlaceFound) {
       mode = Mode.PROBE;
     }
     if (mode == Mode.PROBE

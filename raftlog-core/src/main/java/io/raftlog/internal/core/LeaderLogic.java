@@ -121,7 +121,7 @@ final class LeaderLogic {
     if (p.nextIndex() <= state.log.baseIndex()) {
       p.probeFrom(state.log.baseIndex() + 1);
     }
-    if (p.mode() == Mode.SNAPSHOT || p.isPaused) {
+    if (p.mode() == Mode.SNAPSHOT || p.mode() == Mode.SEARCH || p.isPaused) {
       return false;
     }
     if (p.mode() == Mode.REPLICATE && p.nextIndex() < sizes.fromIndex()) {
@@ -223,7 +223,7 @@ final class LeaderLogic {
       advanceCommit();
       continueTransfer();
     } else {
-      onRejection(p, response);
+      onRejection(p, response, nowNanos);
     }
     confirmReads();
   }
@@ -252,14 +252,15 @@ final class LeaderLogic {
 
   /**
    * Moves nextIndex back after a rejection, one round trip per term: the follower reports the term
-   * of its entry there, and where that term begins.
+   * of its entry there, and where that term begins. This leader's entries of newer terms cannot
+   * match either.
    *
    * <p>Stale rejections are ignored, since they would move nextIndex to a wrong place. A rejection
    * is stale if it does not answer the newest probe, or if its request was sent before nextIndex
    * last moved back. When one pipelined request is lost, the follower rejects all requests behind
    * it one by one, and each rejection would otherwise send everything again.
    */
-  private void onRejection(FollowerProgress p, AppendResponse response) {
+  private void onRejection(FollowerProgress p, AppendResponse response, long nowNanos) {
     long rejected = response.rejectedIndex();
     boolean stale =
         response.requestId() <= p.staleRequestId
@@ -275,10 +276,12 @@ final class LeaderLogic {
     long next =
         hasTerm
             ? Math.min(sameTermEnd, response.conflictIndex()) + 1
-            : response.conflictFirstIndex();
+            : Math.min(sameTermEnd + 1, response.conflictFirstIndex());
     p.probeFrom(Math.max(state.log.baseIndex() + 1, Math.min(next, rejected)));
     if (rejected == state.log.baseIndex()) {
       p.awaitSnapshot();
+    } else if (!hasTerm && response.conflictTerm() > 0) {
+      p.search(nowNanos - state.config.heartbeatNanos());
     }
     p.staleRequestId = leader.lastRequestId;
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.internal.core.state.HardState;
 import io.raftlog.internal.entry.Extent;
+import io.raftlog.internal.message.AppendRequest;
 import io.raftlog.internal.message.AppendResponse;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,7 +26,7 @@ final class DeepDivergenceTest {
   }
 
   @Test
-  void shouldConvergeWithARejectionPerTerm() {
+  void shouldConvergeWithARejectionPerTermAndSendEachEntryOnce() {
     CoreCluster cluster = CoreCluster.of(3).holdTimers();
     HardState state = new HardState(2 * TERMS + 1, null, CoreCluster.FORMATION);
     List<Extent> leaders = log(cluster, 1);
@@ -33,12 +34,16 @@ final class DeepDivergenceTest {
     cluster.server("n2").disk().preset(state, leaders, 0);
     cluster.server("n3").disk().preset(state, log(cluster, 0), 0);
     AtomicInteger rejections = new AtomicInteger();
+    AtomicInteger sentEntries = new AtomicInteger();
     cluster
         .network()
         .tap(
             e -> {
               if (e.message() instanceof AppendResponse response && !response.success()) {
                 rejections.incrementAndGet();
+              } else if (e.message() instanceof AppendRequest request
+                  && e.to().value().equals("n3")) {
+                sentEntries.addAndGet(request.entries().size());
               }
             });
     cluster.start();
@@ -48,5 +53,6 @@ final class DeepDivergenceTest {
 
     assertThat(cluster.server("n3").log()).isEqualTo(cluster.server("n1").log());
     assertThat(rejections.get()).isLessThanOrEqualTo(TERMS + 10);
+    assertThat(sentEntries.get()).isBetween(ENTRIES, ENTRIES + 10);
   }
 }

@@ -224,10 +224,26 @@ final class LeaderLogTest {
 
     // n2 has 1 1 4 4 4 6 6 6.
     lone.receive("n2", new AppendResponse(8, 1, false, 0, 8, 8, 6, 6, false, false));
-    AppendRequest next = entriesTo(lone, "n2").get(0);
+    AppendRequest next = lone.sentTo("n2", AppendRequest.class).get(0);
     assertThat(next.prevIndex()).isEqualTo(5);
+    assertThat(next.entries()).isEmpty();
     lone.receive("n2", new AppendResponse(8, next.requestId(), false, 0, 5, 5, 4, 3, false, false));
+    assertThat(lone.sentTo("n2", AppendRequest.class).get(0).prevIndex()).isEqualTo(2);
+    lone.receive("n2", LoneCore.acknowledgement(8, next.requestId() + 1, 2));
     assertThat(entriesTo(lone, "n2").get(0).prevIndex()).isEqualTo(2);
+  }
+
+  @Test
+  void shouldSkipItsOwnEntriesOfNewerTermsThanTheFollowers() {
+    LoneCore lone = LoneCore.voter(3, 7, "1 1 7 7 7 7 7");
+    lone.becomeCandidate();
+    lone.receive("n2", new VoteResponse(8, true));
+    lone.sent();
+
+    // n2 has 1 1 2 3 4 5 6.
+    lone.receive("n2", new AppendResponse(8, 1, false, 0, 7, 7, 6, 7, false, false));
+
+    assertThat(lone.sentTo("n2", AppendRequest.class).get(0).prevIndex()).isEqualTo(2);
   }
 
   @Test
