@@ -97,15 +97,20 @@ public final class Observers {
   }
 
   private void keepRefreshing() {
-    while (Thread.currentThread().equals(refresher)) {
-      Thread.interrupted(); // an observer's interrupt would end every pause at once
-      LockSupport.parkNanos(REFRESH_NANOS);
+    while (awaitRefresh()) {
       try {
         logs.keySet().forEach(logId -> locked(() -> refresh(logId)));
       } catch (RuntimeException | Error e) {
         failures.report("*", e); // usually out of memory; the next round tries again
       }
     }
+  }
+
+  /** Pauses; returns false if this thread should end. */
+  private boolean awaitRefresh() {
+    Thread.interrupted(); // an observer's interrupt would end every pause at once
+    LockSupport.parkNanos(REFRESH_NANOS);
+    return Thread.currentThread().equals(refresher);
   }
 
   private void refresh(String logId) {
