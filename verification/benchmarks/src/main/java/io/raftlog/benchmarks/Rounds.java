@@ -67,6 +67,7 @@ final class Rounds {
               SUSTAINED,
               RETENTION,
               STATE,
+              METRICS,
               KERNELS ->
               runScenario(workload, round);
         }

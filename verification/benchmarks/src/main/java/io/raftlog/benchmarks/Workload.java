@@ -4,6 +4,7 @@ import io.raftlog.benchmarks.kernels.KernelScenario;
 import io.raftlog.benchmarks.scenario.CatchUpScenario;
 import io.raftlog.benchmarks.scenario.IdleScenario;
 import io.raftlog.benchmarks.scenario.ManyLogsScenario;
+import io.raftlog.benchmarks.scenario.MetricsScenario;
 import io.raftlog.benchmarks.scenario.MixedScenario;
 import io.raftlog.benchmarks.scenario.ReadScenario;
 import io.raftlog.benchmarks.scenario.RestartScenario;
@@ -50,6 +51,9 @@ enum Workload {
 
   /** A state machine beside plain appends, its snapshot, and its start. */
   STATE,
+  /** Appends with and without metrics. */
+  METRICS,
+
   /** The innermost loops, without nodes. */
   KERNELS;
 
@@ -67,6 +71,7 @@ enum Workload {
       case SUSTAINED -> Optional.of(new SustainedScenario());
       case STATE -> Optional.of(new StateScenario());
       case RETENTION -> Optional.of(new RetentionScenario());
+      case METRICS -> Optional.of(new MetricsScenario());
       case KERNELS -> Optional.of(new KernelScenario());
     };
   }

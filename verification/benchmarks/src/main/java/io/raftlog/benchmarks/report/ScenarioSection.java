@@ -34,6 +34,7 @@ final class ScenarioSection {
     titles.put("state", "A state machine");
     titles.put("mixed", "Appends beside readers");
     titles.put("sustained", "Load for minutes");
+    titles.put("metrics", "The cost of metrics");
     titles.put("kernels", "Kernels");
     return titles;
   }
