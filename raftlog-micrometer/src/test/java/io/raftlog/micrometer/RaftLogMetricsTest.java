@@ -17,6 +17,8 @@ import io.raftlog.ReadOptions;
 import io.raftlog.Subscription;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -176,6 +179,26 @@ class RaftLogMetricsTest {
     nodes.get(0).close();
 
     assertThat(simple.getMeters()).isEmpty();
+  }
+
+  @Test
+  void shouldAgreeWithDocsDashboardAndAlerts() throws Exception {
+    observed(2).log("orders").subscription("s").get();
+    Path folder = Path.of("../examples/deploy/monitoring");
+    String queries =
+        Files.readString(folder.resolve("dashboard.json"))
+            + Files.readString(folder.resolve("alerts.yaml"));
+    List<String> used =
+        Pattern.compile("raftlog_\\w+")
+            .matcher(queries)
+            .results()
+            .map(name -> name.group() + "{")
+            .toList();
+
+    await().untilAsserted(() -> assertThat(registry.scrape()).contains(used));
+
+    String page = Files.readString(Path.of("../docs/metrics.md"));
+    registry.forEachMeter(meter -> assertThat(page).contains("`" + meter.getId().getName() + "`"));
   }
 
   /** Starts a cluster with metrics, and returns its leader. */

@@ -1,0 +1,45 @@
+# promtool test rules alerts-test.yaml
+rule_files: [alerts.yaml]
+tests:
+  - name: a rolling update raises no alert
+    interval: 1m
+    input_series:
+      - {series: 'raftlog_leader_known{log="a"}', values: '1+0x5 0 1+0x24'}
+      - {series: 'raftlog_term{log="a"}', values: '1+0x30'}
+      - {series: 'raftlog_node_alive{member="n1"}', values: '1+0x30'}
+      - {series: 'raftlog_node_alive{job="other"}', values: '1+0x30'}
+      - {series: 'raftlog_node_ready{member="n1"}', values: '1+0x18 0 0 1+0x10'}
+      - {series: 'raftlog_disk_level{member="n1"}', values: '0+0x30'}
+      - {series: 'raftlog_disk_level{member="n2"}', values: 'NaN'}
+      - {series: 'raftlog_storage_delay_seconds{member="n1"}', values: '0.1+0x30'}
+      - {series: 'raftlog_peer_connected{peer="n2"}', values: '1+0x18 0 0 1+0x10'}
+      - {series: 'raftlog_leader_changes_total{log="a"}', values: '0+0x10 1 2 3+0x18'}
+      - {series: 'raftlog_append_failures_total{reason="no_leader"}', values: '0+0x10 50+0x20'}
+      - {series: 'raftlog_follower_lag{peer="n2"}', values: '900000-20000x30'}
+      - {series: 'raftlog_subscription_lag{subscription="s"}', values: '9+0x30'}
+      - {series: 'raftlog_subscription_position{subscription="s"}', values: '0+1x30'}
+    promql_expr_test:
+      - expr: count(count by (alertname) (last_over_time(ALERTS{alertstate="firing"}[30m])))
+        eval_time: 30m
+        exp_samples: []
+  - name: each lasting fault raises its alert
+    interval: 1m
+    input_series:
+      - {series: 'raftlog_leader_known{log="a"}', values: '0+0x30'}
+      - {series: 'raftlog_term{log="a"}', values: '1+0x30'}
+      - {series: 'raftlog_node_alive{member="n1"}', values: '0+0x30'}
+      - {series: 'raftlog_node_alive{job="other"}', values: '1+0x5'}
+      - {series: 'raftlog_node_ready{member="n1"}', values: '0+0x30'}
+      - {series: 'raftlog_disk_level{member="n1"}', values: '1+0x30'}
+      - {series: 'raftlog_disk_level{member="n2"}', values: '3+0x30'}
+      - {series: 'raftlog_storage_delay_seconds{member="n1"}', values: '0+60x30'}
+      - {series: 'raftlog_peer_connected{peer="n2"}', values: '0+0x30'}
+      - {series: 'raftlog_leader_changes_total{log="a"}', values: '0+1x30'}
+      - {series: 'raftlog_append_failures_total{reason="no_leader"}', values: '0+9x30'}
+      - {series: 'raftlog_follower_lag{peer="n2"}', values: '200000+9x30'}
+      - {series: 'raftlog_subscription_lag{subscription="s"}', values: '9+0x30'}
+      - {series: 'raftlog_subscription_position{subscription="s"}', values: '7+0x30'}
+    promql_expr_test:
+      - expr: count(count by (alertname) (last_over_time(ALERTS{alertstate="firing"}[30m])))
+        eval_time: 30m
+        exp_samples: [{labels: '{}', value: 12}]

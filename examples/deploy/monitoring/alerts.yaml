@@ -1,0 +1,85 @@
+# Prometheus alert rules for raftlog. They assume one job for each cluster; see docs/metrics.md.
+groups:
+  - name: raftlog
+    rules:
+      - alert: RaftLogNoLeader
+        expr: max by (job, log) (raftlog_leader_known) == 0 and max by (job, log) (raftlog_term) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Log {{ $labels.log }} has no leader
+          description: Start or reconnect a majority of the members.
+      - alert: RaftLogReplicaStopped
+        expr: raftlog_node_alive == 0
+        labels: {severity: critical}
+        annotations:
+          summary: A replica on {{ $labels.member }} has stopped
+          description: Remove the cause that the node's ERROR line names, then restart the node.
+      - alert: RaftLogDiskFull
+        expr: raftlog_disk_level >= 2
+        labels: {severity: critical}
+        annotations:
+          summary: The disk of {{ $labels.member }} is full
+          description: Trim a log or enlarge the disk. No restart is needed.
+      - alert: RaftLogDiskStuck
+        expr: max by (job, member) (raftlog_storage_delay_seconds) > 5
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Writes on {{ $labels.member }} take more than 5 s
+          description: Check or replace the disk.
+      - alert: RaftLogNoMetrics
+        expr: count by (job) (last_over_time(raftlog_node_alive[1d])) unless count by (job) (raftlog_node_alive)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: No node of {{ $labels.job }} reports metrics
+          description: Start the nodes, or repair the scrape.
+      - alert: RaftLogMemberUnreachable
+        expr: min by (job, peer) (raftlog_peer_connected) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Member {{ $labels.peer }} cannot be reached
+          description: Start, reconnect or replace it before another member fails.
+      - alert: RaftLogNodeNotReady
+        expr: raftlog_node_ready == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.member }} is not ready
+          description: Read its status and its log lines. Stop no other node meanwhile.
+      - alert: RaftLogDiskLow
+        expr: raftlog_disk_level == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The disk of {{ $labels.member }} is almost full
+          description: Shorten a retention or enlarge the disk.
+      - alert: RaftLogLeaderFlapping
+        expr: max by (job) (increase(raftlog_leader_changes_total[15m])) > 8
+        labels: {severity: warning}
+        annotations:
+          summary: A log of {{ $labels.job }} keeps changing its leader
+          description: Look for GC pauses, CPU throttling and packet loss, or raise electionTimeout.
+      - alert: RaftLogAppendsFailing
+        expr: sum by (job, log, reason) (rate(raftlog_append_failures_total{reason!="backpressure"}[2m])) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Appends to {{ $labels.log }} keep failing ({{ $labels.reason }})
+          description: For fenced and sequence, look for two producers with one id. Otherwise check the members.
+      - alert: RaftLogFollowerBehind
+        expr: min_over_time(raftlog_follower_lag[1m]) > 100000 and deriv(raftlog_follower_lag[5m]) >= 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Follower {{ $labels.peer }} does not catch up with {{ $labels.log }}
+          description: Check its disk and its network.
+      - alert: RaftLogSubscriptionStuck
+        expr: min by (job, log, subscription) (raftlog_subscription_lag) > 0 and max by (job, log, subscription) (changes(raftlog_subscription_position[5m])) == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Subscription {{ $labels.subscription }} of {{ $labels.log }} does not advance
+          description: Start or repair its consumer, or remove the subscription.
