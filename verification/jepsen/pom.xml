@@ -24,6 +24,7 @@
     <given.workload/>
     <given.seed/>
     <given.rate/>
+    <given.members/>
     <given.retention/>
     <given.image/>
     <given.subnet/>
@@ -115,7 +116,7 @@
                     <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
                     <TESTCONTAINERS_CHECKS_DISABLE>true</TESTCONTAINERS_CHECKS_DISABLE>
                   </environmentVariables>
-                  <commandlineArgs>-Xmx3g ${jvm.flags} "-Dsources=${maven.multiModuleProjectDirectory}" "-Druns=${project.build.directory}/runs" ${given.nodes} ${given.minutes} ${given.nemesis} ${given.workload} ${given.seed} ${given.rate} ${given.retention} ${given.image} ${given.subnet} ${given.mutant} ${given.disk} ${given.runs} ${given.check} ${given.expect} -classpath %classpath io.raftlog.jepsen.JepsenMain</commandlineArgs>
+                  <commandlineArgs>-Xmx3g ${jvm.flags} "-Dsources=${maven.multiModuleProjectDirectory}" "-Druns=${project.build.directory}/runs" ${given.nodes} ${given.minutes} ${given.nemesis} ${given.workload} ${given.seed} ${given.rate} ${given.members} ${given.retention} ${given.image} ${given.subnet} ${given.mutant} ${given.disk} ${given.runs} ${given.check} ${given.expect} -classpath %classpath io.raftlog.jepsen.JepsenMain</commandlineArgs>
                 </configuration>
               </execution>
             </executions>
@@ -193,6 +194,18 @@
       </activation>
       <properties>
         <given.rate>"-Drate=${rate}"</given.rate>
+      </properties>
+    </profile>
+
+    <profile>
+      <id>given-members</id>
+      <activation>
+        <property>
+          <name>members</name>
+        </property>
+      </activation>
+      <properties>
+        <given.members>"-Dmembers=${members}"</given.members>
       </properties>
     </profile>
 

@@ -2,6 +2,7 @@ package io.raftlog.jepsen;
 
 import io.raftlog.jepsen.client.Workload;
 import io.raftlog.jepsen.nemesis.Fault;
+import io.raftlog.jepsen.nemesis.MemberChange;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
@@ -21,6 +22,7 @@ import java.util.stream.Collectors;
  * @param seed the seed of all random choices
  * @param rate approximate number of appends per second, for each workload that appends
  * @param retentionKib how much the log keeps beyond what subscriptions need; 0 to keep everything
+ * @param members whether each round of faults also adds, removes or replaces a node
  * @param base the base image of the containers; empty to build one from this machine's JDK
  * @param subnet the first three numbers of the addresses in the private network
  * @param mutant the name of one of the simulator's mutants to run; empty for none
@@ -37,6 +39,7 @@ record Options(
     long seed,
     int rate,
     int retentionKib,
+    boolean members,
     String base,
     String subnet,
     String mutant,
@@ -64,6 +67,7 @@ record Options(
         seed,
         Integer.getInteger("rate", 150),
         Integer.parseInt(System.getProperty("retention", "0")),
+        Boolean.getBoolean("members"),
         System.getProperty("image", ""),
         System.getProperty("subnet", "10.213.77"),
         System.getProperty("mutant", ""),
@@ -91,6 +95,10 @@ record Options(
     if (retentionKib > 0 && !workloads.contains(Workload.SUBSCRIBE)) {
       throw new IllegalArgumentException(
           "retention needs the workload subscribe, which records what is trimmed later");
+    }
+    if (members && nodes <= MemberChange.MIN_VOTERS) {
+      throw new IllegalArgumentException(
+          "members needs more than " + MemberChange.MIN_VOTERS + " nodes, but nodes is " + nodes);
     }
     Fault.named(nemesis);
   }
@@ -123,6 +131,7 @@ record Options(
         + " -Drate="
         + rate
         + (retentionKib == 0 ? "" : " -Dretention=" + retentionKib)
+        + (members ? " -Dmembers=true" : "")
         + (mutant.isEmpty() ? "" : " \"-Dmutant=" + mutant + "\"")
         + " -Dseed="
         + seed;

@@ -82,7 +82,7 @@ final class Run {
   }
 
   private void countSnapshots(Cluster cluster, HistoryWriter history) throws IOException {
-    for (String node : cluster.nodes()) {
+    for (String node : cluster.containers()) {
       Path log = options.folder().resolve("nodes").resolve(node + ".log");
       try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
         long count = lines.filter(line -> line.contains(INSTALLED)).count();
@@ -103,7 +103,7 @@ final class Run {
                 random.split(), history, cluster, options.rate(), options.rate() / 2.0));
     history.nemesis(Event.WORKLOAD, "", "begins");
     try (Progress progress = Progress.start(history, nemesis, options.seconds())) {
-      nemesis.run(options.seconds());
+      nemesis.run(options.seconds(), options.members());
       progress.say("draining");
       List<String> left = clients.drain(DRAIN_SECONDS);
       history.nemesis(Event.WORKLOAD, "", "ends");

@@ -46,6 +46,8 @@ public enum Anomaly {
   INCONSISTENT_START,
   /** A node whose disk was emptied did not get its vote back. */
   NOT_READMITTED,
+  /** A change of members did not complete, or a removed node did not learn of it. */
+  NOT_CHANGED,
   /** An answer that the contract does not allow. */
   UNEXPECTED_ERROR,
   /**

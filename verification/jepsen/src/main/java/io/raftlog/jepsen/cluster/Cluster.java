@@ -2,6 +2,7 @@ package io.raftlog.jepsen.cluster;
 
 import io.raftlog.jepsen.client.Answer;
 import io.raftlog.jepsen.client.Servers;
+import io.raftlog.jepsen.node.NodeMain;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,6 +50,9 @@ public final class Cluster implements Servers, Closeable {
   private final Map<String, LinkShape> shapes = new TreeMap<>();
   private final Consumer<Topology> listener;
   private final AtomicBoolean closed = new AtomicBoolean();
+
+  /** See {@link Topology#voterSets}. */
+  private List<Set<String>> voterSets = List.of();
 
   private Cluster(Capabilities capabilities, Network network, Consumer<Topology> listener) {
     this.capabilities = capabilities;
@@ -108,6 +112,7 @@ public final class Cluster implements Servers, Closeable {
     for (int i = 1; i <= size; i++) {
       addresses.put("n" + i, subnet + "." + (10 + i));
     }
+    voterSets = List.of(Set.copyOf(addresses.keySet()));
     String classPath = ClassPath.stage(mutated, setting.directory("classes"), "/app");
     for (Map.Entry<String, String> member : addresses.entrySet()) {
       String name = member.getKey();
@@ -143,8 +148,13 @@ public final class Cluster implements Servers, Closeable {
     return capabilities;
   }
 
-  /** The names of all nodes. */
+  /** The names of the members, and of a node that is being added. */
   public List<String> nodes() {
+    return voterSets.stream().flatMap(Set::stream).distinct().sorted().toList();
+  }
+
+  /** The names of all nodes, including removed ones. */
+  public List<String> containers() {
     return List.copyOf(nodes.keySet());
   }
 
@@ -170,7 +180,7 @@ public final class Cluster implements Servers, Closeable {
   public Topology topology() {
     Set<String> voters = new TreeSet<>(up);
     voters.removeAll(learners);
-    return new Topology(nodes(), voters, cut);
+    return new Topology(nodes(), voters, cut, voterSets);
   }
 
   private void tell() {
@@ -210,6 +220,11 @@ public final class Cluster implements Servers, Closeable {
    */
   public boolean askAny(String request) throws InterruptedException {
     return awaitAnswer(nodes(), request, any -> true);
+  }
+
+  /** Sends a request to a node, and does not wait for the answer. */
+  public void send(String name, String request) throws InterruptedException {
+    node(name).answerTo(request, 1);
   }
 
   private boolean awaitAnswer(List<String> names, String request, Predicate<Answer> wanted)
@@ -362,7 +377,7 @@ public final class Cluster implements Servers, Closeable {
 
   /** Kills a node and empties its disk, unless no majority of voters would be left. */
   public boolean tryWipe(String name) {
-    if (nodes.size() - learners.size() - 1 <= nodes.size() / 2) {
+    if (voterSets.stream().anyMatch(set -> set.size() - learners.size() - 1 <= set.size() / 2)) {
       return false;
     }
     learners.add(name);
@@ -380,6 +395,35 @@ public final class Cluster implements Servers, Closeable {
       }
     }
     return List.copyOf(learners);
+  }
+
+  /**
+   * Expects these voters from now on. Starts the new ones, and returns those that did not start.
+   */
+  public List<String> beginChange(Set<String> next) throws InterruptedException {
+    List<String> joining = next.stream().filter(name -> !nodes().contains(name)).toList();
+    joining.forEach(name -> node(name).volume().wipe());
+    voterSets = List.of(voterSets.get(0), Set.copyOf(next));
+    return start(joining);
+  }
+
+  /**
+   * Kills the removed nodes once they know of their removal. Returns those that do not learn it in
+   * time. A node whose disk was emptied meanwhile need not learn it.
+   */
+  public List<String> endChange() throws InterruptedException {
+    List<String> removed = new ArrayList<>(nodes());
+    voterSets = List.of(voterSets.get(1));
+    removed.removeAll(nodes());
+    List<String> unaware = new ArrayList<>();
+    Predicate<Answer> knows = status -> status.fields().get(0).equals(NodeMain.REMOVED);
+    for (String name : removed) {
+      if (!learners.remove(name) && !awaitAnswer(List.of(name), "status", knows)) {
+        unaware.add(name);
+      }
+    }
+    kill(removed);
+    return unaware;
   }
 
   /** Sets the difference of a node's wall clock from the true time. */

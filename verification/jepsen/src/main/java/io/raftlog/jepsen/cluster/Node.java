@@ -203,8 +203,12 @@ final class Node {
 
   /** Sends a request to the node. Returns empty if the node does not answer. */
   Optional<Answer> answerTo(String request) throws InterruptedException {
+    return answerTo(request, ASK_MILLIS);
+  }
+
+  Optional<Answer> answerTo(String request, long millis) throws InterruptedException {
     try (NodeConnection connection = NodeConnection.open(control())) {
-      Answer answer = connection.ask(request, ASK_MILLIS);
+      Answer answer = connection.ask(request, millis);
       return answer.equals(Answer.NONE) ? Optional.empty() : Optional.of(answer);
     } catch (IOException notThere) {
       return Optional.empty();

@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * The state of a cluster: which nodes are up, and which links are cut. Immutable.
@@ -11,8 +12,10 @@ import java.util.TreeSet;
  * @param nodes all nodes
  * @param up the nodes that run and are not impaired
  * @param cut the directions in which no packet arrives
+ * @param voterSets the voters; while they change, the old ones and the new ones
  */
-public record Topology(List<String> nodes, Set<String> up, Set<Direction> cut) {
+public record Topology(
+    List<String> nodes, Set<String> up, Set<Direction> cut, List<Set<String>> voterSets) {
   /**
    * One direction of the link between two nodes.
    *
@@ -36,16 +39,28 @@ public record Topology(List<String> nodes, Set<String> up, Set<Direction> cut) {
     nodes = List.copyOf(nodes);
     up = Collections.unmodifiableSet(new TreeSet<>(up));
     cut = Collections.unmodifiableSet(new TreeSet<>(cut));
+    voterSets = voterSets.stream().map(Set::copyOf).toList();
   }
 
-  /** Whether the members of some majority can all reach each other. */
+  /** A topology in which all nodes are voters. */
+  public Topology(List<String> nodes, Set<String> up, Set<Direction> cut) {
+    this(nodes, up, cut, List.of(Set.copyOf(nodes)));
+  }
+
+  /** Whether some nodes that all reach each other are a majority of each set of voters. */
   public boolean majorityCanTalk() {
     for (int chosen = 0; chosen < 1 << nodes.size(); chosen++) {
-      if (Integer.bitCount(chosen) > nodes.size() / 2 && canTalk(chosen)) {
+      if (isQuorum(chosen) && canTalk(chosen)) {
         return true;
       }
     }
     return false;
+  }
+
+  private boolean isQuorum(int chosen) {
+    Predicate<String> isChosen = node -> (chosen >> nodes.indexOf(node) & 1) != 0;
+    return voterSets.stream()
+        .allMatch(voters -> voters.stream().filter(isChosen).count() > voters.size() / 2);
   }
 
   private boolean canTalk(int chosen) {

@@ -79,6 +79,15 @@ public record Event(long micros, String process, Type type, String f, long op, J
   /** A node whose disk was emptied did not vote long after the faults were healed. */
   public static final String NOT_READMITTED = "not-readmitted";
 
+  /** A change of members was requested. */
+  public static final String CHANGE = "change";
+
+  /** A change of members is done. */
+  public static final String CHANGED = "changed";
+
+  /** A change of members did not end as it must. */
+  public static final String NOT_CHANGED = "not-changed";
+
   /** The log gets a retention. */
   public static final String RETENTION = "retention";
 

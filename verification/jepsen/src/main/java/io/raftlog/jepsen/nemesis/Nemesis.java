@@ -23,6 +23,9 @@ public final class Nemesis {
   private static final int MIN_STRIKE_MILLIS = 4_000;
   private static final int MAX_STRIKE_MILLIS = 14_000;
 
+  /** The longest time from the request for a change of members to the faults that interrupt it. */
+  private static final int MAX_HEAD_START_MILLIS = 300;
+
   private record Active(Fault fault, Strike strike) {}
 
   private final Cluster cluster;
@@ -57,19 +60,43 @@ public final class Nemesis {
     return faults;
   }
 
-  /** Injects faults until the time is up, and then heals all of them. */
-  public void run(long seconds) throws InterruptedException {
+  /**
+   * Injects faults until the time is up, and then heals all of them.
+   *
+   * @param changesMembers whether each round also changes the members. A change that does not
+   *     complete ends the run early
+   */
+  public void run(long seconds, boolean changesMembers) throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     while (sleep(MIN_QUIET_MILLIS, MAX_QUIET_MILLIS, deadline)) {
-      if (!faults.isEmpty()) {
+      if (changesMembers) {
+        if (!strikeDuringAChange(deadline)) {
+          return;
+        }
+      } else if (!faults.isEmpty()) {
         strike();
         sleep(MIN_STRIKE_MILLIS, MAX_STRIKE_MILLIS, deadline);
         heal();
-        cluster
-            .awaitReadmission()
-            .forEach(node -> history.nemesis(Event.NOT_READMITTED, "none", node));
       }
+      cluster
+          .awaitReadmission()
+          .forEach(node -> history.nemesis(Event.NOT_READMITTED, "none", node));
     }
+  }
+
+  private boolean strikeDuringAChange(long deadline) throws InterruptedException {
+    MemberChange change = MemberChange.prepare(cluster, history, random.split());
+    if (random.nextBoolean()) {
+      change.request(random.split());
+      sleep(0, MAX_HEAD_START_MILLIS, deadline);
+    }
+    if (!faults.isEmpty()) {
+      strike();
+      change.request(random.split());
+      sleep(MIN_STRIKE_MILLIS, MAX_STRIKE_MILLIS, deadline);
+      heal();
+    }
+    return change.finish();
   }
 
   /** Sleeps for a random time. Returns false if the deadline has passed. */

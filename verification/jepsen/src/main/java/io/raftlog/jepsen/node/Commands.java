@@ -3,6 +3,7 @@ package io.raftlog.jepsen.node;
 import io.raftlog.Consistency;
 import io.raftlog.LogRecord;
 import io.raftlog.LogStatus;
+import io.raftlog.Members;
 import io.raftlog.NodeId;
 import io.raftlog.OffsetOutOfRangeException;
 import io.raftlog.OffsetTrimmedException;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * N deliver CLAIM MAX                                 N ok END OFFSET:PRODUCER:SEQUENCE:BASE64,…
  * N commit CLAIM POSITION                             N ok
  * N retain BYTES                                      N ok
+ * N add NODE, N remove NODE, N replace OLD NEW        N ok
  * N status                                            N ok ROLE TERM LEADER VOTING END
  * N shape PEER DELAY JITTER BYTES_BETWEEN_FLIPS       N ok
  *                                                     N fail|info EXCEPTION DETAIL
@@ -44,11 +46,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class Commands {
   private final RaftLog log;
+  private final Members members;
+  private final Map<String, String> addresses;
   private final Map<String, LinkProxy> links;
   private final Subscribers subscribers;
 
-  Commands(RaftLog log, Map<String, LinkProxy> links) {
+  Commands(
+      RaftLog log, Members members, Map<String, String> addresses, Map<String, LinkProxy> links) {
     this.log = log;
+    this.members = members;
+    this.addresses = addresses;
     this.subscribers = new Subscribers(log);
     this.links = links;
   }
@@ -73,6 +80,7 @@ final class Commands {
                 log.changeRetention(Retention.ofBytes(Long.parseLong(fields[2]))),
                 nothing -> "ok",
                 reply);
+        case "add", "remove", "replace" -> answer(change(fields), nothing -> "ok", reply);
         case "status" -> reply.accept(status(log.status()));
         case "shape" -> {
           shape(fields);
@@ -83,6 +91,16 @@ final class Commands {
     } catch (IllegalArgumentException e) {
       reply.accept(failure(e));
     }
+  }
+
+  private CompletableFuture<Void> change(String[] fields) {
+    String node = fields[fields.length - 1];
+    String address = addresses.getOrDefault(node, "");
+    return switch (fields[1]) {
+      case "add" -> members.add(node, address);
+      case "remove" -> members.remove(node);
+      default -> members.replace(fields[2], node, address);
+    };
   }
 
   private void append(String[] fields, Consumer<String> reply) {
@@ -138,9 +156,9 @@ final class Commands {
     return text.toString();
   }
 
-  private static String status(LogStatus status) {
+  private String status(LogStatus status) {
     return "ok "
-        + status.role()
+        + (members.isRemoved() ? NodeMain.REMOVED : status.role())
         + " "
         + status.term()
         + " "

@@ -50,9 +50,10 @@ final class LinkProxy {
     this.peer = peer;
   }
 
-  static LinkProxy to(String host, int port) throws IOException {
+  /** Starts a proxy on a port of the loopback address; 0 for any free one. */
+  static LinkProxy to(String host, int port, int localPort) throws IOException {
     ServerSocket server = new ServerSocket();
-    server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), localPort));
     LinkProxy proxy = new LinkProxy(server, new InetSocketAddress(host, port));
     daemon(proxy::accept);
     return proxy;

@@ -19,6 +19,12 @@ public final class NodeMain {
   /** The port for connections of the harness. */
   public static final int CONTROL_PORT = 7500;
 
+  /** The role in the status of a node that knows that it was removed. */
+  public static final String REMOVED = "REMOVED";
+
+  /** The port of the first member's proxy. So a member has the same address on all nodes. */
+  private static final int FIRST_PROXY_PORT = 7600;
+
   /** The name of the log. */
   static final String LOG_ID = "jepsen";
 
@@ -57,23 +63,27 @@ public final class NodeMain {
     RaftLogNode.Builder builder =
         RaftLogNode.builder(id)
             .cluster("jepsen")
-            .transport(NettyTransport.builder().build())
+            .transport(
+                NettyTransport.builder().bindAddress(addresses.get(id) + ":" + RAFT_PORT).build())
             .storage(RocksDbStorage.at(Path.of(arguments[1])))
             .log(
                 LOG_ID,
                 LogOptions.builder().appendTimeout(APPEND_TIMEOUT).cacheBytes(CACHE_BYTES).build());
     for (Map.Entry<String, String> member : addresses.entrySet()) {
       String address = member.getValue() + ":" + RAFT_PORT;
-      if (proxied && !member.getKey().equals(id)) {
-        LinkProxy link = LinkProxy.to(member.getValue(), RAFT_PORT);
+      if (proxied) {
+        LinkProxy link =
+            LinkProxy.to(member.getValue(), RAFT_PORT, FIRST_PROXY_PORT + links.size());
         links.put(member.getKey(), link);
         address = link.address();
       }
       builder.member(member.getKey(), address);
+      member.setValue(address);
     }
     RaftLogNode node = builder.start();
     String session = id + "/" + UUID.randomUUID().toString().substring(0, 8);
     Runtime.getRuntime().addShutdownHook(new Thread(node::close, "close"));
-    new ControlServer(session, new Commands(node.log(LOG_ID), links)).listen(CONTROL_PORT);
+    new ControlServer(session, new Commands(node.log(LOG_ID), node.members(), addresses, links))
+        .listen(CONTROL_PORT);
   }
 }

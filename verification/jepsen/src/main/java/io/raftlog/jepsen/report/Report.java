@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Writes verdict.md and the plots into a run's folder, and prints a summary. */
@@ -70,6 +71,7 @@ public final class Report {
     if (run.hasRetention()) {
       summary.append(trimming()).append('\n');
     }
+    changes().ifPresent(line -> summary.append(line).append('\n'));
     summary.append(
         String.format(
             Locale.ROOT,
@@ -82,6 +84,16 @@ public final class Report {
             verdict.availability().longestGapMicros() / 1e6,
             folder.resolve("verdict.md")));
     return summary.toString();
+  }
+
+  private Optional<String> changes() {
+    Map<String, Integer> counts = new TreeMap<>();
+    for (Event event : run.nemesis()) {
+      if (event.f().equals(Event.CHANGED)) {
+        counts.merge(event.text("value").split(" ", 2)[0], 1, Integer::sum);
+      }
+    }
+    return counts.isEmpty() ? Optional.empty() : Optional.of("Changes of members: " + counts + ".");
   }
 
   private String trimming() {
@@ -126,6 +138,7 @@ public final class Report {
     if (run.hasRetention()) {
       line(trimming());
     }
+    changes().ifPresent(this::line);
   }
 
   private static String outcome(Operation operation) {

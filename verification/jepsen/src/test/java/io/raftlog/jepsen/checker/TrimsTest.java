@@ -65,6 +65,12 @@ class TrimsTest {
   }
 
   @Test
+  void shouldFindAChangeOfMembersThatDidNotEnd() {
+    assertThat(anomalies(consumed(3, LOG).nemesis("not-changed", "'value':'add n2'")))
+        .containsOnlyKeys(Anomaly.NOT_CHANGED);
+  }
+
+  @Test
   void shouldFindANodeThatWasNotReadmitted() {
     assertThat(anomalies(consumed(3, LOG).nemesis("not-readmitted", "'value':'n2'")))
         .containsOnlyKeys(Anomaly.NOT_READMITTED);

@@ -27,4 +27,14 @@ class TopologyTest {
     assertThat(new Topology(THREE, Set.of("n1", "n2"), cut).majorityCanTalk()).isFalse();
     assertThat(new Topology(THREE, Set.copyOf(THREE), cut).majorityCanTalk()).isTrue();
   }
+
+  @Test
+  void shouldNeedBothMajoritiesWhileVotersChange() {
+    List<String> all = List.of("n1", "n2", "n3", "n4");
+    List<Set<String>> joint = List.of(Set.copyOf(THREE), Set.of("n2", "n3", "n4"));
+
+    assertThat(new Topology(all, Set.of("n2", "n3"), Set.of(), joint).majorityCanTalk()).isTrue();
+    assertThat(new Topology(all, Set.of("n1", "n2"), Set.of(), joint).majorityCanTalk()).isFalse();
+    assertThat(new Topology(all, Set.of("n3", "n4"), Set.of(), joint).majorityCanTalk()).isFalse();
+  }
 }

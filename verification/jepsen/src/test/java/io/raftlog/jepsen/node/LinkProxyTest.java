@@ -24,7 +24,7 @@ class LinkProxyTest {
   @BeforeEach
   void connect() throws IOException {
     peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-    proxy = LinkProxy.to("127.0.0.1", peer.getLocalPort());
+    proxy = LinkProxy.to("127.0.0.1", peer.getLocalPort(), 0);
     near =
         new Socket(
             InetAddress.getLoopbackAddress(),
