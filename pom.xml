@@ -553,6 +553,19 @@
     </profile>
 
     <profile>
+      <!-- mvn -q -Pgrow: the same for a growing cluster. See verification/trials/pom.xml. -->
+      <id>grow</id>
+      <properties>
+        <compile.phase>none</compile.phase>
+        <enforce.phase>none</enforce.phase>
+        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
+      </properties>
+      <build>
+        <defaultGoal>process-classes</defaultGoal>
+      </build>
+    </profile>
+
+    <profile>
       <!-- mvn -q -Poutbox: the same for the outbox. See verification/trials/pom.xml. -->
       <id>outbox</id>
       <properties>

@@ -46,6 +46,9 @@
       <id>kill9</id>
     </profile>
     <profile>
+      <id>grow</id>
+    </profile>
+    <profile>
       <id>outbox</id>
     </profile>
     <profile>

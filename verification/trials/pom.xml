@@ -174,6 +174,36 @@
     </profile>
 
     <profile>
+      <id>grow</id>
+      <properties>
+        <compile.phase>compile</compile.phase>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>grow</id>
+                <phase>process-classes</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${java.home}/bin/java</executable>
+                  <workingDirectory>${user.dir}</workingDirectory>
+                  <inheritIo>true</inheritIo>
+                  <commandlineArgs>${program.jvm.flags} -classpath %classpath io.raftlog.trials.grow.GrowTrial</commandlineArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <profile>
       <id>outbox</id>
       <properties>
         <compile.phase>compile</compile.phase>

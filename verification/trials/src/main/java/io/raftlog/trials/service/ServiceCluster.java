@@ -85,13 +85,18 @@ public final class ServiceCluster {
   public void startMissing() throws InterruptedException {
     for (String id : addresses.keySet()) {
       if (!nodes.containsKey(id)) {
-        nodes.put(
-            id,
-            ChildProcess.start(
-                program, System.getProperty("java.class.path"), id, directory, addresses));
+        start(id, addresses);
       }
     }
     await("all nodes to be ready", () -> least("ready") == 1);
+  }
+
+  /** Starts one node with these configured members, and does not wait for it. */
+  public ChildProcess start(String id, Map<String, String> members) {
+    ChildProcess node =
+        ChildProcess.start(program, System.getProperty("java.class.path"), id, directory, members);
+    nodes.put(id, node);
+    return node;
   }
 
   public void kill(ChildProcess node) {

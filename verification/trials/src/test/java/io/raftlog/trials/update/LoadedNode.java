@@ -23,16 +23,19 @@ public final class LoadedNode implements AutoCloseable, BooleanSupplier, LongSup
   private volatile boolean stopped;
 
   public LoadedNode(String id, Map<String, String> addresses, Path directory, long sequence) {
-    RaftLogNode.Builder builder = RaftLogNode.builder(id).cluster("update");
-    addresses.forEach(builder::member);
-    node =
-        builder
-            .transport(NettyTransport.builder().build())
-            .storage(RocksDbStorage.at(directory.resolve(id)))
-            .log("log")
-            .start();
+    node = start(id, addresses, directory);
     acknowledged = sequence;
     load = CompletableFuture.runAsync(() -> append(id, sequence), task -> new Thread(task).start());
+  }
+
+  static RaftLogNode start(String id, Map<String, String> addresses, Path directory) {
+    RaftLogNode.Builder builder = RaftLogNode.builder(id).cluster("update");
+    addresses.forEach(builder::member);
+    return builder
+        .transport(NettyTransport.builder().build())
+        .storage(RocksDbStorage.at(directory.resolve(id)))
+        .log("log")
+        .start();
   }
 
   private void append(String producer, long first) {

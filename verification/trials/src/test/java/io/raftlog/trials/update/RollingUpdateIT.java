@@ -2,11 +2,14 @@ package io.raftlog.trials.update;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.raftlog.Consistency;
 import io.raftlog.LogRecord;
+import io.raftlog.Members;
 import io.raftlog.Message;
 import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.Replicated;
@@ -31,13 +34,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Updates a cluster of the earlier build node by node under load, takes it back, and updates it
- * again.
+ * again. An updated cluster can grow.
  */
 @EnabledIfSystemProperty(
     named = "earlier",
@@ -79,11 +83,54 @@ class RollingUpdateIT {
       restart("n3", present);
       assertThat(trim.get()).isEqualTo(1);
       IDS.forEach(id -> updated(id).stopLoad());
-      IDS.forEach(this::assertWhole);
+      IDS.forEach(id -> assertWhole(updated(id).log()));
     } finally {
-      for (AutoCloseable node : nodes.values()) {
-        node.close();
+      closeAll();
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void shouldGrowOnlyWhenAllAreUpdated() throws Exception {
+    try (URLClassLoader earlier = earlierBuild()) {
+      // given
+      for (String id : IDS) {
+        start(id, earlier, 0);
       }
+      awaitLoad();
+      String address = FreePorts.addressesFor(List.of("n4")).get("n4");
+      restart("n1", present);
+      restart("n2", present);
+      Members members = updated("n1").node().members();
+      // when, then
+      assertThatThrownBy(() -> await(members.add("n4", address)))
+          .hasCauseInstanceOf(IllegalStateException.class)
+          .hasMessageContaining("n3");
+      awaitLoad();
+      // when
+      restart("n3", present);
+      RaftLogNode added =
+          LoadedNode.start("n4", Map.of("n4", address, "n2", addresses.get("n2")), directory);
+      nodes.put("n4", added);
+      await(members.add("n4", address));
+      awaitLoad();
+      // then: three of four voters commit, so the new one counts
+      IDS.forEach(id -> updated(id).stopLoad());
+      nodes.get("n3").close();
+      assertThat(await(added.log("log").trimBefore(1))).isEqualTo(1);
+      assertWhole(added.log("log"));
+    } finally {
+      closeAll();
+    }
+  }
+
+  private static <T> T await(CompletableFuture<T> future) throws Exception {
+    return future.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  private void closeAll() throws Exception {
+    for (AutoCloseable node : nodes.values()) {
+      node.close();
     }
   }
 
@@ -98,9 +145,8 @@ class RollingUpdateIT {
     }
   }
 
-  private void assertWhole(String id) {
+  private void assertWhole(RaftLog log) {
     long end = IDS.stream().mapToLong(this::acknowledged).sum();
-    RaftLog log = updated(id).log();
     ReadOptions all =
         ReadOptions.DEFAULT.withMaxRecords(1000).withConsistency(Consistency.LINEARIZABLE);
     Map<String, Long> next = new TreeMap<>();

@@ -1,0 +1,166 @@
+package io.raftlog.trials.grow;
+
+import io.raftlog.Consistency;
+import io.raftlog.LogRecord;
+import io.raftlog.MemberStatus;
+import io.raftlog.Members;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.netty.NettyTransport;
+import io.raftlog.rocksdb.RocksDbStorage;
+import io.raftlog.trials.TrialException;
+import io.raftlog.trials.Waiting;
+import io.raftlog.trials.service.ServiceCluster;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
+
+/**
+ * A node of the {@link GrowTrial}. Each line of the standard input is a number and a command; the
+ * process prints the number as {@code done} afterwards. It ends with that input, and at the first
+ * call that fails. Owned by the main thread.
+ */
+public final class GrowProcess {
+  static final String BUILDER_LOG = "configured";
+  static final String CREATED_LOG = "created";
+  static final List<String> LOGS = List.of(BUILDER_LOG, CREATED_LOG);
+
+  /** Leaves the processors of a small machine to the starting nodes. */
+  private static final long PAUSE_MILLIS = 20;
+
+  private final String id;
+  private final RaftLogNode node;
+  private final List<Thread> appenders = new ArrayList<>();
+  private volatile boolean stopped;
+
+  private GrowProcess(String id, RaftLogNode node) {
+    this.id = id;
+    this.node = node;
+  }
+
+  /** Takes the node id, the trial's directory, and {@code id=host:port} for each known member. */
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    Thread.setDefaultUncaughtExceptionHandler(
+        (thread, e) -> {
+          e.printStackTrace();
+          Runtime.getRuntime().halt(1);
+        });
+    String id = arguments[0];
+    try (RaftLogNode node =
+        RaftLogNode.builder(id)
+            .cluster("grow")
+            .members(String.join(",", List.of(arguments).subList(2, arguments.length)))
+            .transport(NettyTransport.builder().build())
+            .storage(RocksDbStorage.at(Path.of(arguments[1], id)))
+            .log(BUILDER_LOG)
+            .start()) {
+      GrowProcess process = new GrowProcess(id, node);
+      tell("done", 0);
+      BufferedReader input =
+          new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+      for (String line = input.readLine(); line != null; line = input.readLine()) {
+        String[] words = line.split(" ", -1);
+        process.execute(words);
+        tell("done", Long.parseLong(words[0]));
+      }
+    }
+  }
+
+  private void execute(String[] words) throws InterruptedException {
+    Members members = node.members();
+    switch (words[1]) {
+      case "create" -> node.createLog(CREATED_LOG).join();
+      case "add" -> members.add(words[2], words[3]).join();
+      case "remove" -> members.remove(words[2]).join();
+      case "replace" -> members.replace(words[2], words[3], words[4]).join();
+      case "await-removal" ->
+          Waiting.until("the removal", ServiceCluster.LIMIT, members::isRemoved);
+      case "await-voters" ->
+          Waiting.until(
+              "the voters " + words[2], ServiceCluster.LIMIT, () -> voters().equals(words[2]));
+      case "append" -> LOGS.forEach(this::startAppending);
+      case "stop" -> {
+        stopped = true;
+        for (Thread appender : appenders) {
+          appender.join();
+        }
+      }
+      case "count" -> LOGS.forEach(this::count);
+      default -> throw new TrialException("no such command: " + words[1]);
+    }
+  }
+
+  private String voters() {
+    return node.members().status().join().members().stream()
+        .filter(MemberStatus::voting)
+        .map(member -> member.node().value())
+        .sorted()
+        .collect(Collectors.joining(","));
+  }
+
+  private void startAppending(String name) {
+    Thread appender = new Thread(() -> append(name), "append-" + name);
+    appenders.add(appender);
+    appender.start();
+  }
+
+  /** Repeats no append, so that a single failure ends the process. */
+  private void append(String name) {
+    RaftLog log = node.log(name);
+    long slowestNanos = 0;
+    for (long sequence = 0; !stopped; sequence++) {
+      long beganNanos = System.nanoTime();
+      log.append(id, sequence, payload(name, id, sequence)).join();
+      slowestNanos = Math.max(slowestNanos, System.nanoTime() - beganNanos);
+      tell(name + ".appended", sequence + 1);
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
+    }
+    tell(name + ".slowest", TimeUnit.NANOSECONDS.toMillis(slowestNanos));
+  }
+
+  /**
+   * Checks the order and the bytes of all records. Prints each producer's count, and a checksum.
+   */
+  private void count(String name) {
+    RaftLog log = node.log(name);
+    long end = log.endOffset(Consistency.LINEARIZABLE).join();
+    Map<String, Long> counts = new TreeMap<>();
+    CRC32C checksum = new CRC32C();
+    for (long offset = 0; offset < end; ) {
+      ReadResult read = log.read(offset, ReadOptions.DEFAULT).join();
+      for (LogRecord record : read.records()) {
+        long sequence = counts.merge(record.producerId(), 1L, Long::sum) - 1;
+        byte[] expected = payload(name, record.producerId(), sequence);
+        TrialException.unless(
+            Arrays.equals(record.payloadBytes(), expected),
+            "log " + name + " has a wrong record at offset " + record.offset());
+        checksum.update(expected);
+      }
+      offset = read.nextOffset();
+    }
+    counts.forEach((producer, count) -> tell(name + ".of." + producer, count));
+    tell(name + ".end", end);
+    tell(name + ".checksum", checksum.getValue());
+  }
+
+  private static byte[] payload(String log, String producer, long sequence) {
+    return (log + " " + producer + " " + sequence).getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static void tell(String name, long value) {
+    System.out.println(name + " " + value);
+  }
+}
