@@ -63,6 +63,7 @@ final class Rounds {
               MANY_LOGS,
               SLOW_FOLLOWER,
               CATCH_UP,
+              ADD_NODE,
               MIXED,
               SUSTAINED,
               RETENTION,

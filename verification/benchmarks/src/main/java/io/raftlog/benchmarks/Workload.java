@@ -1,6 +1,7 @@
 package io.raftlog.benchmarks;
 
 import io.raftlog.benchmarks.kernels.KernelScenario;
+import io.raftlog.benchmarks.scenario.AddNodeScenario;
 import io.raftlog.benchmarks.scenario.CatchUpScenario;
 import io.raftlog.benchmarks.scenario.IdleScenario;
 import io.raftlog.benchmarks.scenario.ManyLogsScenario;
@@ -41,6 +42,8 @@ enum Workload {
   SLOW_FOLLOWER,
   /** A follower catches up after it was down. */
   CATCH_UP,
+  /** A node is added under load. */
+  ADD_NODE,
   /** Appends while readers read. */
   MIXED,
   /** Load that lasts for minutes. */
@@ -67,6 +70,7 @@ enum Workload {
       case MANY_LOGS -> Optional.of(new ManyLogsScenario());
       case SLOW_FOLLOWER -> Optional.of(new SlowFollowerScenario());
       case CATCH_UP -> Optional.of(new CatchUpScenario());
+      case ADD_NODE -> Optional.of(new AddNodeScenario());
       case MIXED -> Optional.of(new MixedScenario());
       case SUSTAINED -> Optional.of(new SustainedScenario());
       case STATE -> Optional.of(new StateScenario());

@@ -30,8 +30,13 @@ public final class RaftLogNodes {
             .storage(storage.apply(RocksDbStorage.at(seat.directory())));
     logs.forEach(log -> builder.log(log, options));
     for (int i = 0; i < seat.ports().size(); i++) {
-      builder.member("n" + i, Loopback.HOST + ":" + seat.ports().get(i));
+      builder.member("n" + i, address(seat, i));
     }
     return builder.start();
+  }
+
+  /** The address of a replica in the seat's cluster. */
+  public static String address(Seat seat, int replica) {
+    return Loopback.HOST + ":" + seat.ports().get(replica);
   }
 }

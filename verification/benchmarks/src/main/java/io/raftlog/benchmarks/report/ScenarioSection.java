@@ -30,6 +30,7 @@ final class ScenarioSection {
     titles.put("many-logs", "Many logs");
     titles.put("slow-follower", "A slow follower");
     titles.put("catch-up", "A follower that was down");
+    titles.put("add-node", "Adding a node under load");
     titles.put("retention", "A log with a retention");
     titles.put("state", "A state machine");
     titles.put("mixed", "Appends beside readers");

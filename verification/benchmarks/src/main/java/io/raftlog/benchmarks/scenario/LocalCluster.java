@@ -14,6 +14,7 @@ import io.raftlog.benchmarks.contender.Waiting;
 import io.raftlog.spi.NodeStorage;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -96,6 +97,13 @@ final class LocalCluster implements AutoCloseable {
       open.close();
       nodes[node] = null;
     }
+  }
+
+  /** A place for a fourth node, which is not a member. All three nodes must be open. */
+  Seat spareSeat() {
+    List<Integer> all = new ArrayList<>(ports);
+    all.addAll(Loopback.freePorts(1));
+    return new Seat(nodes.length, all, directory, false);
   }
 
   Path directory(int node) {

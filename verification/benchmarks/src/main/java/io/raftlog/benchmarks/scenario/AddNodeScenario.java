@@ -1,0 +1,82 @@
+package io.raftlog.benchmarks.scenario;
+
+import io.raftlog.LogOptions;
+import io.raftlog.Members;
+import io.raftlog.RaftLogNode;
+import io.raftlog.benchmarks.contender.Contender;
+import io.raftlog.benchmarks.contender.Payloads;
+import io.raftlog.benchmarks.contender.RaftLogNodes;
+import io.raftlog.benchmarks.contender.Seat;
+import io.raftlog.benchmarks.load.AppendRun;
+import io.raftlog.benchmarks.load.AppendRun.Window;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+
+/**
+ * Adds a fourth node under load. The node first catches up as a learner, and then gets the vote, so
+ * that each step has figures of its own. A fourth replica takes a share of this machine even when
+ * it has caught up; the row of four voters shows that share.
+ */
+public final class AddNodeScenario implements Scenario {
+  private static final String NEW_NODE = "n" + Contender.REPLICAS;
+  private static final int PAYLOAD_BYTES = 1_024;
+  private static final int IN_FLIGHT = 256;
+
+  /** The load fills the disk while a change lasts, so a change that hangs must end the run. */
+  private static final long LIMIT_SECONDS = 120;
+
+  @Override
+  public List<Observation> run(Setting setting) throws Exception {
+    try (LocalCluster cluster = new LocalCluster(setting.directory(), 1)) {
+      Seat seat = cluster.spareSeat();
+      try (RaftLogNode added =
+              RaftLogNodes.start(
+                  seat, List.of(LocalCluster.LOG), LogOptions.DEFAULT, UnaryOperator.identity());
+          AppendRun load =
+              new AppendRun(
+                  cluster.producer(LocalCluster.LOG), new Payloads(PAYLOAD_BYTES), IN_FLIGHT)) {
+        Members members = cluster.node(0).members();
+        String address = RaftLogNodes.address(seat, seat.replica());
+        load.start();
+        load.warmUp(setting.warmUp());
+        Window before = load.measure(setting.duration());
+        long missing = load.acknowledged();
+        Window learning = load.measure(() -> finish(members.addLearner(NEW_NODE, address)));
+        long lag =
+            cluster.log(0).status().endOffset() - added.log(LocalCluster.LOG).status().endOffset();
+        Window switching = load.measure(() -> finish(members.add(NEW_NODE, address)));
+        Window after = load.measure(setting.duration());
+        AppendRun.Totals totals = load.stop();
+        return List.of(
+            setting.observed("three voters", compared(before, before)),
+            setting.observed(
+                "a fourth node catches up",
+                compared(learning, before)
+                    .put("records missing", missing)
+                    .put("its lag in the end, records", Math.max(0, lag))),
+            setting.observed("it gets the vote", compared(switching, before)),
+            setting.observed(
+                "four voters",
+                compared(after, before)
+                    .put("failed", totals.failed().size() + totals.unresolved())));
+      }
+    }
+  }
+
+  private static void finish(CompletableFuture<Void> change) {
+    change.orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS).join();
+  }
+
+  private static FigureMap compared(Window window, Window before) {
+    return new FigureMap()
+        .putLoad(window)
+        .put("% of before", 100 * rate(window) / rate(before))
+        .put("lasted ms", FigureMap.millis(window.used().nanos()));
+  }
+
+  private static double rate(Window window) {
+    return FigureMap.perSecond(window.acknowledged(), window.used().nanos());
+  }
+}
