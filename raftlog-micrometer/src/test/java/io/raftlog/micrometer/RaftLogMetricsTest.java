@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -86,6 +87,7 @@ class RaftLogMetricsTest {
   }
 
   @Test
+  @Tag("long")
   void shouldCountEachRefusalOfAProducerOnce() throws Exception {
     RaftLogNode node = observed(3);
     Producer producer = node.log("orders").producer("p").get();
@@ -135,6 +137,7 @@ class RaftLogMetricsTest {
   }
 
   @Test
+  @Tag("long")
   void shouldFollowAChangeOfLeader() {
     RaftLogNode old = observed(3);
     String id = old.id().toString();
