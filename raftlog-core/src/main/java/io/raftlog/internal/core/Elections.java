@@ -26,6 +26,15 @@ final class Elections {
    */
   private @Nullable UUID votedForIncarnation;
 
+  /**
+   * Whether this learner stands at its next timeout, because a voter with an older log has counted
+   * on its vote. The failure otherwise: (1) n1 appends the joint membership that replaces n3 by n4,
+   * and is cut off; (2) n2 is elected, sends its first entry only to n4, and fails. Now n3 needs
+   * the vote of n1, and n1 that of n4, and each has the older log. Only n4 can be elected. It then
+   * hands over like a removed leader.
+   */
+  private boolean blocksElection;
+
   Elections(RaftState state) {
     this.state = state;
   }
@@ -37,7 +46,11 @@ final class Elections {
     if (!state.isHardStateDurable()) {
       return;
     }
-    if (!state.cluster.mayStand()) {
+    boolean mayStand =
+        state.cluster.mayStand()
+            || (blocksElection && state.cluster.standing() == Standing.LEARNER);
+    blocksElection = false;
+    if (!mayStand) {
       if (state.role().leader() != null) {
         state.becomeFollower(state.term(), null, nowNanos); // silent leader; voters elect another
       }
@@ -111,6 +124,12 @@ final class Elections {
             && isUpToDate(request.lastTerm(), request.lastIndex())
             && mayVoteFor(envelope, request.members(), true);
     state.outbox.replyNow(envelope, new PreVoteResponse(state.term(), request.term(), granted));
+    blocksElection |=
+        state.cluster.standing() == Standing.LEARNER
+            && state.role().leader() == null
+            && state.cluster.recognises(envelope)
+            && state.cluster.isVoter(envelope)
+            && !isUpToDate(request.lastTerm(), request.lastIndex());
   }
 
   void onPreVoteResponse(Envelope envelope, PreVoteResponse response, long nowNanos) {

@@ -328,10 +328,14 @@ final class LeaderLogic {
     }
   }
 
-  /** §6: a leader that is not among the new voters leads until the new membership is committed. */
+  /**
+   * §6: a leader that is not among the new voters leads until the new membership, and an entry of
+   * its term, are committed.
+   */
   private boolean isLeftOut() {
     return state.log.membership() != null
         && state.cluster.standing() != Standing.VOTER
+        && ownTermCommitted()
         && state.commitIndex() >= state.log.membershipIndex();
   }
 

@@ -7,6 +7,7 @@ import io.raftlog.NodeId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -41,6 +42,41 @@ class MembershipTest {
       assertThat(bytes.hasRemaining()).isFalse();
       assertThat(Membership.decode(bytes.flip())).isEqualTo(membership);
     }
+  }
+
+  @Test
+  void shouldEncodeAPlanVersionOnlyIfThereIsOne() {
+    Membership plain =
+        new Membership(List.of(new Member(new NodeId("a"), new UUID(1, 2))), List.of(), SETTINGS);
+    String voters = "0001" + "000161" + "0000000000000001" + "0000000000000002";
+
+    assertThat(hexAfterSettings(plain)).isEqualTo(voters + "0000");
+    assertThat(hexAfterSettings(plain.withPlanVersion(7)))
+        .isEqualTo(voters + "4000" + "0000000000000007");
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1, Long.MAX_VALUE})
+  void shouldDecodeThePlanVersionAndRefuseAShortEncoding(long version) {
+    Membership joint = SampleEntries.jointMembership().withPlanVersion(version);
+    for (Membership membership : List.of(joint, joint.settled())) {
+      byte[] bytes = encode(membership);
+
+      assertThat(membership.planVersion()).isEqualTo(version);
+      assertThat(Membership.decode(ByteBuffer.wrap(bytes))).isEqualTo(membership);
+      assertThatThrownBy(() -> Membership.decode(ByteBuffer.wrap(bytes, 0, bytes.length - 1)))
+          .isInstanceOf(MalformedEntryException.class);
+    }
+  }
+
+  private static String hexAfterSettings(Membership membership) {
+    return HexFormat.of().formatHex(encode(membership)).substring(2 * LogSettings.BYTES);
+  }
+
+  private static byte[] encode(Membership membership) {
+    byte[] bytes = new byte[membership.encodedBytes()];
+    membership.encode(ByteBuffer.wrap(bytes));
+    return bytes;
   }
 
   @Test
