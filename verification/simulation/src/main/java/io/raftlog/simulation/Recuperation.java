@@ -1,6 +1,7 @@
 package io.raftlog.simulation;
 
 import io.raftlog.LogStatus;
+import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.simulation.checkers.RecordKey;
 import io.raftlog.simulation.checkers.Violation;
@@ -15,6 +16,7 @@ import io.raftlog.simulation.cluster.SimulatedNode;
 import io.raftlog.simulation.cluster.TrimSettings;
 import io.raftlog.simulation.cluster.World;
 import io.raftlog.simulation.invariants.Invariants;
+import io.raftlog.simulation.members.MemberChanges;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -53,15 +55,64 @@ final class Recuperation {
 
   /** Repairs a majority, and checks that it recovers. */
   void run() {
+    healMajority();
+    if (!world.settings.trims().equals(TrimSettings.NEVER)
+        && core.size() < cluster.nodes().size()) {
+      healAll();
+    }
+    finish();
+  }
+
+  /** Also checks that the change under way finishes, and that the members drop removed nodes. */
+  void run(MemberChanges changes) {
+    changes.end();
+    healMajority();
+    if (changes.needsOnly(core)) {
+      waitFor("the planned membership", bound(), changes::isCarriedOut);
+    }
+    if (core.size() < cluster.nodes().size()) {
+      healAll();
+    }
+    waitFor("an end of the change", bound(), changes::tryFinish);
+    core = cluster.members();
+    waitFor(
+        "agreement of the last members",
+        bound(),
+        () -> cluster.whole().containsAll(core) && agrees());
+    waitFor(
+        "the same peers on all members",
+        bound(),
+        () -> core.stream().allMatch(this::knowsItsPeers));
+    finish();
+  }
+
+  private boolean knowsItsPeers(SimulatedNode node) {
+    Life life = node.life();
+    List<NodeId> others =
+        core.stream().filter(other -> other != node).map(SimulatedNode::id).toList();
+    return life != null
+        && clients.stream().allMatch(log -> life.core(log.logId()).peers().equals(others));
+  }
+
+  private void finish() {
+    cluster.invariants().values().forEach(Invariants::atEnd);
+    world.counters.add("liveness.checked");
+  }
+
+  private void healMajority() {
     List<SimulatedNode> whole = new ArrayList<>(cluster.whole());
     if (!cluster.isFormed()) {
       whole = new ArrayList<>(cluster.nodes());
     }
-    Violation.unless(whole.size() >= cluster.majority(), "Faults", () -> "too much was destroyed");
+    whole.retainAll(cluster.members());
+    Violation.unless(cluster.isQuorum(whole), "Faults", () -> "too much was destroyed");
     int size =
         cluster.isFormed() ? (int) random.between(cluster.majority(), whole.size()) : whole.size();
-    while (whole.size() > size) {
-      whole.remove(random.nextInt(whole.size()));
+    for (int surplus = whole.size() - size; surplus > 0; surplus--) {
+      SimulatedNode left = whole.remove(random.nextInt(whole.size()));
+      if (!cluster.isQuorum(whole)) {
+        whole.add(left);
+      }
     }
     core = whole;
     world.trace("heal", "core", size, () -> core.stream().map(SimulatedNode::id).toList() + "");
@@ -84,15 +135,9 @@ final class Recuperation {
     List<ReadBack> reads = readBack();
     waitFor("the whole log", CATCH_UP_NANOS, () -> reads.stream().allMatch(ReadBack::isDone));
     waitFor("subscribers at the end", CATCH_UP_NANOS, follow());
-    if (!world.settings.trims().equals(TrimSettings.NEVER)
-        && core.size() < cluster.nodes().size()) {
-      healAll();
-    }
-    cluster.invariants().values().forEach(Invariants::atEnd);
-    world.counters.add("liveness.checked");
   }
 
-  /** Repairs all nodes, and waits until they agree on the logs of the clients. */
+  /** Repairs all nodes, and waits until the members agree on the logs of the clients. */
   void healAll() {
     core = cluster.nodes();
     world.trace("heal", "all", core.size(), () -> "");
@@ -103,6 +148,7 @@ final class Recuperation {
       }
     }
     heal();
+    core = cluster.members();
     waitFor("agreement of all nodes", CATCH_UP_NANOS, this::agrees);
     List<ReadBack> reads = readBack();
     waitFor(

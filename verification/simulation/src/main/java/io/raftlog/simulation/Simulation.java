@@ -9,6 +9,7 @@ import io.raftlog.simulation.cluster.Settings;
 import io.raftlog.simulation.cluster.SimulatedNode;
 import io.raftlog.simulation.cluster.Trace;
 import io.raftlog.simulation.cluster.World;
+import io.raftlog.simulation.members.MemberChanges;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,9 @@ public final class Simulation implements SeededRun {
   private final List<LogClients> clients = new ArrayList<>();
   private final Recuperation recuperation;
 
+  /** Null in a run whose members never change. */
+  private final @Nullable MemberChanges changes;
+
   /**
    * Creates a run, which {@link #run} starts.
    *
@@ -40,6 +44,10 @@ public final class Simulation implements SeededRun {
    * @param trace receives a line for each event, or null
    */
   public Simulation(long seed, long seconds, @Nullable PrintStream trace) {
+    this(seed, seconds, trace, true);
+  }
+
+  Simulation(long seed, long seconds, @Nullable PrintStream trace, boolean mayChangeMembers) {
     this.seed = seed;
     this.seconds = seconds;
     SeededRandom random = new SeededRandom(seed);
@@ -48,8 +56,13 @@ public final class Simulation implements SeededRun {
     if (trace != null) {
       trace.println(settings);
     }
-    this.cluster = new Cluster(world);
+    SeededRandom ofMembers = world.randomAside(5);
+    int nodes = settings.nodes();
+    boolean changesMembers = mayChangeMembers && ofMembers.chance(nodes > 3 ? 0.7 : 0.4);
+    boolean hasSpareNodes = changesMembers && ofMembers.chance(0.7);
+    this.cluster = new Cluster(world, hasSpareNodes ? (int) ofMembers.between(1, nodes) : nodes);
     this.faults = new Faults(world, cluster);
+    this.changes = changesMembers ? new MemberChanges(world, cluster, faults, ofMembers) : null;
     for (String logId : cluster.invariants().keySet()) {
       clients.add(new LogClients(world, logId, cluster.nodes()));
     }
@@ -69,7 +82,11 @@ public final class Simulation implements SeededRun {
         world.check();
       }
       faults.end();
-      recuperation.run();
+      if (changes == null) {
+        recuperation.run();
+      } else {
+        recuperation.run(changes);
+      }
       for (LogClients log : clients) {
         log.check(cluster.committed(log.logId()));
       }
@@ -84,6 +101,9 @@ public final class Simulation implements SeededRun {
   }
 
   private void start() {
+    if (changes != null) {
+      changes.start();
+    }
     for (SimulatedNode node : cluster.nodes()) {
       world.watch(node::start);
     }

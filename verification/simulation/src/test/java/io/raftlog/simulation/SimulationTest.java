@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.simulation.cluster.Counters;
 import io.raftlog.simulation.cluster.Fault;
+import io.raftlog.simulation.members.Change;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,7 +22,7 @@ class SimulationTest {
     List<String> failures = new ArrayList<>();
     Counters total = new Counters();
     int seed = 0;
-    // A short run goes on until every kind of fault has struck.
+    // A short run goes on until every kind of fault and of membership change has happened.
     while (seed < SEEDS || (seed < MAX_SEEDS && !missing(total).isEmpty())) {
       SimulationResult result = new Simulation(++seed, SECONDS, null).run();
       total.addAll(result.counters());
@@ -38,8 +39,15 @@ class SimulationTest {
 
   /** The events that must happen in some seed, and have not. */
   private static List<String> missing(Counters total) {
-    return Stream.concat(
-            Stream.of(Fault.values()).map(kind -> "fault." + kind), Stream.of("log.truncations"))
+    return Stream.of(
+            Stream.of(Fault.values()).map(kind -> "fault." + kind),
+            Stream.of(Change.values())
+                .map(
+                    kind ->
+                        (kind == Change.ADD_ABSENT ? "members.begun." : "members.done.") + kind),
+            Stream.of("members.done.CANCEL", "members.voters.1", "members.voters.5"),
+            Stream.of("fault.DURING_CHANGE", "log.truncations"))
+        .flatMap(events -> events)
         .filter(event -> total.of(event) == 0)
         .toList();
   }

@@ -157,13 +157,15 @@ public final class LogClients {
     }
   }
 
-  /** Picks a running process, or returns null if there is none. */
+  /**
+   * Picks a running process, seldom one outside of the cluster, or returns null if there is none.
+   */
   @Nullable Life anyLife(SeededRandom random) {
     List<Life> running = new ArrayList<>();
     List<Life> leaders = new ArrayList<>();
     for (SimulatedNode node : nodes) {
       Life life = node.life();
-      if (life != null) {
+      if (life != null && (node.isMember() || random.chance(0.1))) {
         running.add(life);
         if (life.leads()) {
           leaders.add(life);

@@ -3,6 +3,7 @@ package io.raftlog.simulation.cluster;
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.Standing;
+import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.entry.Membership;
 import io.raftlog.simulation.invariants.CommittedLog;
 import io.raftlog.simulation.invariants.Invariants;
@@ -28,7 +29,17 @@ public final class Cluster {
    */
   private final TreeSet<Integer> lost = new TreeSet<>();
 
+  /**
+   * The voters of the last settled plan and of all later ones. A log may need a majority of each.
+   */
+  private final List<List<NodeId>> voterSets = new ArrayList<>();
+
   public Cluster(World world) {
+    this(world, world.settings.nodes());
+  }
+
+  /** Creates a cluster that its first nodes form. The other nodes wait to be added. */
+  public Cluster(World world, int founders) {
     this.world = world;
     List<NodeId> members = new ArrayList<>();
     for (int i = 0; i < world.settings.nodes(); i++) {
@@ -45,8 +56,10 @@ public final class Cluster {
                       .durablyHolds(member, logId, index, hash)));
     }
     for (int i = 0; i < world.settings.nodes(); i++) {
-      nodes.add(new SimulatedNode(world, i, members, invariants));
+      nodes.add(
+          new SimulatedNode(world, i, members.get(i), members.subList(0, founders), invariants));
     }
+    voterSets.add(members.subList(0, founders));
     network = new SimulatedNetwork(world, nodes);
     nodes.forEach(node -> node.connect(network));
   }
@@ -71,8 +84,49 @@ public final class Cluster {
     return rules.committed();
   }
 
+  /** The voters and learners of the newest plan. */
+  public List<SimulatedNode> members() {
+    return nodes.stream().filter(SimulatedNode::isMember).toList();
+  }
+
+  /** Notes the newest plan. */
+  public void follow(MemberPlan plan) {
+    if (plan.isSettled()) {
+      voterSets.clear();
+    }
+    if (!plan.voters().contains(SimulatedNetwork.ABSENT)) {
+      voterSets.add(plan.voters());
+    }
+    nodes.forEach(
+        node ->
+            node.setMember(
+                plan.voters().contains(node.id()) || plan.learners().contains(node.id())));
+  }
+
+  /** Whether a node votes before, during and after the change under way. */
+  public boolean votesThroughout(NodeId node) {
+    return voterSets.stream().allMatch(voters -> voters.contains(node));
+  }
+
+  /** The size of a majority of the last settled plan. */
   public int majority() {
-    return nodes.size() / 2 + 1;
+    return voterSets.get(0).size() / 2 + 1;
+  }
+
+  /**
+   * Whether these nodes are a majority of the voters, during a change of the old and the new ones.
+   */
+  public boolean isQuorum(List<SimulatedNode> some) {
+    return voterSets.stream().allMatch(voters -> isMajority(some, voters));
+  }
+
+  /** Whether a majority of these voters have all of their data. */
+  public boolean hasWholeMajority(List<NodeId> voters) {
+    return isMajority(whole(), voters);
+  }
+
+  private static boolean isMajority(List<SimulatedNode> some, List<NodeId> voters) {
+    return 2 * some.stream().filter(node -> voters.contains(node.id())).count() > voters.size();
   }
 
   /** Whether every log's first membership is committed. */
@@ -80,10 +134,15 @@ public final class Cluster {
     return invariants.values().stream().allMatch(rules -> rules.committed().lastIndex() > 0);
   }
 
-  /** Whether a majority would keep all of its data if one more disk lost some. */
+  /** Whether a node has all of its data, and a quorum would keep theirs if it lost some. */
+  public boolean mayLose(SimulatedNode node) {
+    List<SimulatedNode> others = new ArrayList<>(whole());
+    return isFormed() && others.remove(node) && isQuorum(others);
+  }
+
+  /** Whether a quorum would keep all of its data if any one more disk lost some. */
   public boolean mayLoseAnother() {
-    forgetReadmitted();
-    return isFormed() && nodes.size() - lost.size() - 1 >= majority();
+    return whole().stream().allMatch(this::mayLose);
   }
 
   public void hasLost(SimulatedNode node) {
@@ -104,6 +163,9 @@ public final class Cluster {
     Life life = node.life();
     if (life == null || node.disk().isDamaged()) {
       return false;
+    }
+    if (voterSets.stream().noneMatch(voters -> voters.contains(node.id()))) {
+      return true; // no quorum counts on its old disk
     }
     for (String logId : invariants.keySet()) {
       RaftCore core = life.core(logId);

@@ -126,13 +126,21 @@ public final class Faults {
     if (!victims.chance(leaderShare)) {
       return any;
     }
-    List<SimulatedNode> leaders = cluster.nodes().stream().filter(Faults::leads).toList();
+    List<SimulatedNode> leaders = cluster.nodes().stream().filter(SimulatedNode::leads).toList();
     return leaders.isEmpty() ? any : victims.pick(leaders);
   }
 
-  private static boolean leads(SimulatedNode node) {
-    Life life = node.life();
-    return life != null && life.leads();
+  /** Crashes or cuts off a node soon, while a change of the members is uncommitted. */
+  public void disturbChange(SimulatedNode node, long afterNanos) {
+    unlessEnded(
+        afterNanos,
+        () -> {
+          if (random.chance(0.5)
+              ? crash(node)
+              : partition(random.chance(0.5) ? Fault.ISOLATE : Fault.SPLIT, node)) {
+            world.counters.add("fault.DURING_CHANGE");
+          }
+        });
   }
 
   private long duration() {
@@ -232,7 +240,7 @@ public final class Faults {
    * when it resumes.
    */
   private boolean depose() {
-    List<SimulatedNode> leaders = cluster.nodes().stream().filter(Faults::leads).toList();
+    List<SimulatedNode> leaders = cluster.nodes().stream().filter(SimulatedNode::leads).toList();
     int nodes = cluster.nodes().size();
     if (leaders.isEmpty() || nodes < 3) {
       return false;
@@ -282,7 +290,7 @@ public final class Faults {
     SimulatedNetwork network = cluster.network();
     long timeout = world.settings.replica().electionTimeoutNanos();
     network.links().healAll();
-    if (leads(wanted)) {
+    if (wanted.leads()) {
       world.counters.add("fault.REINSTATED");
       cutOff(wanted);
       for (int quarters = 2; quarters <= 6; quarters++) {
@@ -290,7 +298,7 @@ public final class Faults {
       }
       unlessEnded(3 * timeout, network.links()::healAll);
     } else if (tries > 0) {
-      cluster.nodes().stream().filter(Faults::leads).forEach(this::cutOff);
+      cluster.nodes().stream().filter(SimulatedNode::leads).forEach(this::cutOff);
       unlessEnded(timeout * 3 / 2, () -> campaignFor(wanted, tries - 1));
     }
   }
@@ -413,7 +421,7 @@ public final class Faults {
   }
 
   private boolean flipBit(SimulatedNode node) {
-    if (!cluster.mayLoseAnother() || !cluster.whole().contains(node)) {
+    if (!cluster.mayLose(node)) {
       return false;
     }
     List<String> logs = new ArrayList<>(cluster.invariants().keySet());
@@ -429,7 +437,7 @@ public final class Faults {
   }
 
   private boolean wipe(SimulatedNode node) {
-    if (!cluster.mayLoseAnother() || !cluster.whole().contains(node)) {
+    if (!cluster.mayLose(node)) {
       return false;
     }
     node.crash();

@@ -5,6 +5,7 @@ import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.state.CoreConfig;
+import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.log.Journal;
 import io.raftlog.internal.message.Envelope;
 import io.raftlog.internal.message.SnapshotRequest;
@@ -146,6 +147,7 @@ public final class Life {
     ObservedReplica seen = new ObservedReplica(node, logId, replica, storage);
     observed.put(logId, seen);
     rules.afterStart(seen);
+    world.opened(replica);
     if (seen.applier().isRestoring()) {
       world.counters.add("snapshot.restartsWhileRestoring");
     }
@@ -170,7 +172,7 @@ public final class Life {
         new CoreConfig(
             node.id(),
             disk.incarnation(),
-            node.members(),
+            node.plan(),
             s.electionTimeoutNanos(),
             s.heartbeatNanos(),
             s.maxAppendBytes(),
@@ -327,6 +329,10 @@ public final class Life {
         && body.get(0).limit() > 0) {
       world.snapshotBegins(envelope);
     }
+  }
+
+  void plan(MemberPlan plan) {
+    replicas.values().forEach(replica -> replica.members().plan(plan));
   }
 
   void disconnected(NodeId peer) {

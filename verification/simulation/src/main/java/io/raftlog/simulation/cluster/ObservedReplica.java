@@ -4,6 +4,8 @@ import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.Role;
+import io.raftlog.internal.core.Standing;
+import io.raftlog.internal.entry.Membership;
 import io.raftlog.internal.log.LogApplier;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.simulation.cluster.SimulatedDisk.OpenLog;
@@ -23,6 +25,7 @@ final class ObservedReplica implements ReplicaState {
   private LogStatus.Role role = LogStatus.Role.FOLLOWER;
   private boolean leads;
   private long tablesIndex;
+  private @Nullable Membership membership;
 
   ObservedReplica(SimulatedNode node, String logId, Replica replica, OpenLog storage) {
     this.node = node;
@@ -53,6 +56,14 @@ final class ObservedReplica implements ReplicaState {
     leads = core.role().kind() == Role.Kind.LEADER;
     if (wasElected) {
       node.world().reachedMilestone(node.id().value(), true);
+      if (core.standing() == Standing.LEARNER) {
+        node.world().counters.add("members.electedWithoutVote");
+      }
+    }
+    Membership before = membership;
+    membership = core.membership();
+    if (leads && membership != null && !membership.equals(before)) {
+      node.world().membershipAppended(node, membership);
     }
     LogStatus status = replica.status();
     if (status.role() != role) {

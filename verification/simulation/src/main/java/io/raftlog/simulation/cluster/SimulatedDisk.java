@@ -63,7 +63,7 @@ public final class SimulatedDisk {
     return new SimulatedDisk(this);
   }
 
-  UUID incarnation() {
+  public UUID incarnation() {
     return incarnation;
   }
 

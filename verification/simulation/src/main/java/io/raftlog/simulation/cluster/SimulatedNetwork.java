@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * that were changed after they were sent.
  */
 public final class SimulatedNetwork {
+  /** A node that plans may name, and that never answers. */
+  public static final NodeId ABSENT = new NodeId("absent");
+
   /**
    * The largest factor for a direction's delay. Election timeouts are at least twenty times the
    * delay of a message, and a round trip must fit into them.
@@ -85,6 +88,9 @@ public final class SimulatedNetwork {
   }
 
   void send(Life sender, NodeId to, Frame frame) {
+    if (to.equals(ABSENT)) {
+      return;
+    }
     SimulatedNode receiver = nodeOf(to);
     Direction direction = directions[sender.node().number()][receiver.number()];
     Addressed addressed = codec.decode(frame.header());

@@ -2,6 +2,7 @@ package io.raftlog.simulation.cluster;
 
 import io.raftlog.NodeId;
 import io.raftlog.NodeStartException;
+import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.entry.Member;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.invariants.Invariants;
@@ -17,7 +18,7 @@ public final class SimulatedNode {
   private final World world;
   private final int number;
   private final NodeId id;
-  private final List<NodeId> members;
+  private final MemberPlan configured;
   private final SimulatedClock clock;
   private final SeededRandom random;
   private final Map<String, Invariants> invariants;
@@ -29,12 +30,22 @@ public final class SimulatedNode {
   private boolean paused;
   private boolean refused;
   private Consumer<Life> afterClose = closed -> {};
+  private Runnable afterWipe = () -> {};
+  private MemberPlan plan;
+  private boolean isMember;
 
-  SimulatedNode(World world, int number, List<NodeId> members, Map<String, Invariants> invariants) {
+  SimulatedNode(
+      World world,
+      int number,
+      NodeId id,
+      List<NodeId> founders,
+      Map<String, Invariants> invariants) {
     this.world = world;
     this.number = number;
-    this.members = members;
-    this.id = members.get(number);
+    this.id = id;
+    this.isMember = founders.contains(id);
+    this.configured = MemberPlan.configured(isMember ? founders : List.of(id, founders.get(0)));
+    this.plan = configured;
     this.invariants = invariants;
     this.random = world.newRandom();
     long drift = world.settings.clockDriftPpm();
@@ -57,8 +68,39 @@ public final class SimulatedNode {
     afterClose = listener;
   }
 
-  List<NodeId> members() {
-    return members;
+  /** Sets the listener that is called after the disk was replaced by an empty one. */
+  public void afterWipe(Runnable listener) {
+    afterWipe = listener;
+  }
+
+  /** The plan with which a process starts: the stored one, or else the configured members. */
+  MemberPlan plan() {
+    return plan;
+  }
+
+  /** Stores a plan if it is agreed, and gives it to the running process. */
+  public void learn(MemberPlan next) {
+    world.trace("learn", id.value(), next.version(), next::toString);
+    if (next.isAgreed()) {
+      plan = next;
+    }
+    if (life != null) {
+      life.plan(next);
+    }
+  }
+
+  /** Whether the cluster's newest plan has this node. The node itself may not know. */
+  public boolean isMember() {
+    return isMember;
+  }
+
+  void setMember(boolean member) {
+    isMember = member;
+  }
+
+  /** Whether a process runs and leads one of the logs, as far as it knows. */
+  public boolean leads() {
+    return life != null && life.leads();
   }
 
   public Map<String, Invariants> invariants() {
@@ -168,6 +210,8 @@ public final class SimulatedNode {
     replacedDisks.add(disk);
     disk = new SimulatedDisk(world, id.value());
     refused = false;
+    plan = configured;
+    afterWipe.run();
   }
 
   /** Replaces the disk by an older snapshot of it. The process must be down. */

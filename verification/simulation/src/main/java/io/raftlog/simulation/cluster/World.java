@@ -1,7 +1,10 @@
 package io.raftlog.simulation.cluster;
 
+import io.raftlog.internal.entry.Membership;
 import io.raftlog.internal.message.Envelope;
+import io.raftlog.internal.replica.Replica;
 import io.raftlog.simulation.checkers.Violation;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +21,9 @@ public final class World {
   private final SeededRandom seeds;
   private @Nullable Violation violation;
   private @Nullable Milestone milestone;
+  private Consumer<Replica> openListener = replica -> {};
   private Consumer<Envelope> snapshotListener = firstPart -> {};
+  private BiConsumer<SimulatedNode, Membership> membershipListener = (leader, membership) -> {};
 
   /**
    * The largest difference between two election timeouts; 0 to let the replicas draw them as usual.
@@ -59,6 +64,24 @@ public final class World {
     if (action != null) {
       action.reached(node, leads);
     }
+  }
+
+  /** Sets the listener for each membership that a leader appends. */
+  public void onMembership(BiConsumer<SimulatedNode, Membership> listener) {
+    membershipListener = listener;
+  }
+
+  void membershipAppended(SimulatedNode leader, Membership membership) {
+    membershipListener.accept(leader, membership);
+  }
+
+  /** Sets the listener that gets each replica before its first round. */
+  public void onOpen(Consumer<Replica> listener) {
+    openListener = listener;
+  }
+
+  void opened(Replica replica) {
+    openListener.accept(replica);
   }
 
   void onSnapshot(Consumer<Envelope> listener) {

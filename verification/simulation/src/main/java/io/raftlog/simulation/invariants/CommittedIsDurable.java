@@ -1,7 +1,13 @@
 package io.raftlog.simulation.invariants;
 
+import io.raftlog.NodeId;
+import io.raftlog.internal.entry.Member;
 import io.raftlog.internal.entry.Membership;
 import io.raftlog.simulation.checkers.Violation;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that committed entries are durable on a majority of the current membership, and during a
@@ -11,6 +17,9 @@ final class CommittedIsDurable implements Invariant {
   private final CommittedLog committed;
   private final ClusterState cluster;
 
+  /** Each node's membership at the end of its last round. */
+  private final Map<NodeId, @Nullable Membership> memberships = new HashMap<>();
+
   /** Must run before {@link StateMachineSafety}, which adds newly committed entries to the log. */
   CommittedIsDurable(CommittedLog committed, ClusterState cluster) {
     this.committed = committed;
@@ -19,15 +28,18 @@ final class CommittedIsDurable implements Invariant {
 
   @Override
   public void afterWork(ReplicaState replica) {
+    Membership membership = replica.core().membership();
+    Membership before = memberships.put(replica.node(), membership);
     long commit = replica.core().commitIndex();
     if (commit <= committed.lastIndex()) {
       return;
     }
-    Membership membership = replica.core().membership();
     long hash = replica.prefixHashAt(commit);
-    boolean durable =
-        membership != null
-            && membership.quorumMatch(m -> cluster.durablyHolds(m, commit, hash) ? 1 : 0) == 1;
+    Predicate<Member> holds = member -> cluster.durablyHolds(member, commit, hash);
+    // In one round, a leader may commit an entry and then begin the change to other nodes.
+    boolean hasBegunChange =
+        before != null && membership != null && !before.voterIds().equals(membership.voterIds());
+    boolean durable = Quorums.agree(hasBegunChange ? before : membership, holds);
     Violation.unless(
         durable,
         name(),

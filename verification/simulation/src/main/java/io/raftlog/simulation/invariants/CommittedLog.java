@@ -3,7 +3,9 @@ package io.raftlog.simulation.invariants;
 import io.raftlog.Retention;
 import io.raftlog.internal.entry.EntryKind;
 import io.raftlog.internal.entry.EntryLayout;
+import io.raftlog.internal.entry.Membership;
 import io.raftlog.internal.entry.TrimState;
+import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.spi.StoredEntry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** All entries that any replica has committed so far. They must never change. */
 public final class CommittedLog {
@@ -32,6 +35,8 @@ public final class CommittedLog {
 
   private final Set<Long> startOffsets = new HashSet<>(Set.of(0L));
 
+  private @Nullable Membership membership;
+
   CommittedLog() {}
 
   void add(Committed entry) {
@@ -41,7 +46,27 @@ public final class CommittedLog {
       TrimState trim = TrimState.decode(bytes.position(EntryLayout.HEADER_BYTES));
       trims.put(lastIndex(), trim);
       startOffsets.add(trim.startOffset());
+    } else if (OneMembershipChange.isMembership(entry.entry())) {
+      changeTo(Membership.decode(bytes.position(EntryLayout.HEADER_BYTES)));
     }
+  }
+
+  /** Checks that voters change only through a joint membership, and never to an older plan (§6). */
+  private void changeTo(Membership next) {
+    Membership last = membership;
+    Violation.unless(
+        last == null
+            || (last.voters().equals(next.isJoint() ? next.outgoing() : next.voters())
+                && !(last.isJoint() && next.isJoint())
+                && next.planVersion() >= last.planVersion()),
+        "MajoritiesOverlap",
+        () -> next + " follows " + last);
+    membership = next;
+  }
+
+  /** The last committed membership, or null. */
+  public @Nullable Membership membership() {
+    return membership;
   }
 
   /** The last committed index. */

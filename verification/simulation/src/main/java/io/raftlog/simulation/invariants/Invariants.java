@@ -32,7 +32,9 @@ public final class Invariants {
             new AcknowledgedIsDurable(),
             new OneMembershipChange(),
             new BeginsAtCommittedTrim(committed),
-            checkpoints);
+            checkpoints,
+            new ElectedByQuorum(),
+            new RemovedNodeIsIgnored());
   }
 
   /** The entries that are committed so far. */

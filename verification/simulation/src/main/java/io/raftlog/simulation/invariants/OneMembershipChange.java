@@ -40,7 +40,7 @@ final class OneMembershipChange implements Invariant {
     return true;
   }
 
-  private static boolean isMembership(StoredEntry entry) {
+  static boolean isMembership(StoredEntry entry) {
     return entry.recordCount() == 0
         && EntryLayout.header(entry.bytes().duplicate()).kind() == EntryKind.MEMBERSHIP;
   }

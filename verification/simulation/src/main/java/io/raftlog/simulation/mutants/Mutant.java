@@ -24,7 +24,7 @@ public record Mutant(String name, String bug, boolean slow, String run, List<Edi
 
   static Mutant of(String name, String bug, String file, String original, String replacement) {
     return new Mutant(
-        name, bug, false, "Simulation", List.of(new Edit(file, original, replacement)));
+        name, bug, false, "FixedMembersTrial", List.of(new Edit(file, original, replacement)));
   }
 
   Mutant and(String file, String original, String replacement) {
@@ -60,6 +60,11 @@ public record Mutant(String name, String bug, boolean slow, String run, List<Edi
   /** Returns this mutant for {@code MachineTrial}, the only run with state machines. */
   Mutant andRunsMachines() {
     return new Mutant(name, bug, slow, "MachineTrial", edits);
+  }
+
+  /** Returns this mutant for {@code Simulation}, the only run whose members change. */
+  Mutant andChangesMembers() {
+    return new Mutant(name, bug, slow, "Simulation", edits);
   }
 
   @Override

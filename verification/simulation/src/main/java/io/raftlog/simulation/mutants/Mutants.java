@@ -77,8 +77,8 @@ public final class Mutants {
               "a leader without a quorum goes on leading",
               "an isolated leader went on (no check-quorum)",
               "core/LeaderLogic.java",
-              "if (isDeaf || isLeftOut()) {",
-              "if (isLeftOut()) {"),
+              "if (isDeaf || ",
+              "if ("),
           // Replication
           Mutant.of(
               "entries are acknowledged before they are durable",
@@ -184,7 +184,7 @@ public final class Mutants {
           Mutant.of(
                   "a membership is changed before an entry of the term is committed",
                   "a membership change before the term's first commit",
-                  "core/LeaderLogic.java",
+                  "core/MembershipChanges.java",
                   "Math.max(leader.firstIndex, state.log.membershipIndex())",
                   "state.log.membershipIndex()")
               .andIsSlow(),

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @Tag("scaled")
 class MutantsTest {
   private static final List<Mutant> ALL =
-      Stream.concat(Mutants.ALL.stream(), MachineMutants.ALL.stream()).toList();
+      Stream.of(Mutants.ALL, MachineMutants.ALL, MemberMutants.ALL).flatMap(List::stream).toList();
 
   private static final int THREADS = 2;
   private static final long SECONDS = 20;
@@ -184,7 +184,7 @@ class MutantsTest {
 
             Each mutant is raftlog's own code with one bug that other systems have shipped, or with what
             that bug comes down to here. The simulator must find every one of them. A mutant is compiled
-            from the present sources, in tests only. The mutants of state machines, at the end, are typical
+            from the present sources, in tests only. The mutants of state machines and of changing members, at the end, are typical
             mistakes and are not taken from bug reports.
 
             *seeds* is how many runs of %d virtual seconds it took, beginning with seed 1, until a check

@@ -1,0 +1,25 @@
+package io.raftlog.simulation.invariants;
+
+import io.raftlog.internal.entry.Member;
+import io.raftlog.internal.entry.Membership;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Counts majorities without the production code, which may be a mutant. */
+final class Quorums {
+  private Quorums() {}
+
+  /**
+   * Whether a majority of the voters agree, and during a change also one of the old voters (§6).
+   */
+  static boolean agree(@Nullable Membership membership, Predicate<Member> agrees) {
+    return membership != null
+        && isMajority(membership.voters(), agrees)
+        && (membership.outgoing().isEmpty() || isMajority(membership.outgoing(), agrees));
+  }
+
+  private static boolean isMajority(List<Member> voters, Predicate<Member> agrees) {
+    return 2 * voters.stream().filter(agrees).count() > voters.size();
+  }
+}
