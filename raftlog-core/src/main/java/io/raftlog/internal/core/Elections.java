@@ -123,6 +123,10 @@ final class Elections {
             && state.isHardStateDurable()
             && isUpToDate(request.lastTerm(), request.lastIndex())
             && mayVoteFor(envelope, request.members(), true);
+    if (granted && nowNanos - state.electionDeadlineNanos > 0) {
+      // On a busy node the request has overtaken the timer. Standing too would split the vote.
+      state.resetElectionDeadline(nowNanos);
+    }
     state.outbox.replyNow(envelope, new PreVoteResponse(state.term(), request.term(), granted));
     blocksElection |=
         state.cluster.standing() == Standing.LEARNER

@@ -47,6 +47,7 @@ public final class NodeLoop implements Runnable {
    */
   private volatile boolean woken;
 
+  private volatile boolean lentRoundMissed;
   private volatile boolean sleeping;
   private volatile boolean closing;
 
@@ -86,7 +87,7 @@ public final class NodeLoop implements Runnable {
     try {
       scheduler.add(slot, replica);
     } finally {
-      turn.unlock();
+      endTurn();
     }
     wakeOwnThread();
   }
@@ -99,7 +100,7 @@ public final class NodeLoop implements Runnable {
       scheduler.remove(replica, cause);
     } finally {
       NonBlockingThread.takeBack();
-      turn.unlock();
+      endTurn();
     }
   }
 
@@ -127,16 +128,29 @@ public final class NodeLoop implements Runnable {
     }
   }
 
+  private void endTurn() {
+    turn.unlock();
+    if (lentRoundMissed) {
+      lentRoundMissed = false;
+      wakeUp();
+    }
+  }
+
   /**
-   * Runs a round on the lent thread. If another round is under way, it does not wait for that but
-   * wakes the own thread, which does the remaining work.
+   * Runs a round on the lent thread. If another round is under way, it does not wait, but is asked
+   * again afterwards.
    */
   private void runRoundOnLentThread() {
     lentThreadAsked.set(false);
-    if (turn.isHeldByCurrentThread() || !turn.tryLock()) {
+    if (turn.isHeldByCurrentThread()) {
       wakeOwnThread();
       return;
     }
+    lentRoundMissed = true; // before the attempt, or the other round could end in between
+    if (turn.hasQueuedThreads() || !turn.tryLock()) {
+      return;
+    }
+    lentRoundMissed = false;
     try {
       NonBlockingThread.lend();
       scheduler.runRound();
@@ -147,7 +161,7 @@ public final class NodeLoop implements Runnable {
       wakeOwnThread(); // it meets the same failure, and can pause
     } finally {
       NonBlockingThread.takeBack();
-      turn.unlock();
+      endTurn();
     }
   }
 
@@ -175,7 +189,7 @@ public final class NodeLoop implements Runnable {
       }
       sleepsUntilNanos = scheduler.nextDeadlineNanos();
     } finally {
-      turn.unlock();
+      endTurn();
     }
     isPausing = false;
     sleep();

@@ -92,6 +92,16 @@ public final class Pacing {
     return Math.max(0, reading.nextDeadlineNanos(nowNanos + nanos) - nowNanos);
   }
 
+  /** Whether the replica runs without a leader, and no call waits for a timer of it. */
+  public boolean awaitsOnlyAnElection() {
+    return core.role().leader() == null
+        && parts.loop().isRunning().getAsBoolean()
+        && !handover.hasBegun()
+        && !handover.hasAppends()
+        && reading.isEmpty()
+        && !trimming.hasCalls();
+  }
+
   /** Ends a sleep, during which the node has run for this long. */
   public void slept(long nanos) {
     parts.tail().slept(nanos);

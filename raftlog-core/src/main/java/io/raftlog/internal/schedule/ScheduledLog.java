@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ScheduledLog {
   /**
-   * Election timeouts before a settled replica shows a token. Its retention is applied meanwhile.
+   * For this many election timeouts after a change, a sleep lasts one at most: a trim may be due.
    */
   private static final int SETTLING_TIMEOUTS = 2;
 
@@ -38,8 +38,15 @@ public final class ScheduledLog {
   private final PeerLinks links;
 
   long deadlineNanos;
+  Timers.@Nullable Timer timer;
   volatile boolean isAsleep;
   boolean isRemoved;
+
+  /** Whether its only timer is that of an election, as of the last round. */
+  volatile boolean awaitsElection;
+
+  /** Whether it is in the scheduler's queue of timers that can wait. */
+  boolean isDeferred;
 
   /** As of the last round; null also while the log does not use heartbeats between nodes. */
   @Nullable NodeId leader;
@@ -80,7 +87,7 @@ public final class ScheduledLog {
   /** See {@link Replica#receive}; any thread. */
   public void receive(Envelope envelope, List<ByteBuffer> body) {
     replica.receive(envelope, body);
-    if (isAsleep) {
+    if (isAsleep || awaitsElection) {
       slot.wakeUp(); // also for a deferrable message
     }
   }
@@ -97,13 +104,17 @@ public final class ScheduledLog {
     vouch(nowNanos);
     replica.doWork(nowNanos);
     publish(nowNanos);
+    awaitsElection = links.hasManyLogs && pacing.awaitsOnlyAnElection();
     long sleepNanos = token != NONE && vouch(nowNanos) ? pacing.longestSleepNanos(nowNanos) : 0;
     if (sleepNanos > 0) {
       isAsleep = true;
       ranNanos = links.runningNanos(nowNanos);
-      deadlineNanos = nowNanos + sleepNanos;
+      long timeout = core.config().electionTimeoutNanos();
+      boolean isRecent = nowNanos - stateNanos < SETTLING_TIMEOUTS * timeout;
+      deadlineNanos = nowNanos + (isRecent ? Math.min(sleepNanos, timeout) : sleepNanos);
     } else {
-      deadlineNanos = replica.nextDeadlineNanos(nowNanos);
+      deadlineNanos =
+          awaitsElection ? core.nextDeadlineNanos() : replica.nextDeadlineNanos(nowNanos);
     }
   }
 
@@ -149,7 +160,7 @@ public final class ScheduledLog {
       stateNanos = nowNanos;
     } else if (present != null
         && token != state
-        && nowNanos - stateNanos >= SETTLING_TIMEOUTS * core.config().electionTimeoutNanos()) {
+        && nowNanos - stateNanos >= core.config().heartbeatNanos() / 2) {
       partners = (leads() ? peers : List.of(present)).stream().map(links::to).toList();
       token = state;
       partners.forEach(link -> link.show(token, this));

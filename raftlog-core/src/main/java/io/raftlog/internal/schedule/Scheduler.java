@@ -6,6 +6,7 @@ import io.raftlog.internal.port.LogDroppedException;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.wire.NodeHeartbeat;
 import io.raftlog.spi.Frame;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,10 @@ public final class Scheduler {
    */
   private static final long MAX_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  /** Most deferred replicas of a round. The answers to their messages come before further ones. */
+  private static final int MAX_DEFERRED = 16;
+
+  private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
    * Logs whose disk is looked at with each heartbeat. They usually share it, so one tells of all.
@@ -53,11 +57,18 @@ public final class Scheduler {
   private final LongSupplier clock;
   private final Map<String, ScheduledLog> byStorageId = new ConcurrentHashMap<>();
   private final List<ScheduledLog> logs = new ArrayList<>();
+
+  /**
+   * Due replicas that owe no heartbeat. They run after the woken ones, so an overloaded node
+   * finishes elections before it begins more.
+   */
+  private final Queue<ScheduledLog> deferred = new ArrayDeque<>();
+
+  private final Campaigns campaigns = new Campaigns();
   private final PeerLinks links;
   private final LeaderSpread spread;
 
-  /** No replica is due before this time. */
-  private long dueNanos;
+  private final Timers timers = new Timers();
 
   private long evictedAtAge;
   private int nextMeasured;
@@ -75,9 +86,8 @@ public final class Scheduler {
       NodeId self, BiConsumer<NodeId, Frame> send, LongSupplier clock, Runnable wakeUp) {
     this.clock = clock;
     this.wakeUp = wakeUp;
-    this.dueNanos = clock.getAsLong();
-    this.slowUntilNanos = dueNanos;
-    this.links = new PeerLinks(send, dueNanos);
+    this.slowUntilNanos = clock.getAsLong();
+    this.links = new PeerLinks(send, clock.getAsLong());
     this.spread = new LeaderSpread(self, links, logs);
   }
 
@@ -93,7 +103,12 @@ public final class Scheduler {
     byStorageId.put(replica.config().storageId(), log);
     links.count(log);
     maybeEvict(log); // for the entries that it has replayed
-    slot.enqueue();
+    log.awaitsElection = links.hasManyLogs && !log.core.peers().isEmpty();
+    log.deadlineNanos = log.awaitsElection ? log.core.nextDeadlineNanos() : clock.getAsLong();
+    timers.set(log);
+    if (slot.wasWokenEarly) {
+      slot.enqueue();
+    }
   }
 
   /** Stops a replica and frees its memory. Later it runs only to fail the calls that reach it. */
@@ -101,6 +116,7 @@ public final class Scheduler {
     ScheduledLog log = Objects.requireNonNull(byStorageId.remove(replica.config().storageId()));
     log.isRemoved = true;
     logs.remove(log);
+    timers.cancel(log);
     replica.tasks().fail(cause);
     do {
       log.run(clock.getAsLong());
@@ -151,16 +167,36 @@ public final class Scheduler {
       hasLostWakeUp = false;
       wakeAll();
     }
-    if (began - dueNanos >= 0) {
-      wakeDue(began);
+    timers.fire(began, this::onDue);
+    for (ScheduledLog log = campaigns.poll(began); log != null; log = campaigns.poll(began)) {
+      log.slot.enqueue();
     }
     long now = began;
     for (int left = woken.size(); left > 0 && now - began < MAX_ROUND_NANOS; left--) {
-      run(woken.remove(), now);
+      Slot slot = woken.remove();
+      slot.isQueued.set(false); // before the replica looks for work, so that none is missed
+      ScheduledLog log = slot.log;
+      if (log == null) {
+        slot.wasWokenEarly = true;
+      } else {
+        run(log, now);
+      }
       now = clock.getAsLong();
     }
-    if (!woken.isEmpty()) {
+    runDeferred(now - began < MAX_ROUND_NANOS ? MAX_DEFERRED : 1, now);
+    if (!woken.isEmpty() || !deferred.isEmpty()) {
       wakeUp.run();
+    }
+  }
+
+  private void runDeferred(int most, long nowNanos) {
+    for (int left = most; left > 0 && !deferred.isEmpty(); ) {
+      ScheduledLog log = deferred.remove();
+      log.isDeferred = false;
+      if (nowNanos - log.deadlineNanos >= 0) {
+        left--;
+        run(log, nowNanos);
+      }
     }
   }
 
@@ -168,34 +204,27 @@ public final class Scheduler {
     logs.forEach(log -> log.slot.enqueue());
   }
 
-  private void wakeDue(long nowNanos) {
-    long pause = LONGEST_PAUSE_NANOS;
-    for (ScheduledLog log : logs) {
-      long left = log.deadlineNanos - nowNanos;
-      if (left <= 0) {
-        log.slot.enqueue();
-      } else {
-        pause = Math.min(pause, left);
-      }
+  private void onDue(ScheduledLog log) {
+    if (log.leads() && !log.isAsleep) {
+      log.slot.enqueue();
+    } else if (log.awaitsElection) {
+      campaigns.add(log);
+    } else if (!log.isDeferred) {
+      log.isDeferred = deferred.add(log);
     }
-    dueNanos = nowNanos + pause;
   }
 
-  private void run(Slot slot, long nowNanos) {
-    slot.isQueued.set(false); // before the replica looks for work, so that none is missed
-    ScheduledLog log = slot.log;
-    if (log == null) {
-      return;
-    }
+  private void run(ScheduledLog log, long nowNanos) {
     try {
       log.run(nowNanos);
+      if (!log.replica.isClosed()) {
+        timers.set(log);
+      }
     } catch (Throwable e) {
-      slot.enqueue(); // behind the others
+      log.slot.enqueue(); // behind the others
       throw e;
     }
-    if (log.deadlineNanos - dueNanos < 0) {
-      dueNanos = log.deadlineNanos;
-    }
+
     if (log.pacing.isDiskSlow() && !log.replica.isClosed()) {
       slowUntilNanos = nowNanos + SLOW_DISK_TIMEOUTS * links.timeoutNanos;
     }
@@ -236,7 +265,7 @@ public final class Scheduler {
 
   /** When {@link #runRound} has to be called although nothing happens. */
   public long nextDeadlineNanos() {
-    long beat = links.nextBeatNanos();
-    return links.isBeating() && beat - dueNanos < 0 ? beat : dueNanos;
+    return timers.nextNanos(
+        links.isBeating() ? links.nextBeatNanos() : clock.getAsLong() + LONGEST_PAUSE_NANOS);
   }
 }

@@ -14,6 +14,9 @@ public final class Slot {
   /** Null until the replica is recovered. */
   volatile @Nullable ScheduledLog log;
 
+  /** Whether a round has found no replica here yet. Loop thread. */
+  boolean wasWokenEarly;
+
   Slot(Scheduler scheduler) {
     this.scheduler = scheduler;
   }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.Consistency;
 import io.raftlog.DiskSpace;
+import io.raftlog.LogStatus;
 import io.raftlog.ReadOptions;
 import io.raftlog.Retention;
 import io.raftlog.internal.port.FeatureLevels;
@@ -198,5 +199,17 @@ class SchedulerTest {
       }
     }
     cluster.run(random.nextLong(6 * TIMEOUT));
+  }
+
+  @Test
+  void shouldLimitTheElectionsUnderWay() {
+    VirtualCluster large = new VirtualCluster(150, Retention.FOREVER, 1);
+    large.isLost = (from, to) -> true;
+    large.run(TIMEOUT - BEAT);
+    assertThat(large.hosts.get(0).replicas)
+        .filteredOn(replica -> replica.status().role() == LogStatus.Role.CANDIDATE)
+        .hasSize(64);
+    large.isLost = (from, to) -> false;
+    assertThat(large.settle().led()).containsExactly(50, 50, 50);
   }
 }
