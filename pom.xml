@@ -36,6 +36,7 @@
     <module>examples/quickstart</module>
     <module>examples/outbox</module>
     <module>examples/web</module>
+    <module>examples/jobs</module>
     <module>examples/shop</module>
     <module>verification/trials</module>
     <module>examples/spring-boot</module>
@@ -142,6 +143,11 @@
       <dependency>
         <groupId>io.raftlog</groupId>
         <artifactId>raftlog-shop</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftlog</groupId>
+        <artifactId>raftlog-jobs</artifactId>
         <version>${project.version}</version>
       </dependency>
 
@@ -581,6 +587,19 @@
     <profile>
       <!-- mvn -q -Pshop: the same for the shop. See verification/trials/pom.xml. -->
       <id>shop</id>
+      <properties>
+        <compile.phase>none</compile.phase>
+        <enforce.phase>none</enforce.phase>
+        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
+      </properties>
+      <build>
+        <defaultGoal>process-classes</defaultGoal>
+      </build>
+    </profile>
+
+    <profile>
+      <!-- mvn -q -Pjobs: the same for the job queue. See verification/trials/pom.xml. -->
+      <id>jobs</id>
       <properties>
         <compile.phase>none</compile.phase>
         <enforce.phase>none</enforce.phase>

@@ -257,6 +257,13 @@
     </profile>
 
     <profile>
+      <id>jobs</id>
+      <properties>
+        <compile.phase>compile</compile.phase>
+      </properties>
+    </profile>
+
+    <profile>
       <id>simulate</id>
       <properties>
         <compile.phase>compile</compile.phase>

@@ -55,6 +55,9 @@
       <id>shop</id>
     </profile>
     <profile>
+      <id>jobs</id>
+    </profile>
+    <profile>
       <id>simulate</id>
     </profile>
     <profile>

@@ -85,5 +85,12 @@
         <compile.phase>compile</compile.phase>
       </properties>
     </profile>
+
+    <profile>
+      <id>jobs</id>
+      <properties>
+        <compile.phase>compile</compile.phase>
+      </properties>
+    </profile>
   </profiles>
 </project>

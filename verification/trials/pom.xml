@@ -23,6 +23,8 @@
     <given.records/>
     <given.rounds/>
     <given.kills/>
+    <given.nodes/>
+    <given.out/>
 
     <!-- For the JVM of the program. Since JDK 22 the default console would claim to be a terminal always. -->
     <program.jvm.flags>${jvm.flags} -Djdk.console=java.base "-Ddata=${project.build.directory}"</program.jvm.flags>
@@ -49,6 +51,16 @@
     <dependency>
       <groupId>io.raftlog</groupId>
       <artifactId>raftlog-shop</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.raftlog</groupId>
+      <artifactId>raftlog-jobs</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.knowm.xchart</groupId>
+      <artifactId>xchart</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -264,6 +276,36 @@
     </profile>
 
     <profile>
+      <id>jobs</id>
+      <properties>
+        <compile.phase>compile</compile.phase>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>jobs</id>
+                <phase>process-classes</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${java.home}/bin/java</executable>
+                  <workingDirectory>${user.dir}</workingDirectory>
+                  <inheritIo>true</inheritIo>
+                  <commandlineArgs>${program.jvm.flags} -Djava.awt.headless=true -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${given.kills} ${given.nodes} ${given.out} -classpath %classpath io.raftlog.trials.jobs.JobsTrial</commandlineArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <profile>
       <id>given-input</id>
       <activation>
         <property>
@@ -308,6 +350,30 @@
       </activation>
       <properties>
         <given.kills>"-Dkills=${kills}"</given.kills>
+      </properties>
+    </profile>
+
+    <profile>
+      <id>given-nodes</id>
+      <activation>
+        <property>
+          <name>nodes</name>
+        </property>
+      </activation>
+      <properties>
+        <given.nodes>"-Dnodes=${nodes}"</given.nodes>
+      </properties>
+    </profile>
+
+    <profile>
+      <id>given-out</id>
+      <activation>
+        <property>
+          <name>out</name>
+        </property>
+      </activation>
+      <properties>
+        <given.out>"-Dout=${out}"</given.out>
       </properties>
     </profile>
   </profiles>

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** Refuses a request, before anything is changed. It becomes a {@link Reply}. */
 public final class Refusal extends RuntimeException {
   private static final long serialVersionUID = 1;
+  private static final Pattern DIGITS = Pattern.compile("[0-9]{1,18}");
   private static final Pattern ID = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
   final int status;
@@ -30,5 +31,15 @@ public final class Refusal extends RuntimeException {
         value != null && value >= min && value <= max,
         400,
         field + " must be from " + min + " to " + max);
+  }
+
+  /** Parses a number of a path or query, from 0 to {@code max}. */
+  public static long number(String field, @Nullable String text, long max) {
+    if (text == null || !DIGITS.matcher(text).matches()) {
+      throw new Refusal(400, field + " must be 1 to 18 digits");
+    }
+    long value = Long.parseLong(text);
+    checkRange(field, value, 0, max);
+    return value;
   }
 }

@@ -1,0 +1,9 @@
+# After: mvn -q package -DskipTests -pl examples/jobs -am
+ARG JAVA=eclipse-temurin:17-jre
+FROM ${JAVA}
+COPY target/lib /app
+COPY compose.properties /app/
+# A new volume takes the owner of the directory that it covers.
+RUN mkdir -p /data && chown 1000:1000 /data
+USER 1000:1000
+ENTRYPOINT ["java", "-Xmx1g", "-cp", "/app/*", "io.raftlog.examples.jobs.JobsService", "/app/compose.properties"]

@@ -1,0 +1,111 @@
+package io.raftlog.examples.jobs;
+
+import io.raftlog.examples.jobs.Job.State;
+import io.raftlog.examples.web.Refusal;
+import java.util.Collection;
+import java.util.Optional;
+
+/**
+ * The rules of the job queue, which know nothing of the log. Owned by the state machine's thread.
+ *
+ * <p>Each method checks first and changes afterwards, so a {@link Refusal} changes nothing.
+ */
+final class Jobs {
+  // Constants and not settings: all nodes must refuse and forget the same jobs.
+  static final long MAX_UNFINISHED_BYTES = 256L << 20;
+  static final long MAX_DONE_BYTES = 64L << 20;
+
+  /** The content of a snapshot. */
+  record Contents(long lastId, long lastLease, Collection<Job> jobs) {}
+
+  final JobTable table = new JobTable();
+
+  private long lastId;
+
+  /** Lease numbers only grow, so another system can use them as fencing tokens. */
+  private long lastLease;
+
+  Job submit(String queue, String payload, Job.Policy policy, long delayMillis, long nowMillis) {
+    Job job = Job.submitted(lastId + 1, queue, payload, policy, nowMillis).delayedBy(delayMillis);
+    Refusal.unless(
+        table.unfinishedBytes() + job.weightBytes() <= MAX_UNFINISHED_BYTES,
+        429,
+        "the queues are full; complete or delete jobs, and submit with a new key");
+    lastId = job.id();
+    return table.put(job);
+  }
+
+  /** Leases the ready job with the highest priority; among equals, the first that was submitted. */
+  Optional<Job> lease(String queue, long untilMillis) {
+    return table.nextReady(queue).map(job -> table.put(job.leased(++lastLease, untilMillis)));
+  }
+
+  Job extend(long id, long lease, long untilMillis) {
+    return table.put(held(id, lease).extended(untilMillis));
+  }
+
+  /**
+   * Only one lease ever completes a job. Its holder may repeat the call; the first result stays.
+   */
+  Job complete(long id, long lease, String result, long nowMillis) {
+    Job job = job(id);
+    if (job.state() == State.DONE && job.lease() == lease) {
+      return job;
+    }
+    Job done = table.put(held(id, lease).completed(result, nowMillis));
+    table.trimDone(MAX_DONE_BYTES);
+    return done;
+  }
+
+  Job fail(long id, long lease, String error, boolean isFatal, long nowMillis) {
+    return table.put(held(id, lease).failed(error, isFatal, nowMillis));
+  }
+
+  /** Gives a dead letter all its attempts again. */
+  Job revive(long id, long nowMillis) {
+    Job job = job(id);
+    Refusal.unless(
+        job.state() == State.DEAD, 409, "job " + id + " is " + job.state() + ", not DEAD");
+    return table.put(job.revived(nowMillis));
+  }
+
+  /** Removes a job in any state. Its worker learns of that at its next call. */
+  Job delete(long id) {
+    Job job = job(id);
+    table.remove(job);
+    return job;
+  }
+
+  /** Ends the delays and leases that are due, in the order of their times. */
+  void advance(long nowMillis) {
+    for (Optional<Job> next = table.nextTimer();
+        next.isPresent() && next.get().at() <= nowMillis;
+        next = table.nextTimer()) {
+      table.put(next.get().timedOut());
+    }
+  }
+
+  Job job(long id) {
+    return table.find(id).orElseThrow(() -> new Refusal(404, "no job " + id));
+  }
+
+  /** The job, if this lease still holds it. */
+  Job held(long id, long lease) {
+    Job job = job(id);
+    Refusal.unless(
+        job.state() == State.LEASED && job.lease() == lease,
+        409,
+        "lease " + lease + " does not hold job " + id + ", which is " + job.state());
+    return job;
+  }
+
+  Contents contents() {
+    return new Contents(lastId, lastLease, table.all());
+  }
+
+  void restore(Contents contents) {
+    lastId = contents.lastId();
+    lastLease = contents.lastLease();
+    contents.jobs().forEach(table::put);
+  }
+}

@@ -1,0 +1,73 @@
+package io.raftlog.examples.jobs;
+
+import io.raftlog.LogOptions;
+import io.raftlog.RaftLogNode;
+import io.raftlog.Replicated;
+import io.raftlog.Retention;
+import io.raftlog.StateOptions;
+import io.raftlog.examples.web.WebServer;
+import io.raftlog.netty.NettyTransport;
+import io.raftlog.rocksdb.RocksDbStorage;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Set;
+
+/** One instance of the job queue: a node, its state machine, and a web server. Thread-safe. */
+public record JobsService(RaftLogNode node, Replicated<?> machine, WebServer web)
+    implements AutoCloseable {
+  /** The name of the log. */
+  public static final String LOG = "jobs";
+
+  /** Runs one node of a configuration file, or without a node id all of them. */
+  public static void main(String[] arguments) {
+    if (arguments.length < 1 || arguments.length > 2) {
+      System.err.println("usage: JobsService FILE [NODE]");
+      System.exit(2);
+    }
+    try {
+      Settings settings = Settings.read(Path.of(arguments[0]));
+      for (String id : arguments.length == 2 ? Set.of(arguments[1]) : settings.members().keySet()) {
+        JobsService service = start(settings, id);
+        Runtime.getRuntime().addShutdownHook(new Thread(service::close));
+        System.out.println("node " + id + " serves HTTP at port " + service.web().port());
+      }
+    } catch (IOException | RuntimeException e) {
+      System.err.println("cannot start from " + arguments[0] + ": " + e);
+      System.exit(1);
+    }
+  }
+
+  /** Starts a node whose log is trimmed up to the newest snapshot. */
+  public static JobsService start(Settings settings, String id) throws IOException {
+    URI http = settings.member(id).http();
+    RaftLogNode.Builder builder =
+        RaftLogNode.builder(id)
+            .cluster("jobs")
+            .transport(NettyTransport.builder().build())
+            .storage(RocksDbStorage.at(settings.data().resolve(id)))
+            .log(LOG, LogOptions.builder().retention(Retention.NEEDED).build());
+    settings.members().forEach((name, member) -> builder.member(name, member.raft()));
+    return on(
+        builder.start(), settings.options(), new InetSocketAddress(http.getHost(), http.getPort()));
+  }
+
+  static JobsService on(RaftLogNode node, StateOptions options, InetSocketAddress address)
+      throws IOException {
+    Replicated<JobsMachine> machine = node.replicated(LOG, JobsMachine::new, options);
+    try {
+      return new JobsService(
+          node, machine, new WebServer(address, new JobsHttp(node, machine).routes));
+    } catch (IOException e) {
+      node.close();
+      throw new IOException("cannot serve HTTP at " + address + ": " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public void close() {
+    node.close();
+    web.close();
+  }
+}

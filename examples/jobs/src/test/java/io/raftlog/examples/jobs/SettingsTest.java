@@ -1,0 +1,40 @@
+package io.raftlog.examples.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SettingsTest {
+  @Test
+  void shouldReadTheFilesOfTheExample() throws IOException {
+    assertThat(Settings.read(Path.of("local.properties")).member("n2").http()).hasPort(8082);
+    Settings compose = Settings.read(Path.of("compose.properties"));
+    assertThat(compose.members()).hasSize(3);
+    for (String id : compose.members().keySet()) {
+      assertThat(compose.member(id).raft()).startsWith(id + ":");
+      assertThat(Path.of("compose.yaml")).content().contains("command: [" + id + "]");
+    }
+    assertThatThrownBy(() -> compose.member("n4")).hasMessage("node n4 is not among [n1, n2, n3]");
+  }
+
+  @Test
+  void shouldNameABadSetting(@TempDir Path directory) {
+    Map.ofEntries(
+            Map.entry("", "no node"),
+            Map.entry("a.raft = a:1", "a.http must be host:port"),
+            Map.entry("a.raft = a:1\na.http = a:65536", "a.http must be host:port"),
+            Map.entry("date = x", "unknown settings: [date]"),
+            Map.entry("keySeconds = 0", "keySeconds must be"))
+        .forEach(
+            (text, fault) ->
+                assertThatThrownBy(
+                        () -> Settings.read(Files.writeString(directory.resolve("file"), text)))
+                    .hasMessageContaining(fault));
+  }
+}
