@@ -6,6 +6,7 @@ import io.raftlog.OffsetTrimmedException;
 import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
 import io.raftlog.internal.log.LogEntry;
+import io.raftlog.internal.port.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +113,7 @@ final class MachineFeed<S extends StateMachine> {
 
   private void begin(CompletableFuture<Restore.Restored<S>> done) {
     restoring = null;
-    Throwable thrown = MachineLog.failureOf(done);
+    Throwable thrown = Futures.failureOf(done);
     if (thrown != null) {
       stop(new Failure(Math.max(0, log.snapshotOffset()), thrown, false));
       return;
@@ -140,7 +141,7 @@ final class MachineFeed<S extends StateMachine> {
       return null;
     }
     reading = null;
-    Throwable thrown = MachineLog.failureOf(read);
+    Throwable thrown = Futures.failureOf(read);
     if (thrown instanceof OffsetTrimmedException) {
       log.info("is behind the log's beginning, and continues from the newest snapshot");
       restore();

@@ -7,6 +7,7 @@ import io.raftlog.internal.entry.ControlRun;
 import io.raftlog.internal.entry.SubscriptionId;
 import io.raftlog.internal.log.ControlOutcome;
 import io.raftlog.internal.port.Callbacks;
+import io.raftlog.internal.port.Futures;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.position.Subscribed;
 import io.raftlog.internal.replica.Replica;
@@ -97,7 +98,8 @@ public final class MachineLog {
     while (true) {
       checkOpen();
       CompletableFuture<T> made = call.get();
-      if (!(failureOf(made) instanceof BackpressureException) || ports.nowNanos() - deadline >= 0) {
+      if (!(Futures.failureOf(made) instanceof BackpressureException)
+          || ports.nowNanos() - deadline >= 0) {
         return made;
       }
       ports.sleep(heartbeatNanos() / 10);
@@ -107,7 +109,7 @@ public final class MachineLog {
   /** Waits for a result, or throws the failure. Background thread. */
   <T> T await(CompletableFuture<T> future) {
     ports.awaitDone(future);
-    if (failureOf(future) instanceof RuntimeException failure) {
+    if (Futures.failureOf(future) instanceof RuntimeException failure) {
       throw failure;
     }
     return future.join();
@@ -116,13 +118,6 @@ public final class MachineLog {
   /** Appends a control run, and waits for its outcome. Background thread. */
   ControlOutcome decide(ControlRun run) {
     return await(whenRoom(() -> replica.appends().append(run)));
-  }
-
-  /** The failure of a future; null if it has none so far. */
-  static @Nullable Throwable failureOf(CompletableFuture<?> future) {
-    return future.isCompletedExceptionally()
-        ? future.handle((value, thrown) -> thrown).join()
-        : null;
   }
 
   void close(RaftLogException cause) {

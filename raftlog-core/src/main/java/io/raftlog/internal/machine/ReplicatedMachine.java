@@ -156,7 +156,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   }
 
   private <T> void post(Queries.Query<S, T> query) {
-    mailbox.post(query.future(), () -> queries.add(query));
+    mailbox.post(query, () -> queries.add(query));
   }
 
   @Override
@@ -219,6 +219,14 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   /** Whether the machine is closed, and all calls have failed. Machine's thread. */
   public boolean hasEnded() {
     return hasEnded;
+  }
+
+  /**
+   * Ends overdue queries while the machine's thread is stuck. Called at intervals by one other
+   * thread.
+   */
+  public void watch() {
+    mailbox.watch();
   }
 
   /** Runs one round. Returns the longest pause before the next, in nanoseconds. Never throws. */

@@ -3,6 +3,7 @@ package io.raftlog.internal.machine;
 import io.raftlog.AppendResult;
 import io.raftlog.ProducerFencedException;
 import io.raftlog.internal.port.Completions;
+import io.raftlog.internal.port.Futures;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -100,7 +101,7 @@ final class Skips {
       completions.add(() -> call.future().complete(null));
       return true;
     }
-    Throwable failure = MachineLog.failureOf(call.job());
+    Throwable failure = Futures.failureOf(call.job());
     if (failure != null) {
       completions.add(() -> call.future().completeExceptionally(failure));
     }

@@ -2,6 +2,7 @@ package io.raftlog.internal.machine;
 
 import io.raftlog.ProducerFencedException;
 import io.raftlog.internal.port.Completions;
+import io.raftlog.internal.port.Futures;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,7 +96,7 @@ final class SnapshotWriter {
   }
 
   private void finish(Job done, long nowNanos) {
-    Throwable failure = MachineLog.failureOf(done.result());
+    Throwable failure = Futures.failureOf(done.result());
     if (failure == null) {
       done.calls().forEach(call -> completions.complete(call, done.result().join()));
       return;

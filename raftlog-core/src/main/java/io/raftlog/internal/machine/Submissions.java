@@ -12,6 +12,7 @@ import io.raftlog.UnknownProducerException;
 import io.raftlog.internal.entry.ProducerId;
 import io.raftlog.internal.entry.RecordBodies;
 import io.raftlog.internal.port.Completions;
+import io.raftlog.internal.port.Futures;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,7 +107,7 @@ final class Submissions {
     } else {
       submission.append =
           log.replica.appends().append(producer, 0, nextSequence, submission.command);
-      if (MachineLog.failureOf(submission.append) instanceof BackpressureException full) {
+      if (Futures.failureOf(submission.append) instanceof BackpressureException full) {
         return full;
       }
       submission.sequence = nextSequence++;
@@ -180,7 +181,7 @@ final class Submissions {
       } else if (append == null || !append.isDone()) {
         break;
       } else if (append.isCompletedExceptionally()) {
-        Throwable cause = MachineLog.failureOf(append);
+        Throwable cause = Futures.failureOf(append);
         boolean isForgotten =
             cause instanceof UnknownProducerException || cause instanceof SequenceGapException;
         restart(isForgotten ? null : cause);

@@ -32,10 +32,11 @@ final class LocalLog {
 
   /** Starts the log's state machine. */
   <S extends StateMachine> Replicated<S> replicated(
-      Supplier<S> factory, StateOptions stateOptions, Callbacks callbacks) {
+      Supplier<S> factory, StateOptions stateOptions, Callbacks callbacks, NodeTimer timer) {
     NodeId node = replica.config().core().self();
     MachineThreads threads =
-        new MachineThreads("raftlog-" + node + "-state-" + api.id(), () -> machine.set(null));
+        new MachineThreads(
+            "raftlog-" + node + "-state-" + api.id(), timer, () -> machine.set(null));
     if (!machine.compareAndSet(null, threads)) {
       throw new IllegalStateException(
           "log \""

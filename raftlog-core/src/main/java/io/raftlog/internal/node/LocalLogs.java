@@ -158,7 +158,7 @@ final class LocalLogs implements LogHost {
   @Override
   public <S extends StateMachine> Replicated<S> replicated(
       String logId, Supplier<S> factory, StateOptions options) {
-    return require(logId).replicated(factory, options, callbacks);
+    return require(logId).replicated(factory, options, callbacks, timer);
   }
 
   Collection<LocalLog> all() {

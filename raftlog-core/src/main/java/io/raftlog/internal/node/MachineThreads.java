@@ -6,6 +6,7 @@ import io.raftlog.StateMachine;
 import io.raftlog.internal.loop.NonBlockingThread;
 import io.raftlog.internal.machine.MachinePorts;
 import io.raftlog.internal.machine.ReplicatedMachine;
+import io.raftlog.internal.port.Callbacks;
 import java.security.SecureRandom;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class MachineThreads implements MachinePorts {
   private static final long CLOSE_MILLIS = 5_000;
 
+  /** While the machine is stuck, a query ends up to two such intervals after its deadline. */
+  private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
   private final Thread thread;
   private final ThreadPoolExecutor background;
   private final Runnable onEnd;
@@ -29,8 +33,8 @@ final class MachineThreads implements MachinePorts {
 
   private volatile @Nullable ReplicatedMachine<?> machine;
 
-  MachineThreads(String name, Runnable onEnd) {
-    this.thread = new NonBlockingThread(this::run, name);
+  MachineThreads(String name, NodeTimer timer, Runnable onEnd) {
+    this.thread = new NonBlockingThread(() -> run(timer), name);
     this.background = NodeThreads.snapshots(name);
     this.onEnd = onEnd;
   }
@@ -41,8 +45,9 @@ final class MachineThreads implements MachinePorts {
     return created;
   }
 
-  private void run() {
+  private void run(NodeTimer timer) {
     ReplicatedMachine<?> running = Objects.requireNonNull(machine);
+    Runnable endWatch = timer.repeat(() -> Callbacks.run(running::watch), WATCH_NANOS);
     while (!running.hasEnded()) {
       isWoken.set(false);
       long pauseNanos = running.doWork();
@@ -51,6 +56,7 @@ final class MachineThreads implements MachinePorts {
         LockSupport.parkNanos(this, pauseNanos);
       }
     }
+    endWatch.run();
     background.shutdown();
     onEnd.run();
   }

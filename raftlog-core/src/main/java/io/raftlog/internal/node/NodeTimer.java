@@ -2,6 +2,7 @@ package io.raftlog.internal.node;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.loop.NonBlockingThread;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -39,10 +40,16 @@ final class NodeTimer {
    * Runs a task again and again until {@link #shutdown}.
    *
    * @param task never blocks, never throws
+   * @return ends the repetition earlier
    */
-  void repeat(Runnable task, long intervalNanos) {
-    var unused =
-        thread.scheduleWithFixedDelay(task, intervalNanos, intervalNanos, TimeUnit.NANOSECONDS);
+  Runnable repeat(Runnable task, long intervalNanos) {
+    try {
+      Future<?> repeated =
+          thread.scheduleWithFixedDelay(task, intervalNanos, intervalNanos, TimeUnit.NANOSECONDS);
+      return () -> repeated.cancel(false);
+    } catch (RejectedExecutionException e) {
+      return () -> {}; // shut down already
+    }
   }
 
   /** Ends the thread when the delayed tasks that it has have run. */

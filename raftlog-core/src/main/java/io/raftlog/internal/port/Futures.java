@@ -36,8 +36,15 @@ public final class Futures {
 
   /** Whether a call was refused at once because too much is in flight. */
   public static boolean isRefused(CompletableFuture<?> called) {
-    return called.isCompletedExceptionally()
-        && cause(called.handle((value, thrown) -> thrown).join()) instanceof BackpressureException;
+    Throwable failure = failureOf(called);
+    return failure != null && cause(failure) instanceof BackpressureException;
+  }
+
+  /** The failure of a future; null if it has none so far. */
+  public static @Nullable Throwable failureOf(CompletableFuture<?> future) {
+    return future.isCompletedExceptionally()
+        ? future.handle((value, thrown) -> thrown).join()
+        : null;
   }
 
   /** The failure without the exception that a stage has wrapped around it. */

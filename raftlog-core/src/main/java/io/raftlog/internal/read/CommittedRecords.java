@@ -188,10 +188,18 @@ final class CommittedRecords {
         () -> {
           ReadResult found = result(offset, List.of(), view);
           do {
+            checkOpen();
             found = collect(loaded(found.nextOffset()), found.nextOffset(), maxRecords, view);
-          } while (needsStorage(found) && closed == null);
+          } while (needsStorage(found));
           return found;
         });
+  }
+
+  private void checkOpen() {
+    RaftLogException cause = closed;
+    if (cause != null) {
+      throw cause;
+    }
   }
 
   private LogEntry loaded(long offset) {
@@ -302,10 +310,7 @@ final class CommittedRecords {
     CompletableFuture<T> future = waiting.future;
     Runnable outcome;
     try {
-      RaftLogException over = closed;
-      if (over != null) {
-        throw over; // after close() no read begins
-      }
+      checkOpen(); // after close() no read begins
       T found = read.get();
       outcome = () -> future.complete(found);
       storageReads.remove(waiting);
