@@ -24,6 +24,7 @@
     <given.rounds/>
     <given.kills/>
     <given.nodes/>
+    <given.jobs/>
     <given.out/>
 
     <!-- For the JVM of the program. Since JDK 22 the default console would claim to be a terminal always. -->
@@ -296,7 +297,7 @@
                   <executable>${java.home}/bin/java</executable>
                   <workingDirectory>${user.dir}</workingDirectory>
                   <inheritIo>true</inheritIo>
-                  <commandlineArgs>${program.jvm.flags} -Djava.awt.headless=true -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${given.kills} ${given.nodes} ${given.out} -classpath %classpath io.raftlog.trials.jobs.JobsTrial</commandlineArgs>
+                  <commandlineArgs>${program.jvm.flags} -Djava.awt.headless=true -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${given.kills} ${given.nodes} ${given.jobs} ${given.out} -classpath %classpath io.raftlog.trials.jobs.JobsTrial</commandlineArgs>
                 </configuration>
               </execution>
             </executions>
@@ -362,6 +363,18 @@
       </activation>
       <properties>
         <given.nodes>"-Dnodes=${nodes}"</given.nodes>
+      </properties>
+    </profile>
+
+    <profile>
+      <id>given-jobs</id>
+      <activation>
+        <property>
+          <name>jobs</name>
+        </property>
+      </activation>
+      <properties>
+        <given.jobs>"-Djobs=${jobs}"</given.jobs>
       </properties>
     </profile>
 

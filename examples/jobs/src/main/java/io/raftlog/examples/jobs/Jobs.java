@@ -20,15 +20,22 @@ final class Jobs {
 
   final JobTable table = new JobTable();
 
+  private final long maxUnfinishedBytes;
+  private final long maxDoneBytes;
   private long lastId;
 
   /** Lease numbers only grow, so another system can use them as fencing tokens. */
   private long lastLease;
 
+  Jobs(long maxUnfinishedBytes, long maxDoneBytes) {
+    this.maxUnfinishedBytes = maxUnfinishedBytes;
+    this.maxDoneBytes = maxDoneBytes;
+  }
+
   Job submit(String queue, String payload, Job.Policy policy, long delayMillis, long nowMillis) {
     Job job = Job.submitted(lastId + 1, queue, payload, policy, nowMillis).delayedBy(delayMillis);
     Refusal.unless(
-        table.unfinishedBytes() + job.weightBytes() <= MAX_UNFINISHED_BYTES,
+        table.unfinishedBytes() + job.weightBytes() <= maxUnfinishedBytes,
         429,
         "the queues are full; complete or delete jobs, and submit with a new key");
     lastId = job.id();
@@ -53,7 +60,7 @@ final class Jobs {
       return job;
     }
     Job done = table.put(held(id, lease).completed(result, nowMillis));
-    table.trimDone(MAX_DONE_BYTES);
+    table.trimDone(maxDoneBytes);
     return done;
   }
 

@@ -12,7 +12,7 @@ import java.io.OutputStream;
 
 /** All the code between the domain and the log. Owned by raftlog's thread for this machine. */
 final class JobsMachine implements StateMachine {
-  final Jobs jobs = new Jobs();
+  final Jobs jobs = new Jobs(Jobs.MAX_UNFINISHED_BYTES, Jobs.MAX_DONE_BYTES);
 
   @Override
   public byte[] apply(LogRecord record) {

@@ -14,9 +14,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class JobsTest {
+  private static final long ROOM_BYTES = 300_000;
   private static final Job.Policy THREE_ATTEMPTS = new Job.Policy(0, 3, 100);
 
-  private final Jobs jobs = new Jobs();
+  private final Jobs jobs = new Jobs(ROOM_BYTES, ROOM_BYTES);
 
   @Test
   void shouldLeaseByPriorityAndThenByAgeWithinOneQueue() {
@@ -93,8 +94,8 @@ class JobsTest {
 
   @Test
   void shouldRefuseJobsWhileFullButServeWorkers() {
-    String payload = "x".repeat(Job.MAX_PAYLOAD_BYTES);
-    long fitting = Jobs.MAX_UNFINISHED_BYTES / submit(payload).weightBytes();
+    String payload = "x".repeat(1000);
+    long fitting = ROOM_BYTES / submit(payload).weightBytes();
     for (long i = 1; i < fitting; i++) {
       submit(payload);
     }
@@ -111,7 +112,7 @@ class JobsTest {
   void shouldForgetTheOldestCompletedJobs() {
     String result = "x".repeat(Job.MAX_NOTE_BYTES);
     long bytes = 0;
-    while (bytes <= Jobs.MAX_DONE_BYTES) {
+    while (bytes <= ROOM_BYTES) {
       bytes += jobs.complete(submit("").id(), lease(10).lease(), result, 0).weightBytes();
     }
 

@@ -21,11 +21,12 @@ import org.knowm.xchart.style.markers.SeriesMarkers;
 
 /** Writes the evaluation as a page of Markdown, with its plots beside it. */
 final class EvaluationPage {
+  @SuppressWarnings("InlineFormatString") // a whole page
   private static final String PAGE =
       """
       # Evaluation of the job queue
 
-      `mvn -q -Pjobs -Dout=examples/jobs/evaluation` writes this page and its plots.
+      `mvn -q -Pjobs -Dout=examples/jobs/evaluation` writes this page and its plots; `-Djobs=N` sets the size of the long rows.
 
       %s
 
@@ -44,6 +45,7 @@ final class EvaluationPage {
       - A job is lost if the queue lacks the result that its worker was told is stored. It is doubled if it is stored twice, completed twice, or leased twice for one attempt.
         It is out of order if it is leased before an older job of at least its priority. Any such job fails the command.
       """;
+
   private static final String HEADER =
       """
       |  jobs | payload | killed   | jobs/s | p50 ms | p99 ms | pause ms | lost | doubled | out of order | leader changes |

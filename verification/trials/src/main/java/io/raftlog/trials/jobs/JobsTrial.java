@@ -22,12 +22,13 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 public final class JobsTrial {
   private static final int FEW = 200;
-  private static final int MANY = 3000;
   private static final int SMALL_BYTES = 100;
   private static final int LARGE_BYTES = 16 << 10;
 
   /** The queue must still know the completed jobs of all rounds at the end. */
   private static final int MAX_KILLS = 500;
+
+  private static final int MAX_JOBS = 20_000;
 
   private final Console console;
   private final ServiceCluster cluster;
@@ -44,16 +45,20 @@ public final class JobsTrial {
     client = new ServiceClient(cluster.nodes());
   }
 
-  /** Takes the system properties {@code nodes}, and {@code kills} or {@code out}. */
+  /**
+   * Takes the system properties {@code nodes}, and {@code kills} or {@code jobs} and {@code out}.
+   */
   public static void main(String[] arguments) {
     try {
       String given = System.getProperty("kills");
       int kills = given == null ? 0 : Options.number("kills", given, MAX_KILLS);
+      int many = Options.number("jobs", System.getProperty("jobs", "1500"), MAX_JOBS);
+      TrialException.unless(many > FEW, "jobs must be over " + FEW);
       Path out = Path.of(System.getProperty("out", "target/jobs-evaluation"));
       JobsTrial trial =
           new JobsTrial(
               Console.standard(), Options.number("nodes", System.getProperty("nodes", "3"), 7));
-      boolean verified = kills > 0 ? trial.killRounds(kills) : trial.evaluate(out);
+      boolean verified = kills > 0 ? trial.killRounds(kills) : trial.evaluate(many, out);
       System.exit(verified ? 0 : 1);
     } catch (TrialException e) {
       System.err.println(e.getMessage());
@@ -75,14 +80,14 @@ public final class JobsTrial {
         });
   }
 
-  private boolean evaluate(Path out) {
+  private boolean evaluate(int many, Path out) {
     String conditions = EvaluationPage.conditions(cluster.addresses().size());
     return cluster.verify(
         () -> {
           Files.createDirectories(out);
           open("");
           runRough(Kill.LEADER);
-          EvaluationPage page = new EvaluationPage(measure());
+          EvaluationPage page = new EvaluationPage(measure(many));
           checkAll();
           console.print("\n" + conditions + "\n\n" + page.table());
           console.say("the page is %s", page.write(out, conditions).toUri());
@@ -112,22 +117,23 @@ public final class JobsTrial {
         loads.size(), completed, loads.get(loads.size() - 1).abandonedLeases(), FEW - completed);
   }
 
-  private List<Result> measure() throws InterruptedException {
+  private List<Result> measure(int many) throws InterruptedException {
     List<Result> results = new ArrayList<>();
-    run(new Scenario(MANY, SMALL_BYTES, Kill.NONE, false)); // warms up the load's JVM too
+    run(new Scenario(many / 2, SMALL_BYTES, Kill.NONE, false)); // warms up the load's JVM too
     for (Kill kill : List.of(Kill.NONE, Kill.LEADER)) {
-      for (int jobs : List.of(FEW, MANY)) {
+      for (int jobs : List.of(FEW, many)) {
         for (int bytes : List.of(SMALL_BYTES, LARGE_BYTES)) {
           results.add(measure(new Scenario(jobs, bytes, kill, false)));
         }
       }
     }
-    results.add(measure(new Scenario(MANY, SMALL_BYTES, Kill.FOLLOWER, false)));
+    results.add(measure(new Scenario(many, SMALL_BYTES, Kill.FOLLOWER, false)));
     return results;
   }
 
   private Result measure(Scenario scenario) throws InterruptedException {
-    run(new Scenario(FEW, scenario.payloadBytes(), Kill.NONE, false)); // warms up a restarted node
+    // Warms up a restarted node.
+    run(new Scenario(FEW / 2, scenario.payloadBytes(), Kill.NONE, false));
     Result result = run(scenario);
     console.say(
         "%s, %s killed: %.0f jobs/s",

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The clients and workers of one scenario, on threads of their own. Thread-safe. */
 final class Load implements AutoCloseable {
-  static final int CLIENTS = 8;
+  static final int CLIENTS = 16;
   static final int WORKERS = 16;
 
   /** Most jobs between submission and completion. Without it, latency would measure the backlog. */
