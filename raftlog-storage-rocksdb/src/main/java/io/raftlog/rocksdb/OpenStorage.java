@@ -226,8 +226,7 @@ final class OpenStorage {
     return mark;
   }
 
-  private static void check(Database database, Path rocks, UUID incarnation)
-      throws RocksDBException {
+  static void check(Database database, Path rocks, UUID incarnation) throws RocksDBException {
     byte[] version = database.metadata(Layout.metadataKey(Layout.NODE, Layout.KIND_VERSION));
     if (version != null
         && Layout.u32(version) != Layout.VERSION

@@ -155,7 +155,7 @@ final class StorageDirectory {
     }
   }
 
-  private DirectoryIdentity readIdentity() throws IOException {
+  DirectoryIdentity readIdentity() throws IOException {
     if (Files.size(identity()) > DirectoryIdentity.MAX_BYTES) {
       throw Corruption.of(identity(), "it is too long");
     }

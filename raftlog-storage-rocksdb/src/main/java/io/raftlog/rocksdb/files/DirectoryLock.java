@@ -2,6 +2,7 @@ package io.raftlog.rocksdb.files;
 
 import io.raftlog.NodeStartException;
 import io.raftlog.NodeStartException.Reason;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -12,7 +13,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,10 +77,10 @@ public final class DirectoryLock implements AutoCloseable {
   public static DirectoryLock acquire(Path directory) throws IOException {
     FileChannel inProcess = open(directory.resolve(IN_PROCESS_FILE));
     try {
-      lock(inProcess, directory);
+      lock(inProcess, directory, false);
       FileChannel acrossProcesses = open(directory.resolve(FILE));
       try {
-        lock(acrossProcesses, directory);
+        lock(acrossProcesses, directory, false);
         writePid(acrossProcesses);
         return new DirectoryLock(directory, inProcess, acrossProcesses);
       } catch (IOException | RuntimeException e) {
@@ -90,14 +93,30 @@ public final class DirectoryLock implements AutoCloseable {
     }
   }
 
+  /**
+   * Keeps storages out without writing anything. A copy that lacks the lock files is not locked.
+   *
+   * @param opened gets the channels, which the caller closes in reverse order, also after a failure
+   * @throws NodeStartException when a storage has the lock
+   */
+  public static void share(Path directory, Consumer<Closeable> opened) throws IOException {
+    for (Path file : List.of(directory.resolve(IN_PROCESS_FILE), directory.resolve(FILE))) {
+      if (DurableFiles.exists(file)) {
+        FileChannel channel = FileChannel.open(file);
+        opened.accept(channel);
+        lock(channel, directory, true);
+      }
+    }
+  }
+
   private static FileChannel open(Path file) throws IOException {
     return FileChannel.open(
         file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
   }
 
-  private static void lock(FileChannel channel, Path directory) throws IOException {
+  private static void lock(FileChannel channel, Path directory, boolean shared) throws IOException {
     try {
-      if (channel.tryLock() == null) {
+      if (channel.tryLock(0, Long.MAX_VALUE, shared) == null) {
         throw locked(directory, "in use by another process" + holder(directory));
       }
     } catch (OverlappingFileLockException e) {

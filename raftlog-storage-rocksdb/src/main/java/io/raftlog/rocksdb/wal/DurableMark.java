@@ -75,9 +75,14 @@ public final class DurableMark implements AutoCloseable {
    * @return the mark, or null when it is missing or neither slot is intact
    */
   public static @Nullable DurableMark open(Path path) throws IOException {
+    return open(path, StandardOpenOption.WRITE);
+  }
+
+  private static @Nullable DurableMark open(Path path, StandardOpenOption access)
+      throws IOException {
     FileChannel file;
     try {
-      file = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
+      file = FileChannel.open(path, StandardOpenOption.READ, access);
     } catch (NoSuchFileException e) {
       return null;
     }
@@ -94,6 +99,11 @@ public final class DurableMark implements AutoCloseable {
     }
     file.close();
     return null;
+  }
+
+  /** Opens the mark only to read its {@link #record}; null when it is missing or damaged. */
+  public static @Nullable DurableMark openReadOnly(Path path) throws IOException {
+    return open(path, StandardOpenOption.READ);
   }
 
   private void load(long position) throws IOException {

@@ -101,7 +101,10 @@ public final class WalFile implements AutoCloseable {
    * @throws NodeStartException when its header is damaged
    */
   public static WalFile open(Path path) throws IOException {
-    FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    return open(path, FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE));
+  }
+
+  private static WalFile open(Path path, FileChannel channel) throws IOException {
     try {
       ByteBuffer bytes = ByteBuffer.allocate(WalHeader.BYTES);
       read(channel, bytes, 0);
@@ -114,6 +117,10 @@ public final class WalFile implements AutoCloseable {
       channel.close();
       throw e;
     }
+  }
+
+  static WalFile openReadOnly(Path path) throws IOException {
+    return open(path, FileChannel.open(path));
   }
 
   Path path() {

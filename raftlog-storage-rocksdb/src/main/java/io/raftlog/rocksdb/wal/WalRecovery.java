@@ -112,7 +112,37 @@ public final class WalRecovery {
   }
 
   private WriteAheadLog run(long fileBytes, long applied) throws IOException, RocksDBException {
-    openFiles(applied);
+    openFiles(applied, true);
+    WalFile last = checkFiles(applied);
+    // The last record may be in memory only. It must be durable before tables or anything else rely
+    // on it.
+    last.rewrite(lastPosition, position);
+    replay(next - 1, applied);
+    WalFile.closeAll(files.subList(0, files.size() - 1));
+    return new WriteAheadLog(directory.held(), fileBytes, last, position, next - 1);
+  }
+
+  /** Checks and replays the log as a start does, but writes to none of its files. */
+  public static void inspect(
+      String node,
+      WalDirectory directory,
+      UUID incarnation,
+      long applied,
+      long durable,
+      Replay replay)
+      throws IOException, RocksDBException {
+    WalRecovery recovery = new WalRecovery(node, directory, incarnation, durable, replay);
+    try {
+      recovery.openFiles(applied, false);
+      recovery.checkFiles(applied);
+      recovery.replay(recovery.next - 1, applied);
+    } finally {
+      WalFile.closeAll(recovery.files);
+    }
+  }
+
+  /** Finds the end of the intact records, and returns the last file. */
+  private WalFile checkFiles(long applied) throws IOException {
     next = files.get(0).header().firstRecord();
     for (int i = 0; i < files.size(); i++) {
       checkContinues(i);
@@ -120,12 +150,7 @@ public final class WalRecovery {
     }
     WalFile last = files.get(files.size() - 1);
     checkEnd(last, Math.max(applied, durable));
-    // The last record may be in memory only. It must be durable before tables or anything else rely
-    // on it.
-    last.rewrite(lastPosition, position);
-    replay(next - 1, applied);
-    WalFile.closeAll(files.subList(0, files.size() - 1));
-    return new WriteAheadLog(directory.held(), fileBytes, last, position, next - 1);
+    return last;
   }
 
   /**
@@ -142,7 +167,7 @@ public final class WalRecovery {
       throws IOException, RocksDBException {
     WalRecovery recovery = new WalRecovery("", directory, incarnation, last, replay);
     try {
-      recovery.openFiles(applied);
+      recovery.openFiles(applied, true);
       recovery.replay(last, applied);
     } finally {
       WalFile.closeAll(recovery.files);
@@ -153,10 +178,10 @@ public final class WalRecovery {
    * Opens the last file that begins with the first needed record or an earlier one, and all later
    * files.
    */
-  private void openFiles(long applied) throws IOException {
+  private void openFiles(long applied, boolean writable) throws IOException {
     List<Path> paths = directory.files();
     for (int i = paths.size() - 1; i >= 0; i--) {
-      WalFile file = WalFile.open(paths.get(i));
+      WalFile file = writable ? WalFile.open(paths.get(i)) : WalFile.openReadOnly(paths.get(i));
       files.add(0, file);
       if (!file.header().incarnation().equals(incarnation)) {
         throw Corruption.of(file.path(), "it belongs to another data directory");
