@@ -106,7 +106,8 @@ public record LogBackup(
 
   /**
    * Stores a file's log durably for one member of a new cluster, whose name, node ids and size may
-   * differ from the old ones. Import the same file for every member, then start them all. All
+   * differ from the old ones. Import the same file for every member, then start them all with the
+   * log named in their builders, even if {@link RaftLogNode#createLog(String)} once made it. All
    * records of the file are committed in the new cluster. An interrupted import can be repeated;
    * until then the node refuses to start with this log.
    *

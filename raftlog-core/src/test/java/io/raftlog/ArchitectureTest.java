@@ -120,7 +120,7 @@ class ArchitectureTest {
               Set.of(API, SPI, ENTRY, MESSAGE, POSITION, CORE_STATE, CORE, PORT, LOG, APPEND)),
           Map.entry(
               MACHINE, Set.of(API, ENTRY, POSITION, CORE_STATE, PORT, LOG, APPEND, READ, REPLICA)),
-          Map.entry(BACKUP, Set.of(API, SPI, ENTRY, PORT, LOG, TRIM)),
+          Map.entry(BACKUP, Set.of(API, SPI, ENTRY, PORT, LOG, TRIM, CATALOG)),
           Map.entry(OBSERVE, Set.of(API, SPI, PORT, LOG, APPEND, READ, REPLICA)),
           Map.entry(LOOP, Set.of(API, SPI, ENTRY, MESSAGE, WIRE, PORT, REPLICA, SCHEDULE)),
           Map.entry(

@@ -1,6 +1,7 @@
 package io.raftlog.internal.backup;
 
 import io.raftlog.LogBackup;
+import io.raftlog.internal.catalog.StoredCatalog;
 import io.raftlog.internal.entry.MalformedEntryException;
 import io.raftlog.internal.log.ImportState;
 import io.raftlog.internal.log.LogEntry;
@@ -75,7 +76,20 @@ public final class LogExport {
   public static LogBackup ofStopped(NodeStorage storage, String logId, Path file)
       throws IOException {
     try {
-      LogStorage log = new ShiftedStorage(storage.openLog(logId, new WriteWaiter("export again")));
+      return ofStored(
+          storage.openLog(StoredCatalog.storageId(storage, logId), new WriteWaiter("export again")),
+          logId,
+          BackupTarget.of(file));
+    } catch (StorageException e) {
+      throw unreadable(logId, e);
+    }
+  }
+
+  /** Exports a log on which no replica runs. Writes nothing to its storage. */
+  public static LogBackup ofStored(LogStorage storage, String logId, BackupTarget file)
+      throws IOException {
+    try {
+      LogStorage log = new ShiftedStorage(storage);
       StoredState stored = log.storedState();
       ImportState.checkComplete(logId, stored);
       if (stored.lastIndex() == 0) {
@@ -86,9 +100,9 @@ public final class LogExport {
           Objects.requireNonNullElse(stored.checkpoint(), ByteBuffer.allocate(0));
       BackupHeader header =
           new BackupHeader(logId, ImportState.commitIndex(stored), stored.lastIndex(), checkpoint);
-      return write(header, index -> LogEntry.read(log, index, READ_BYTES), BackupTarget.of(file));
+      return write(header, index -> LogEntry.read(log, index, READ_BYTES), file);
     } catch (StorageException | MalformedEntryException e) {
-      throw failure(logId, e.getMessage() + "; use another node's storage", e);
+      throw unreadable(logId, e);
     }
   }
 
@@ -116,5 +130,9 @@ public final class LogExport {
 
   private static IOException failure(String logId, String problem, @Nullable Throwable cause) {
     return new IOException("log " + logId + " was not exported: " + problem, cause);
+  }
+
+  private static IOException unreadable(String logId, RuntimeException e) {
+    return failure(logId, e.getMessage() + "; use another node's storage", e);
   }
 }

@@ -1,6 +1,7 @@
 package io.raftlog.internal.backup;
 
 import io.raftlog.LogBackup;
+import io.raftlog.internal.catalog.StoredCatalog;
 import io.raftlog.internal.entry.EntryHeader;
 import io.raftlog.internal.entry.EntryKind;
 import io.raftlog.internal.entry.EntryLayout;
@@ -42,7 +43,12 @@ public final class LogImport {
   private LogImport(NodeStorage node, BackupReader reader) {
     this.reader = reader;
     this.scan = reader.scan;
-    this.storage = node.openLog(scan.header.logId(), waiter);
+    String logId = scan.header.logId();
+    if (!StoredCatalog.storageId(node, logId).equals(logId)) {
+      throw new IllegalStateException(
+          "the storage already has the created log " + logId + "; import into an empty directory");
+    }
+    this.storage = node.openLog(logId, waiter);
   }
 
   /** See {@link LogBackup#verify}. */

@@ -59,6 +59,15 @@ public final class StoredCatalog {
     }
   }
 
+  /** The name under which an open storage without a node has a log. Call once for a storage. */
+  public static String storageId(NodeStorage storage, String logId) {
+    return new StoredCatalog(storage)
+        .read()
+        .flatMap(copy -> copy.state().log(logId))
+        .map(CreatedLog::storageId)
+        .orElse(logId);
+  }
+
   private LogStorage open() {
     if (log == null) {
       log = storage.openLog(STORAGE_ID, waiter);
@@ -67,7 +76,8 @@ public final class StoredCatalog {
     return log;
   }
 
-  private static Copy decode(ByteBuffer stored) {
+  /** Decodes the checkpoint of {@link #STORAGE_ID}. */
+  public static Copy decode(ByteBuffer stored) {
     return Fields.decode(
         stored,
         in -> {

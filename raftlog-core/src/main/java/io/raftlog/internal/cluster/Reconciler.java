@@ -24,6 +24,7 @@ final class Reconciler {
 
   private final ClusterContext node;
   private final StoredCatalog stored;
+  private final Set<String> storedAtStart;
   private final FirstElections elections;
   private volatile LocalState applied;
 
@@ -31,6 +32,7 @@ final class Reconciler {
   Reconciler(ClusterContext node, NodeStorage storage, FirstElections elections) {
     this.node = node;
     this.elections = elections;
+    this.storedAtStart = storage.logIds().orElse(Set.of());
     this.stored = new StoredCatalog(storage);
     StoredCatalog.Copy copy =
         stored
@@ -94,6 +96,12 @@ final class Reconciler {
           NodeStartException.Reason.OTHER,
           "log \"" + log.name() + "\" was made by createLog; take it out of this node's builder",
           null);
+    }
+    if (storedAtStart.contains(log.name())) {
+      LOG.warn(
+          "node={} log={} was made by createLog, and hides an imported or formerly configured log of that name. To use that one, delete the created log and name it in the builder",
+          node.id(),
+          log.name());
     }
     UUID formation = log.formation(state.roster().origin());
     node.logs()
