@@ -25,6 +25,7 @@
     <module>raftlog-transport-netty</module>
     <module>raftlog-storage-rocksdb</module>
     <module>raftlog-junit</module>
+    <module>raftlog-cli</module>
     <module>verification/lint</module>
     <module>verification/testkit</module>
     <module>verification/packaging</module>
@@ -79,6 +80,7 @@
     <!-- That of Spring Boot 3.5. Not in dependencyManagement, where it would replace that of Spring Boot 4. -->
     <micrometer.version>1.15.12</micrometer.version>
     <netty.version>4.2.18.Final</netty.version>
+    <picocli.version>4.7.7</picocli.version>
     <protobuf.version>4.36.2</protobuf.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -115,6 +117,11 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>io.raftlog</groupId>
+        <artifactId>raftlog-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.raftlog</groupId>
         <artifactId>raftlog-testkit</artifactId>
@@ -177,6 +184,11 @@
         <version>${netty.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>info.picocli</groupId>
+        <artifactId>picocli</artifactId>
+        <version>${picocli.version}</version>
       </dependency>
       <dependency>
         <groupId>org.rocksdb</groupId>

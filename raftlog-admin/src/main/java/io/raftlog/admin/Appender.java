@@ -57,8 +57,7 @@ final class Appender {
             Problem.Kind.UNAVAILABLE, "another append without a producer is still waiting");
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the request was ended");
+      throw Request.interrupted();
     }
   }
 

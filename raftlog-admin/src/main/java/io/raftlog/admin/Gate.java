@@ -73,7 +73,6 @@ final class Gate implements HttpHandler {
           exchange.getRemoteAddress());
     }
     exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer");
-    exchange.getResponseHeaders().set("Connection", "close");
     throw new ProblemException(Problem.Kind.UNAUTHORIZED, "the token is wrong or missing");
   }
 

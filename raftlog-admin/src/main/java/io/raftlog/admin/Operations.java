@@ -2,12 +2,15 @@ package io.raftlog.admin;
 
 import io.raftlog.Consistency;
 import io.raftlog.LogBackup;
+import io.raftlog.LogOptions;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
+import io.raftlog.Retention;
 import io.raftlog.admin.internal.Appends;
+import io.raftlog.admin.internal.MembersView;
 import io.raftlog.admin.internal.NodeView;
 import io.raftlog.admin.internal.Problem;
 import io.raftlog.admin.internal.ProblemException;
@@ -18,15 +21,21 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Maps requests to calls of the node's public API. Thread-safe. */
 final class Operations {
+  private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+
   private final RaftLogNode node;
   private final Appender appender;
+  private final MemberChanges changes;
 
   Operations(RaftLogNode node) {
     this.node = node;
     this.appender = new Appender(node.id());
+    this.changes = new MemberChanges(node.members());
   }
 
   void run(Request request) throws IOException {
@@ -36,6 +45,13 @@ final class Operations {
       case "POST /v1/records" -> append(request);
       case "POST /v1/transfer" -> request.answer(transfer(request));
       case "GET /v1/export" -> export(request);
+      case "POST /v1/logs/create" -> request.answer(create(request));
+      case "POST /v1/logs/delete" -> request.answer(delete(request));
+      case "GET /v1/members" ->
+          request.answer(MembersView.of(request.await(node.members().status())));
+      case "POST /v1/members" -> request.answer(changes.start(request));
+      case "GET /v1/members/change" ->
+          request.answer(changes.poll(request.required("ticket"), request));
       default ->
           throw new ProblemException(
               Problem.Kind.NOT_FOUND, "no such operation: " + request.route());
@@ -64,8 +80,13 @@ final class Operations {
         request.optional("log").isPresent()
             ? Stream.of(log(request))
             : node.logs().stream().flatMap(name -> find(name).stream());
+    boolean ready = node.isReady();
     return new NodeView(
-        node.id().value(), node.isAlive(), node.isReady(), logs.map(NodeView.Log::of).toList());
+        node.id().value(),
+        node.isAlive(),
+        ready,
+        node.members().isRemoved(),
+        logs.map(log -> NodeView.Log.of(log, ready)).toList());
   }
 
   private RecordView.Page read(Request request) throws IOException {
@@ -135,9 +156,34 @@ final class Operations {
       LogBackup.exportTo(node, log.id(), request.stream());
     } catch (IOException e) {
       if (request.isAnswered()) {
+        LOG.warn("node={} log={} admin export ended early: {}", node.id(), log.id(), e.toString());
         throw e;
       }
       throw new ProblemException(Problem.Kind.UNAVAILABLE, String.valueOf(e.getMessage()));
     }
+  }
+
+  private NodeView.LogChange create(Request request) throws IOException {
+    String name = request.required("log");
+    Optional<Long> millis = request.number("keepMillis", 1, Long.MAX_VALUE);
+    Optional<Long> bytes = request.number("keepBytes", 1, Long.MAX_VALUE);
+    LogOptions.Builder options = LogOptions.builder();
+    if (millis.isPresent() || bytes.isPresent()) {
+      options.retention(
+          new Retention(
+              Duration.ofMillis(millis.orElse(0L)),
+              bytes.orElse(0L),
+              Retention.DEFAULT_HELD_BYTES));
+    }
+    boolean existed = find(name).isPresent();
+    request.awaitChange(node.createLog(name, options.build()));
+    return new NodeView.LogChange(name, existed);
+  }
+
+  private NodeView.LogChange delete(Request request) throws IOException {
+    String name = request.required("log");
+    boolean existed = find(name).isPresent();
+    request.awaitChange(node.deleteLog(name));
+    return new NodeView.LogChange(name, existed);
   }
 }

@@ -161,14 +161,18 @@ final class Request {
           whenLate,
           "no answer from the cluster within " + timeout.toMillis() + " ms; check its status");
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the request was ended");
+      throw interrupted();
     }
   }
 
   /** Waits for a call that may still take effect after the deadline. */
   <T> T awaitChange(CompletableFuture<T> call) throws InterruptedIOException {
     return await(call, Problem.Kind.OUTCOME_UNKNOWN);
+  }
+
+  static InterruptedIOException interrupted() {
+    Thread.currentThread().interrupt();
+    return new InterruptedIOException("the request was ended");
   }
 
   void answer(Object body) throws IOException {
@@ -212,6 +216,9 @@ final class Request {
   private static void sendHeaders(HttpExchange exchange, int status, String type)
       throws IOException {
     exchange.getResponseHeaders().set("Content-Type", type);
+    exchange.getResponseHeaders().set(Protocol.VERSION_HEADER, "1");
+    // Without this header the JDK's client reuses a connection that it has asked to be closed.
+    exchange.getResponseHeaders().set("Connection", "close");
     exchange.getResponseHeaders().set("Cache-Control", "no-store");
     exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
     exchange.sendResponseHeaders(status, 0);

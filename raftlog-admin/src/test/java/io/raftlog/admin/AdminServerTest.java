@@ -14,6 +14,9 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -119,6 +122,21 @@ class AdminServerTest {
         Socket socket = connect(impatient)) {
       socket.getOutputStream().write("GET /v1/sta".getBytes(UTF_8));
       assertThat(socket.getInputStream().read()).isEqualTo(-1);
+    }
+  }
+
+  @Test
+  void shouldAnswerStatusWhileTooManyReadsWait() throws Exception {
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      var reads = new ExecutorCompletionService<String>(threads);
+      for (int i = 0; i < 9; i++) {
+        var unused = reads.submit(() -> get("records?log=orders&wait=true&timeoutMillis=60000"));
+      }
+      assertThat(reads.take().get()).contains("already serves 8");
+      assertThat(get("status")).startsWith("HTTP/1.1 200");
+    } finally {
+      threads.shutdown();
     }
   }
 

@@ -11,7 +11,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The status of a node and its logs. */
-public record NodeView(String node, boolean alive, boolean ready, List<Log> logs) {
+public record NodeView(String node, boolean alive, boolean ready, boolean removed, List<Log> logs) {
   /** See {@link LogStatus}. */
   public record Log(
       String log,
@@ -31,14 +31,15 @@ public record NodeView(String node, boolean alive, boolean ready, List<Log> logs
       List<String> fullDisks,
       List<Peer> peers,
       List<SubscriptionStatus> subscriptions) {
-    public static Log of(RaftLog log) {
+    /** A learner's node is ready although its replicas do not vote. */
+    public static Log of(RaftLog log, boolean isNodeReady) {
       LogStatus status = log.status();
       return new Log(
           log.id(),
           status.role(),
           status.term(),
           status.leader().map(NodeId::value).orElse(null),
-          status.isReady(),
+          status.isReady() || (isNodeReady && status.caughtUp()),
           status.formed(),
           status.voting(),
           status.caughtUp(),
@@ -68,4 +69,7 @@ public record NodeView(String node, boolean alive, boolean ready, List<Log> logs
 
   /** The answer to a transfer. */
   public record Leader(String log, String leader) {}
+
+  /** The answer to a creation or deletion, with whether the asked node had the log before. */
+  public record LogChange(String log, boolean existed) {}
 }

@@ -14,6 +14,9 @@ import java.util.regex.Pattern;
 public final class Protocol {
   public static final int DEFAULT_PORT = 7500;
 
+  /** In every answer. It tells the endpoint from another web server. */
+  public static final String VERSION_HEADER = "Raftlog-Admin-Version";
+
   /** Fits a payload of the default limit, 1 MiB, in any encoding. */
   public static final int MAX_BODY_BYTES = 4 << 20;
 

@@ -1,0 +1,83 @@
+package io.raftlog.admin;
+
+import io.raftlog.Members;
+import io.raftlog.RaftLogException;
+import io.raftlog.admin.internal.MembersView;
+import io.raftlog.admin.internal.Problem;
+import io.raftlog.admin.internal.ProblemException;
+import java.io.IOException;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Starts changes of the members, which may take hours, and keeps their outcomes for callers that
+ * poll. Thread-safe.
+ *
+ * <p>A caller cannot poll by repeating its request: that would begin a cancelled change again.
+ */
+final class MemberChanges {
+  private static final int MAX_TICKETS = 64;
+  private static final long WAIT_MILLIS = 1_000;
+
+  private final Members members;
+  private final Queue<Ticket> tickets = new ConcurrentLinkedQueue<>();
+
+  private record Ticket(String id, CompletableFuture<Void> outcome) {}
+
+  MemberChanges(Members members) {
+    this.members = members;
+  }
+
+  MembersView.Progress start(Request request) throws IOException {
+    CompletableFuture<Void> outcome =
+        switch (request.required("action")) {
+          case "add" -> members.add(request.required("id"), request.required("address"));
+          case "add-learner" ->
+              members.addLearner(request.required("id"), request.required("address"));
+          case "remove" -> members.remove(request.required("id"));
+          case "replace" ->
+              members.replace(
+                  request.required("old"), request.required("id"), request.required("address"));
+          case "cancel" -> members.cancel();
+          default ->
+              throw new IllegalArgumentException(
+                  "action must be add, add-learner, remove, replace or cancel");
+        };
+    Ticket ticket = new Ticket(UUID.randomUUID().toString(), outcome);
+    tickets.add(ticket);
+    if (tickets.size() > MAX_TICKETS) {
+      tickets.remove();
+    }
+    return poll(ticket.id(), request);
+  }
+
+  MembersView.Progress poll(String id, Request request) throws IOException {
+    Ticket ticket =
+        tickets.stream()
+            .filter(known -> known.id().equals(id))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new ProblemException(
+                        Problem.Kind.OUTCOME_UNKNOWN, "this node no longer knows the change"));
+    try {
+      ticket.outcome().get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      return new MembersView.Progress(id, false);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof RaftLogException cause) { // whatever its fate; see Members
+        throw new ProblemException(
+            Problem.Kind.OUTCOME_UNKNOWN, String.valueOf(cause.getMessage()));
+      }
+      request.awaitChange(ticket.outcome()); // throws the cause
+    } catch (InterruptedException e) {
+      throw Request.interrupted();
+    }
+    return new MembersView.Progress(id, true);
+  }
+}

@@ -1,0 +1,38 @@
+package io.raftlog.cli;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+
+/** A command. picocli sets its fields; the main thread owns them. */
+abstract class Action implements Callable<Integer> {
+  @CommandLine.Spec CommandLine.Model.@Nullable CommandSpec spec;
+
+  abstract Exit run(Terminal terminal) throws IOException, InterruptedException;
+
+  /** Refuses operands that do not fit a form such as "remove ID". */
+  static void expect(String form, List<String> operands) {
+    if (operands.size() != form.split(" ", -1).length - 1) {
+      throw new Failure(Exit.USAGE, "expected: " + form);
+    }
+  }
+
+  static void confirm(boolean yes, String consequence) {
+    if (!yes) {
+      throw new Failure(Exit.USAGE, consequence + "; add --yes to do it");
+    }
+  }
+
+  @Override
+  public final Integer call() throws IOException, InterruptedException {
+    Terminal terminal = ((Main) Objects.requireNonNull(spec).root().userObject()).terminal;
+    try {
+      return run(terminal).code;
+    } finally {
+      terminal.flush();
+    }
+  }
+}

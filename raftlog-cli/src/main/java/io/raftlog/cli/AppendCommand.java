@@ -1,0 +1,223 @@
+package io.raftlog.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftlog.AppendResult;
+import io.raftlog.admin.internal.Appends;
+import io.raftlog.admin.internal.Bytes;
+import io.raftlog.admin.internal.HeaderView;
+import io.raftlog.admin.internal.Problem;
+import io.raftlog.admin.internal.Protocol;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "append", description = "Append arguments, a file, or the lines of standard input.")
+final class AppendCommand extends Action {
+  /**
+   * A batch ends here. With one more payload of the default limit, its JSON still fits a request.
+   */
+  private static final int BATCH_BYTES = 256 << 10;
+
+  private static final int MAX_PAYLOAD_BYTES = 2 << 20;
+  private static final int REPLACEMENT_CHARACTER = 0xFFFD;
+
+  @Mixin final Connection connection = new Connection();
+
+  @Parameters(index = "0", paramLabel = "LOG")
+  String log = "";
+
+  @Parameters(index = "1..*", paramLabel = "TEXT", description = "One record each.")
+  List<String> texts = new ArrayList<>();
+
+  @Option(
+      names = "--file",
+      paramLabel = "FILE",
+      description = "Append the whole file as one record.")
+  @Nullable Path file;
+
+  @Option(names = "--key", paramLabel = "TEXT", description = "The key of every record.")
+  @Nullable String key;
+
+  @Option(
+      names = {"-H", "--header"},
+      paramLabel = "NAME=TEXT",
+      description = "A header of every record.")
+  List<String> headers = new ArrayList<>();
+
+  @Option(
+      names = "--producer",
+      paramLabel = "ID",
+      description = "Makes the command safe to repeat: the same input is stored once.")
+  @Nullable String producer;
+
+  @Option(
+      names = "--sequence",
+      paramLabel = "NUMBER",
+      description = "The producer's number for the first record. Default: 0.")
+  long sequence;
+
+  private int nextText;
+  private long stored;
+  private long duplicates;
+  private long lastOffset = AppendResult.OFFSET_UNKNOWN;
+
+  @Override
+  Exit run(Terminal terminal) throws IOException {
+    if (file != null && !texts.isEmpty()) {
+      throw new Failure(Exit.USAGE, "give either TEXT or --file");
+    }
+    if (producer == null && sequence != 0) {
+      throw new Failure(Exit.USAGE, "--sequence needs --producer");
+    }
+    Stream.of(texts.stream(), headers.stream(), Stream.ofNullable(key), Stream.ofNullable(producer))
+        .flatMap(Function.identity())
+        .forEach(AppendCommand::checkDecoded);
+    List<HeaderView> parsed = headers.stream().map(AppendCommand::header).toList();
+    Cluster cluster = connection.open(terminal);
+    var unused = cluster.any(node -> node.status(log)); // fails before a person has typed the input
+    try {
+      for (List<Bytes> batch = nextBatch(terminal.in);
+          !batch.isEmpty();
+          batch = nextBatch(terminal.in)) {
+        Deque<Bytes> waiting = new ArrayDeque<>(batch);
+        long confirmed =
+            cluster.any(producer != null, node -> send(node, waiting, parsed, terminal));
+        terminal.flush();
+        terminal.progress("stored " + Values.count(confirmed, "record"));
+      }
+    } catch (Failure | IOException e) {
+      throw explained(Failure.of(e));
+    }
+    terminal.text(
+        "Appended "
+            + Values.count(stored - duplicates, "record")
+            + " to "
+            + log
+            + (duplicates == 0 ? "" : "; it already had " + duplicates)
+            + (lastOffset < 0 ? "." : ". The last is at offset " + lastOffset + "."));
+    return Exit.OK;
+  }
+
+  /**
+   * In a locale that is not UTF-8, the JVM has already replaced the characters that it cannot
+   * decode.
+   */
+  private static void checkDecoded(String argument) {
+    if (argument.indexOf(REPLACEMENT_CHARACTER) >= 0) {
+      throw new Failure(
+          Exit.USAGE,
+          "an argument is not valid in this locale; set LC_ALL=C.UTF-8, or use standard input");
+    }
+  }
+
+  private static HeaderView header(String nameAndValue) {
+    String[] parts = nameAndValue.split("=", 2);
+    if (parts.length < 2) {
+      throw new Failure(Exit.USAGE, "a header must be NAME=TEXT, is '" + nameAndValue + "'");
+    }
+    return new HeaderView(parts[0], new Bytes(parts[1], null));
+  }
+
+  /** The payloads that are available without waiting, but at least one; empty at the end. */
+  private List<Bytes> nextBatch(InputStream in) throws IOException {
+    List<Bytes> batch = new ArrayList<>();
+    int bytes = 0;
+    do {
+      byte[] payload = nextPayload(in);
+      if (payload == null) {
+        break;
+      }
+      if (payload.length > MAX_PAYLOAD_BYTES) {
+        throw new Failure(
+            Exit.FAILED,
+            "record "
+                + (stored + batch.size() + 1)
+                + " of the input has more than "
+                + Values.size(MAX_PAYLOAD_BYTES));
+      }
+      batch.add(Bytes.of(ByteBuffer.wrap(payload)));
+      bytes += payload.length;
+    } while (file == null
+        && bytes < BATCH_BYTES
+        && batch.size() < Protocol.MAX_RECORDS
+        && (!texts.isEmpty() || in.available() > 0));
+    return batch;
+  }
+
+  private byte @Nullable [] nextPayload(InputStream in) throws IOException {
+    if (file != null) {
+      return stored > 0 ? null : readFile(file);
+    }
+    if (!texts.isEmpty()) {
+      return nextText < texts.size() ? texts.get(nextText++).getBytes(UTF_8) : null;
+    }
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    int next = in.read();
+    for (; next >= 0 && next != '\n' && line.size() <= MAX_PAYLOAD_BYTES; next = in.read()) {
+      line.write(next);
+    }
+    return next < 0 && line.size() == 0 ? null : line.toByteArray();
+  }
+
+  private static byte[] readFile(Path path) throws IOException {
+    try (InputStream bytes = Files.newInputStream(path)) {
+      return bytes.readNBytes(MAX_PAYLOAD_BYTES + 1);
+    }
+  }
+
+  /** Removes what the node confirms, so that another node gets only the rest. Returns the total. */
+  private long send(
+      Endpoint node, Deque<Bytes> waiting, List<HeaderView> parsed, Terminal terminal) {
+    Appends appends =
+        new Appends(
+            producer,
+            sequence + stored,
+            key == null ? null : new Bytes(key, null),
+            parsed,
+            List.copyOf(waiting));
+    Appends.Outcome outcome =
+        node.post(Endpoint.Query.of("records").with("log", log), appends, Appends.Outcome.class);
+    for (Appends.Stored record : outcome.stored()) {
+      waiting.removeFirst();
+      stored++;
+      duplicates += record.duplicate() ? 1 : 0;
+      lastOffset = record.offset();
+    }
+    outcome.stored().forEach(terminal::data);
+    Problem problem = outcome.problem();
+    if (problem != null) {
+      throw Failure.of(problem);
+    }
+    return stored;
+  }
+
+  private Failure explained(Failure e) {
+    String state =
+        stored == 0
+            ? "Nothing was appended"
+            : "The log has the first " + Values.count(stored, "record") + " of the input";
+    if (e.exit == Exit.OUTCOME_UNKNOWN) {
+      state =
+          "Confirmed: "
+              + Values.count(stored, "record")
+              + ". More may be in the log: "
+              + (producer == null ? "read it before you repeat them" : "repeat the same command");
+    }
+    return new Failure(e.exit, e.getMessage() + ". " + state);
+  }
+}

@@ -1,0 +1,84 @@
+package io.raftlog.cli;
+
+import io.raftlog.admin.internal.NodeView;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The endpoints that a command may ask. Owned by the main thread. */
+final class Cluster {
+  private final Terminal terminal;
+  private final List<Endpoint> endpoints;
+  private int current;
+
+  /** The nodes that have told their status, in the given order, and why the others have not. */
+  record Survey(Map<Endpoint, NodeView> nodes, Map<Endpoint, Failure> failures) {}
+
+  Cluster(Terminal terminal, List<Endpoint> endpoints) {
+    this.terminal = terminal;
+    this.endpoints = endpoints;
+  }
+
+  /** Makes a call on the first node that is available. */
+  <T> T any(Function<Endpoint, T> call) {
+    return any(false, call);
+  }
+
+  /** A call that is safe to repeat also goes to the next node when its outcome is unknown. */
+  <T> T any(boolean isRepeatable, Function<Endpoint, T> call) {
+    boolean isUnknown = false;
+    for (int left = endpoints.size() - 1; ; left--) {
+      try {
+        return call.apply(endpoints.get(current));
+      } catch (Failure e) {
+        isUnknown |= e.exit == Exit.OUTCOME_UNKNOWN;
+        boolean mayRepeat =
+            e.exit == Exit.UNAVAILABLE || (isRepeatable && e.exit == Exit.OUTCOME_UNKNOWN);
+        if (left == 0 || !mayRepeat) {
+          throw isUnknown ? new Failure(Exit.OUTCOME_UNKNOWN, Failure.describe(e)) : e;
+        }
+        current = (current + 1) % endpoints.size();
+        terminal.note(e.getMessage() + "; trying " + endpoints.get(current));
+      }
+    }
+  }
+
+  /** Asks all nodes at once. Fails if none of them answers. */
+  Survey survey(@Nullable String log) {
+    Map<Endpoint, CompletableFuture<NodeView>> calls = new LinkedHashMap<>();
+    for (Endpoint endpoint : endpoints) {
+      calls.put(
+          endpoint,
+          CompletableFuture.supplyAsync(
+              () -> endpoint.status(log), task -> new Thread(task).start()));
+    }
+    Survey survey = new Survey(new LinkedHashMap<>(), new LinkedHashMap<>());
+    calls.forEach(
+        (endpoint, call) -> {
+          try {
+            survey.nodes().put(endpoint, call.join());
+          } catch (CompletionException e) {
+            survey
+                .failures()
+                .put(endpoint, e.getCause() instanceof Failure known ? known : Failure.of(e));
+          }
+        });
+    if (survey.nodes().isEmpty()) {
+      Collection<Failure> failures = survey.failures().values();
+      throw new Failure(
+          failures.stream()
+              .map(e -> e.exit)
+              .filter(exit -> exit != Exit.UNAVAILABLE)
+              .findFirst()
+              .orElse(Exit.UNAVAILABLE),
+          failures.stream().map(Failure::describe).distinct().collect(Collectors.joining("; ")));
+    }
+    return survey;
+  }
+}

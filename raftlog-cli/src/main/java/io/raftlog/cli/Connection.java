@@ -1,0 +1,138 @@
+package io.raftlog.cli;
+
+import io.raftlog.admin.AdminServer;
+import io.raftlog.admin.internal.Protocol;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that say which nodes to ask, and how. Owned by the main thread. */
+final class Connection {
+  @Option(
+      names = "--node",
+      paramLabel = "HOST:PORT",
+      description =
+          "Admin endpoints; repeat, or separate by commas. Default: RAFTLOG_NODES, or "
+              + AdminServer.DEFAULT_ADDRESS
+              + ".")
+  List<String> nodes = new ArrayList<>();
+
+  @Option(
+      names = "--token-file",
+      paramLabel = "FILE",
+      description = "Default: RAFTLOG_TOKEN_FILE, or the token itself in RAFTLOG_TOKEN.")
+  @Nullable String tokenFile;
+
+  @Option(
+      names = "--ca",
+      paramLabel = "FILE",
+      description = "Use TLS, and trust only these PEM certificates. Default: RAFTLOG_CA.")
+  @Nullable String authorities;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "TIME",
+      description = "For each request; at most 60s. Default: 10s.")
+  Duration timeout = Duration.ofSeconds(10);
+
+  Cluster open(Terminal terminal) throws IOException {
+    if (timeout.isZero() || timeout.toMillis() > Protocol.MAX_TIMEOUT_MILLIS) {
+      throw new Failure(Exit.USAGE, "--timeout must be from 1ms to 60s");
+    }
+    String token = token(terminal);
+    SSLSocketFactory tls =
+        terminal.setting(authorities, "RAFTLOG_CA").map(Connection::trusting).orElse(null);
+    String addresses =
+        terminal
+            .setting(nodes.isEmpty() ? null : String.join(",", nodes), "RAFTLOG_NODES")
+            .orElse(AdminServer.DEFAULT_ADDRESS);
+    return new Cluster(
+        terminal,
+        Stream.of(addresses.split(",", -1))
+            .map(address -> uri(address.strip(), tls != null))
+            .distinct()
+            .map(uri -> new Endpoint(uri, token, tls, timeout))
+            .toList());
+  }
+
+  private String token(Terminal terminal) throws IOException {
+    Optional<String> file = terminal.setting(tokenFile, "RAFTLOG_TOKEN_FILE");
+    if (file.isPresent()) {
+      return Protocol.readToken(Path.of(file.get()));
+    }
+    return terminal
+        .setting(null, "RAFTLOG_TOKEN")
+        .map(Protocol::checkToken)
+        .orElseThrow(
+            () ->
+                new Failure(
+                    Exit.USAGE,
+                    "no token: give --token-file, or set RAFTLOG_TOKEN_FILE or RAFTLOG_TOKEN"));
+  }
+
+  /** Completes an address. Only a literal loopback address, or localhost, gets plain HTTP. */
+  static URI uri(String address, boolean hasAuthority) {
+    try {
+      URI given = new URI(address.contains("://") ? address : "//" + address);
+      String host = given.getHost();
+      if (host == null
+          || given.getUserInfo() != null
+          || given.getPort() > 65_535
+          || given.getPath().length() > 1) {
+        throw new URISyntaxException(address, "not HOST:PORT");
+      }
+      boolean mayBePlain = !hasAuthority && host.matches("localhost|\\[::1]|127(\\.[0-9]+){3}");
+      String scheme = Objects.requireNonNullElse(given.getScheme(), mayBePlain ? "http" : "https");
+      if (!scheme.equals("https") && !(scheme.equals("http") && mayBePlain)) {
+        throw new Failure(
+            Exit.USAGE, address + " needs https: plain http is only for loopback, without --ca");
+      }
+      return new URI(
+          scheme,
+          null,
+          host,
+          given.getPort() < 0 ? Protocol.DEFAULT_PORT : given.getPort(),
+          null,
+          null,
+          null);
+    } catch (URISyntaxException e) {
+      throw new Failure(Exit.USAGE, "a node must be HOST:PORT, is '" + address + "'");
+    }
+  }
+
+  private static SSLSocketFactory trusting(String file) {
+    try (InputStream pem = Files.newInputStream(Path.of(file))) {
+      KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+      trusted.load(null, null);
+      for (Certificate authority :
+          CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
+        trusted.setCertificateEntry("authority-" + trusted.size(), authority);
+      }
+      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+      trust.init(trusted);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, trust.getTrustManagers(), null);
+      return context.getSocketFactory();
+    } catch (IOException | GeneralSecurityException e) {
+      throw new Failure(Exit.USAGE, "cannot read the certificates of --ca: " + Failure.describe(e));
+    }
+  }
+}

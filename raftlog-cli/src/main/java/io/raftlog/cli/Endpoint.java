@@ -1,0 +1,162 @@
+package io.raftlog.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonParseException;
+import io.raftlog.admin.internal.NodeView;
+import io.raftlog.admin.internal.Problem;
+import io.raftlog.admin.internal.Protocol;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.net.ConnectException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.SocketException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.time.Duration;
+import java.util.Map;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/** Calls the admin endpoint of one node. Immutable. */
+final class Endpoint {
+  /** Lets the node's own timeout come first, since its message says more. */
+  private static final int GRACE_MILLIS = 2_000;
+
+  private final URI uri;
+  private final String token;
+  private final @Nullable SSLSocketFactory tls;
+  private final int timeoutMillis;
+
+  /** The path and parameters of a request. */
+  record Query(String encoded) {
+    static Query of(String operation) {
+      return new Query("/v1/" + operation + "?");
+    }
+
+    /** Adds a parameter, unless its value is null. */
+    Query with(String name, @Nullable Object value) {
+      return value == null
+          ? this
+          : new Query(encoded + name + "=" + URLEncoder.encode(value.toString(), UTF_8) + "&");
+    }
+  }
+
+  static {
+    // By default the JDK silently repeats a POST that got no answer, which could append twice.
+    System.setProperty("sun.net.http.retryPost", "false");
+  }
+
+  Endpoint(URI uri, String token, @Nullable SSLSocketFactory tls, Duration timeout) {
+    this.uri = uri;
+    this.token = token;
+    this.tls = tls;
+    this.timeoutMillis = (int) timeout.toMillis();
+  }
+
+  NodeView status(@Nullable String log) {
+    return get(Query.of("status").with("log", log), NodeView.class);
+  }
+
+  <T> T get(Query query, Class<T> type) {
+    try {
+      return parse(download(query), type);
+    } catch (IOException e) {
+      throw unreachable(e);
+    }
+  }
+
+  InputStream download(Query query) {
+    try {
+      return answer(connect(query, false));
+    } catch (IOException e) {
+      throw unreachable(e);
+    }
+  }
+
+  <T> T post(Query query, Class<T> type) {
+    return post(query, Map.of(), type);
+  }
+
+  <T> T post(Query query, Object body, Class<T> type) {
+    byte[] bytes = Protocol.JSON.toJson(body).getBytes(UTF_8);
+    if (bytes.length > Protocol.MAX_BODY_BYTES) {
+      throw new Failure(
+          Exit.FAILED, "the request has more than " + Protocol.MAX_BODY_BYTES + " bytes as JSON");
+    }
+    HttpURLConnection http = connect(query, true);
+    try {
+      http.getOutputStream().write(bytes);
+      return parse(answer(http), type);
+    } catch (IOException e) {
+      throw new Failure(
+          Exit.OUTCOME_UNKNOWN, this + " did not confirm the change: " + Failure.describe(e));
+    }
+  }
+
+  private HttpURLConnection connect(Query query, boolean isPost) {
+    try {
+      URI target = uri.resolve(query.encoded() + "timeoutMillis=" + timeoutMillis);
+      HttpURLConnection http = (HttpURLConnection) target.toURL().openConnection(Proxy.NO_PROXY);
+      if (tls != null && http instanceof HttpsURLConnection https) {
+        https.setSSLSocketFactory(tls);
+      }
+      http.setInstanceFollowRedirects(false);
+      http.setConnectTimeout(timeoutMillis);
+      http.setReadTimeout(timeoutMillis + GRACE_MILLIS);
+      http.setRequestProperty("Authorization", "Bearer " + token);
+      http.setRequestProperty("Content-Type", "application/json");
+      // A new connection shows that a node is down before a change is sent to it.
+      http.setRequestProperty("Connection", "close");
+      http.setRequestMethod(isPost ? "POST" : "GET");
+      http.setDoOutput(isPost);
+      http.connect();
+      return http;
+    } catch (IOException e) {
+      throw unreachable(e);
+    }
+  }
+
+  private static InputStream answer(HttpURLConnection http) throws IOException {
+    int status = http.getResponseCode();
+    if (http.getHeaderField(Protocol.VERSION_HEADER) == null) {
+      http.disconnect();
+      throw new IOException("not an admin endpoint of raftlog (HTTP status " + status + ")");
+    }
+    if (status != HttpURLConnection.HTTP_OK) {
+      throw Failure.of(parse(http.getErrorStream(), Problem.class));
+    }
+    return http.getInputStream();
+  }
+
+  private static <T> T parse(InputStream body, Class<T> type) throws IOException {
+    try (Reader text = new InputStreamReader(body, UTF_8)) {
+      return Protocol.JSON.getAdapter(type).fromJson(text);
+    } catch (JsonParseException e) {
+      throw new IOException("malformed answer: " + e.getMessage(), e);
+    }
+  }
+
+  private Failure unreachable(IOException e) {
+    boolean mayWantTls =
+        uri.getScheme().equals("http")
+            && e instanceof SocketException
+            && !(e instanceof ConnectException);
+    return new Failure(
+        Exit.UNAVAILABLE,
+        "cannot ask "
+            + this
+            + ": "
+            + Failure.describe(e)
+            + (mayWantTls ? " (another protocol's port, or TLS without --ca?)" : ""));
+  }
+
+  @Override
+  public String toString() {
+    return uri.getAuthority();
+  }
+}

@@ -1,0 +1,106 @@
+package io.raftlog.cli;
+
+import io.raftlog.admin.internal.NodeView;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "logs", description = "List, create or delete logs.")
+final class LogsCommand extends Action {
+  @Mixin final Connection connection = new Connection();
+
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "ACTION",
+      description = "list (default) | create LOG | delete LOG")
+  String action = "list";
+
+  @Parameters(index = "1..*", hidden = true)
+  List<String> operands = new ArrayList<>();
+
+  @Option(
+      names = "--keep-for",
+      paramLabel = "TIME",
+      description = "create: keep records this long, such as 7d. Default: for ever.")
+  @Nullable Duration age;
+
+  @Option(
+      names = "--keep-size",
+      paramLabel = "SIZE",
+      description = "create: keep at least this much, such as 10GiB.")
+  @Nullable String size;
+
+  @Option(names = "--yes", description = "Confirm a deletion.")
+  boolean yes;
+
+  @Override
+  Exit run(Terminal terminal) throws IOException {
+    if ((age != null || size != null) && !action.equals("create")) {
+      throw new Failure(Exit.USAGE, "--keep-for and --keep-size are only for create");
+    }
+    switch (action) {
+      case "list" -> list(terminal);
+      case "create" -> create(terminal);
+      case "delete" -> delete(terminal);
+      default ->
+          throw new Failure(Exit.USAGE, "expected list, create or delete, not '" + action + "'");
+    }
+    return Exit.OK;
+  }
+
+  private void list(Terminal terminal) throws IOException {
+    expect("list", operands);
+    List<NodeView.Log> logs = connection.open(terminal).any(node -> node.status(null)).logs();
+    logs.forEach(terminal::data);
+    terminal.table(
+        "LOG LEADER START END SUBSCRIPTIONS",
+        logs.stream()
+            .map(
+                log ->
+                    Arrays.asList(
+                        log.log(),
+                        log.leader(),
+                        log.startOffset(),
+                        log.endOffset(),
+                        log.subscriptions().size()))
+            .toList());
+  }
+
+  private void create(Terminal terminal) throws IOException {
+    expect("create LOG", operands);
+    NodeView.LogChange done =
+        send(
+            Endpoint.Query.of("logs/create")
+                .with("keepMillis", age == null ? null : age.toMillis())
+                .with("keepBytes", size == null ? null : Values.bytes(size)),
+            terminal);
+    terminal.text(
+        "Log "
+            + done.log()
+            + (done.existed() ? " exists already, and keeps its options." : " is created."));
+  }
+
+  private void delete(Terminal terminal) throws IOException {
+    expect("delete LOG", operands);
+    confirm(yes, "this deletes all records of " + operands.get(0) + " on every node");
+    NodeView.LogChange done = send(Endpoint.Query.of("logs/delete"), terminal);
+    terminal.text("Log " + done.log() + (done.existed() ? " is deleted." : " does not exist."));
+  }
+
+  private NodeView.LogChange send(Endpoint.Query query, Terminal terminal) throws IOException {
+    NodeView.LogChange done =
+        connection
+            .open(terminal)
+            .any(node -> node.post(query.with("log", operands.get(0)), NodeView.LogChange.class));
+    terminal.data(done);
+    return done;
+  }
+}

@@ -1,0 +1,112 @@
+package io.raftlog.cli;
+
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/**
+ * Parses the arguments, runs one command, and turns its failure into a message and an exit code.
+ */
+@Command(
+    name = "raftlog",
+    description = "Operates a raftlog cluster, and reads the directories of stopped nodes.",
+    subcommands = {
+      StatusCommand.class,
+      ReadCommand.class,
+      TailCommand.class,
+      AppendCommand.class,
+      LogsCommand.class,
+      MembersCommand.class,
+      TransferCommand.class,
+      ExportCommand.class,
+      ImportCommand.class,
+      DumpCommand.class,
+      VerifyCommand.class
+    },
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      "0:done",
+      "1:refused or failed",
+      "2:wrong arguments",
+      "3:no node or no leader is available",
+      "4:the change may or may not take effect",
+      "5:status or verify has found a problem",
+      "6:wrong token, or a read-only endpoint"
+    })
+public final class Main {
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      scope = ScopeType.INHERIT,
+      description = "Show this help.")
+  boolean help;
+
+  @Option(names = "--version", versionHelp = true, description = "Show the version.")
+  boolean version;
+
+  @Mixin final Terminal terminal;
+
+  private Main(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  /**
+   * Runs a command and exits.
+   *
+   * @param args see {@code --help}
+   */
+  public static void main(String[] args) {
+    // Not in a resource: the command line may share a class path with a service.
+    Map.of(
+            "defaultLogLevel",
+            "warn",
+            "showThreadName",
+            "false",
+            "showLogName",
+            "false",
+            "log.io.raftlog.internal.backup.BackupScan",
+            "info" /* progress */)
+        .forEach(
+            (name, value) ->
+                System.getProperties().putIfAbsent("org.slf4j.simpleLogger." + name, value));
+    // Not System.out, which hides a closed pipe and a full disk.
+    OutputStream out = new FileOutputStream(FileDescriptor.out);
+    System.exit(run(new Terminal(System.in, out, System.err, System.getenv()), args));
+  }
+
+  static int run(Terminal terminal, String... args) {
+    CommandLine line = new CommandLine(new Main(terminal));
+    line.getCommandSpec()
+        .version(
+            "raftlog "
+                + Objects.toString(
+                    Main.class.getPackage().getImplementationVersion(), "(not packaged)"));
+    return line.setExpandAtFiles(false) // a payload may begin with @
+        .setUsageHelpWidth(100)
+        .setOut(terminal.helpWriter())
+        .registerConverter(Duration.class, Values::duration)
+        .registerConverter(Instant.class, Values::instant)
+        .registerConverter(Long.class, Values::natural)
+        .registerConverter(long.class, Values::natural)
+        .setParameterExceptionHandler(
+            (e, given) ->
+                terminal.fail(
+                    new Failure(
+                        Exit.USAGE,
+                        e.getMessage()
+                            + "; see `"
+                            + e.getCommandLine().getCommandSpec().qualifiedName()
+                            + " --help`")))
+        .setExecutionExceptionHandler((e, command, parsed) -> terminal.fail(Failure.of(e)))
+        .execute(args.length == 0 ? new String[] {"--help"} : args);
+  }
+}

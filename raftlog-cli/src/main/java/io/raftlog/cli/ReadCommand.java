@@ -1,0 +1,34 @@
+package io.raftlog.cli;
+
+import java.io.IOException;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(name = "read", description = "Print records from an offset or a time on.")
+final class ReadCommand extends RecordsCommand {
+  @Option(
+      names = "--from",
+      paramLabel = "OFFSET",
+      description = "Default: the first retained record.")
+  @Nullable Long from;
+
+  @Option(names = "--since", paramLabel = "TIME", description = "Such as 15m or 2026-01-31T12:00Z.")
+  @Nullable Instant since;
+
+  @Option(
+      names = {"-n", "--limit"},
+      paramLabel = "COUNT",
+      description = "Default: all.")
+  long limit = Long.MAX_VALUE;
+
+  @Override
+  Exit run(Terminal terminal) throws IOException, InterruptedException {
+    if (from != null && since != null) {
+      throw new Failure(Exit.USAGE, "give only one of --from and --since");
+    }
+    Long sinceMillis = since == null ? null : Math.max(0, since.toEpochMilli());
+    return print(records().with("from", from).with("sinceMillis", sinceMillis), limit, terminal);
+  }
+}

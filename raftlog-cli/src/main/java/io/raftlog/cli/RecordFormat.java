@@ -1,0 +1,45 @@
+package io.raftlog.cli;
+
+import io.raftlog.admin.internal.Bytes;
+import io.raftlog.admin.internal.RecordView;
+import java.util.StringJoiner;
+import picocli.CommandLine.Option;
+
+/** The options that say how to print records. Owned by the main thread. */
+final class RecordFormat {
+  @Option(
+      names = "--raw",
+      description = "Print only payloads, unescaped, each with a line feed. For pipes.")
+  boolean raw;
+
+  void print(RecordView record, Terminal terminal) {
+    if (raw && terminal.json) {
+      throw new Failure(Exit.USAGE, "give only one of --raw and --json");
+    } else if (raw) {
+      terminal.raw(record.payload().decode());
+    } else if (terminal.json) {
+      terminal.data(record);
+    } else {
+      terminal.text(line(record));
+    }
+  }
+
+  private static String line(RecordView record) {
+    StringJoiner line = new StringJoiner("  ");
+    line.add(Long.toString(record.offset())).add(Values.time(record.timestamp()));
+    line.add(record.producer() + (record.sequence() < 0 ? "" : "#" + record.sequence()));
+    Bytes key = record.key();
+    if (key != null) {
+      line.add("key=" + shown(key));
+    }
+    record
+        .headers()
+        .forEach(header -> line.add("[" + header.name() + "=" + shown(header.value()) + "]"));
+    return line.add(shown(record.payload())).toString();
+  }
+
+  private static String shown(Bytes bytes) {
+    String text = bytes.text();
+    return text == null ? "base64:" + bytes.base64() : text;
+  }
+}

@@ -1,0 +1,83 @@
+package io.raftlog.cli;
+
+import io.raftlog.admin.internal.Protocol;
+import io.raftlog.admin.internal.RecordView;
+import java.io.IOException;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Prints records of a running cluster, page by page. */
+abstract class RecordsCommand extends Action {
+  private static final long RETRY_MILLIS = 2_000;
+
+  /** Limits the requests of a reader that keeps up with a busy log. */
+  private static final long PAUSE_MILLIS = 50;
+
+  @Mixin final Connection connection = new Connection();
+  @Mixin final RecordFormat format = new RecordFormat();
+
+  @Parameters(paramLabel = "LOG")
+  String log = "";
+
+  @Option(
+      names = {"-f", "--follow"},
+      description = "Wait for new records, also while nodes fail.")
+  boolean follow;
+
+  @Option(names = "--local", description = "Read what the node has, without a leader. It may lag.")
+  boolean local;
+
+  final Endpoint.Query records() {
+    return Endpoint.Query.of("records").with("log", log).with("local", local);
+  }
+
+  /**
+   * Prints up to a limit. Without {@code --follow} it stops at the end that the first page names.
+   */
+  final Exit print(Endpoint.Query first, long limit, Terminal terminal)
+      throws IOException, InterruptedException {
+    Cluster cluster = connection.open(terminal);
+    RecordView.Page page = page(cluster, first, limit);
+    long end = follow ? Long.MAX_VALUE : page.endOffset();
+    long left = limit;
+    while (true) {
+      for (RecordView record : page.records()) {
+        if (record.offset() < end && left-- > 0) {
+          format.print(record, terminal);
+        }
+      }
+      terminal.flush();
+      if (left <= 0 || page.nextOffset() >= end) {
+        return Exit.OK;
+      }
+      if (page.nextOffset() >= page.endOffset()) {
+        Thread.sleep(PAUSE_MILLIS);
+      } else if (!follow) {
+        terminal.progress("at offset " + page.nextOffset() + " of " + end);
+      }
+      page = next(cluster, page.nextOffset(), left, terminal);
+    }
+  }
+
+  private RecordView.Page next(Cluster cluster, long offset, long limit, Terminal terminal)
+      throws InterruptedException {
+    while (true) {
+      try {
+        return page(cluster, records().with("from", offset).with("wait", follow), limit);
+      } catch (Failure e) {
+        if (!follow || e.exit != Exit.UNAVAILABLE) {
+          throw e;
+        }
+        terminal.note(e.getMessage() + "; will continue at offset " + offset);
+        Thread.sleep(RETRY_MILLIS);
+      }
+    }
+  }
+
+  private static RecordView.Page page(Cluster cluster, Endpoint.Query query, long limit) {
+    Endpoint.Query limited =
+        query.with("limit", Math.max(1, Math.min(limit, Protocol.MAX_RECORDS)));
+    return cluster.any(node -> node.get(limited, RecordView.Page.class));
+  }
+}

@@ -1,0 +1,197 @@
+package io.raftlog.cli;
+
+import io.raftlog.DiskSpace;
+import io.raftlog.LogStatus;
+import io.raftlog.admin.internal.NodeView;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "status", description = "Show leaders, offsets, lag and what is wrong.")
+final class StatusCommand extends Action {
+  private static final long POLL_MILLIS = 250;
+  private static final int MAX_NAMED_LOGS = 3;
+
+  @Mixin final Connection connection = new Connection();
+
+  @Parameters(arity = "0..1", paramLabel = "LOG", description = "Default: all logs.")
+  @Nullable String onlyLog;
+
+  @Option(
+      names = "--wait",
+      paramLabel = "TIME",
+      description = "Wait up to this long until nothing is wrong.")
+  Duration patience = Duration.ZERO;
+
+  record Report(boolean healthy, List<String> problems, List<NodeView> nodes) {}
+
+  @Override
+  Exit run(Terminal terminal) throws IOException, InterruptedException {
+    Report report = awaitHealth(connection.open(terminal), terminal);
+    terminal.data(report);
+    printTables(report.nodes(), terminal);
+    terminal.text("");
+    report.problems().forEach(problem -> terminal.text("PROBLEM: " + problem));
+    if (!report.healthy()) {
+      return Exit.PROBLEM_FOUND;
+    }
+    terminal.text(
+        "Healthy, as seen by "
+            + report.nodes().stream().map(NodeView::node).collect(Collectors.joining(", "))
+            + ".");
+    return Exit.OK;
+  }
+
+  private Report awaitHealth(Cluster cluster, Terminal terminal) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    while (true) {
+      boolean isLast = System.nanoTime() - startNanos >= patience.toNanos();
+      try {
+        Cluster.Survey survey = cluster.survey(onlyLog);
+        List<String> problems = diagnose(survey);
+        if (isLast || problems.isEmpty()) {
+          return new Report(problems.isEmpty(), problems, List.copyOf(survey.nodes().values()));
+        }
+        terminal.progress("waiting: " + problems.get(0));
+      } catch (Failure e) {
+        if (isLast || e.exit != Exit.UNAVAILABLE) {
+          throw e;
+        }
+        terminal.progress("waiting: " + e.getMessage());
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  /** Names each problem once, however many logs have it. */
+  private List<String> diagnose(Cluster.Survey survey) {
+    List<String> problems = new ArrayList<>();
+    survey
+        .failures()
+        .forEach(
+            (endpoint, e) ->
+                problems.add((e.exit == Exit.UNAVAILABLE ? "" : endpoint + ": ") + e.getMessage()));
+    Map<String, Set<String>> logsByProblem = new LinkedHashMap<>();
+    Map<String, String> formations = new HashMap<>();
+    for (NodeView node : survey.nodes().values()) {
+      if (node.removed()) {
+        problems.add(node.node() + " was removed from the cluster; stop it");
+        continue;
+      }
+      if (onlyLog == null && !node.ready() && node.logs().stream().allMatch(NodeView.Log::ready)) {
+        problems.add(
+            node.node()
+                + " is not ready: it is joining, or a state machine is restoring or has stopped");
+      }
+      for (NodeView.Log log : node.logs()) {
+        Consumer<String> found =
+            problem ->
+                logsByProblem.computeIfAbsent(problem, first -> new TreeSet<>()).add(log.log());
+        diagnoseReplica(node.node(), log, found);
+        String formation = log.formationId();
+        if (formation != null
+            && !formations.computeIfAbsent(log.log(), first -> formation).equals(formation)) {
+          found.accept("the nodes have different logs of one name; are they of one cluster?");
+        }
+      }
+    }
+    logsByProblem.forEach(
+        (problem, logs) ->
+            problems.add(
+                problem
+                    + " "
+                    + (logs.size() > MAX_NAMED_LOGS ? "[" + logs.size() + " logs]" : logs)));
+    return problems;
+  }
+
+  private static void diagnoseReplica(String node, NodeView.Log log, Consumer<String> found) {
+    if (log.failure() != null || log.role() == LogStatus.Role.CLOSED) {
+      found.accept(
+          node + " has stopped: " + Objects.requireNonNullElse(log.failure(), "it is closed"));
+    } else if (!log.formed()) {
+      found.accept(node + " waits for the log to be formed; a first start needs all members");
+    } else if (log.leader() == null) {
+      found.accept(node + " knows no leader; a majority must be up and connected");
+    } else if (log.storageDelayMillis() >= LogStatus.MAX_STORAGE_DELAY.toMillis()) {
+      found.accept("the disk of " + node + " hangs");
+    } else if (!log.ready()) {
+      found.accept(node + (log.caughtUp() ? " does not vote yet" : " is catching up"));
+    }
+    DiskSpace disk = log.disk();
+    if (disk != null && disk.level() != DiskSpace.Level.OK) {
+      found.accept("the disk of " + node + " has only " + Values.size(disk.freeBytes()) + " free");
+    }
+    if (!log.fullDisks().isEmpty()) {
+      found.accept("appends are refused: full disk on " + String.join(", ", log.fullDisks()));
+    }
+    for (NodeView.Peer peer : log.peers()) {
+      if (!peer.connected()) {
+        found.accept(
+            node
+                + " cannot reach "
+                + peer.node()
+                + (peer.problem() == null ? "" : ": " + peer.problem()));
+      }
+    }
+  }
+
+  private static void printTables(List<NodeView> nodes, Terminal terminal) {
+    List<List<?>> replicas = new ArrayList<>();
+    Map<String, NodeView.Log> newest = new TreeMap<>();
+    for (NodeView node : nodes) {
+      for (NodeView.Log log : node.logs()) {
+        DiskSpace disk = log.disk();
+        replicas.add(
+            Arrays.asList(
+                log.log(),
+                node.node(),
+                log.role(),
+                log.term(),
+                log.leader(),
+                log.ready(),
+                log.startOffset(),
+                log.endOffset(),
+                disk == null ? null : Values.size(disk.freeBytes()),
+                log.peers().stream()
+                    .map(StatusCommand::describe)
+                    .collect(Collectors.joining(", "))));
+        newest.merge(log.log(), log, (a, b) -> a.endOffset() >= b.endOffset() ? a : b);
+      }
+    }
+    replicas.sort(Comparator.comparing(row -> row.get(0).toString()));
+    terminal.table("LOG NODE ROLE TERM LEADER READY START END FREE PEERS", replicas);
+    List<List<?>> subscriptions = new ArrayList<>();
+    for (NodeView.Log log : newest.values()) {
+      log.subscriptions()
+          .forEach(s -> subscriptions.add(List.of(log.log(), s.name(), s.position(), s.lag())));
+    }
+    if (!subscriptions.isEmpty()) {
+      terminal.text("");
+      terminal.table("LOG SUBSCRIPTION POSITION LAG", subscriptions);
+    }
+  }
+
+  private static String describe(NodeView.Peer peer) {
+    Long behind = peer.behind();
+    return peer.node()
+        + (peer.connected() ? " up" : " DOWN")
+        + (behind == null || behind == 0 ? "" : " (" + behind + " behind)");
+  }
+}

@@ -1,0 +1,19 @@
+package io.raftlog.cli;
+
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(name = "tail", description = "Print the last records, and with -f the new ones.")
+final class TailCommand extends RecordsCommand {
+  @Option(
+      names = {"-n", "--last"},
+      paramLabel = "COUNT",
+      description = "Begin this many offsets before the end. Default: 10.")
+  long last = 10;
+
+  @Override
+  Exit run(Terminal terminal) throws IOException, InterruptedException {
+    return print(records().with("last", last), follow ? Long.MAX_VALUE : last, terminal);
+  }
+}

@@ -1,0 +1,181 @@
+package io.raftlog.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftlog.admin.internal.Protocol;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/**
+ * The streams and the environment of a command. Escapes all control characters, so that stored text
+ * can neither steer a terminal nor forge a line. Owned by the main thread.
+ */
+final class Terminal {
+  private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** The pause before an unchanged line is printed again. */
+  private static final long REMINDER_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  @Option(
+      names = "--json",
+      scope = ScopeType.INHERIT,
+      description = "Print JSON, one object a line.")
+  boolean json;
+
+  final InputStream in;
+  private final OutputStream out;
+  private final PrintWriter err;
+  private final Map<String, String> environment;
+  private String lastProgress = "";
+  private long progressNanos = System.nanoTime();
+
+  Terminal(InputStream in, OutputStream out, OutputStream err, Map<String, String> environment) {
+    this.in = new BufferedInputStream(in);
+    this.out = new BufferedOutputStream(out);
+    this.err = new PrintWriter(err, true, UTF_8);
+    this.environment = environment;
+  }
+
+  /** An option's value, or else that of an environment variable. */
+  Optional<String> setting(@Nullable String option, String variable) {
+    return option != null
+        ? Optional.of(option)
+        : Optional.ofNullable(environment.get(variable)).filter(value -> !value.isEmpty());
+  }
+
+  PrintWriter helpWriter() {
+    return new PrintWriter(out, true, UTF_8);
+  }
+
+  /** Prints a line for people; nothing with {@code --json}. */
+  void text(String line) {
+    if (!json) {
+      raw(escape(line).getBytes(UTF_8));
+    }
+  }
+
+  /** Prints a line for scripts; nothing without {@code --json}. */
+  void data(Object value) {
+    if (json) {
+      raw(escape(Protocol.JSON.toJson(value)).getBytes(UTF_8));
+    }
+  }
+
+  /** Prints aligned columns under titles that are separated by spaces. */
+  void table(String titles, List<? extends List<?>> rows) {
+    List<List<String>> lines = new ArrayList<>();
+    lines.add(List.of(titles.split(" ", -1)));
+    rows.forEach(row -> lines.add(row.stream().map(Terminal::cell).toList()));
+    int[] widths = new int[lines.get(0).size()];
+    lines.forEach(line -> Arrays.setAll(widths, i -> Math.max(widths[i], line.get(i).length())));
+    for (List<String> line : lines) {
+      StringBuilder padded = new StringBuilder();
+      for (int i = 0; i < widths.length; i++) {
+        padded.append(line.get(i)).append(" ".repeat(widths[i] - line.get(i).length() + 2));
+      }
+      text(padded.toString().stripTrailing());
+    }
+  }
+
+  private static String cell(@Nullable Object value) {
+    if (value instanceof Boolean yes) {
+      return yes ? "yes" : "no";
+    }
+    return value instanceof Enum<?> constant
+        ? constant.name().toLowerCase(Locale.ROOT)
+        : escape(Objects.toString(value, "-"));
+  }
+
+  /** Prints bytes as they are, and a line feed. */
+  void raw(byte[] line) {
+    try {
+      out.write(line);
+      out.write('\n');
+    } catch (IOException e) {
+      throw unwritable(e);
+    }
+  }
+
+  void flush() {
+    try {
+      out.flush();
+    } catch (IOException e) {
+      throw unwritable(e);
+    }
+  }
+
+  private static Failure unwritable(IOException e) {
+    return new Failure(
+        "Broken pipe".equals(e.getMessage()) ? Exit.PIPE_CLOSED : Exit.FAILED,
+        "cannot write the output: " + e.getMessage());
+  }
+
+  /** Prints a remark to standard error. */
+  void note(String line) {
+    flush();
+    err.println("raftlog: " + escape(line));
+  }
+
+  /** Prints a remark at most every two seconds, and not during the first two. */
+  void progress(String line) {
+    if (System.nanoTime() - progressNanos
+        >= (line.equals(lastProgress) ? REMINDER_NANOS : PROGRESS_NANOS)) {
+      lastProgress = line;
+      progressNanos = System.nanoTime();
+      note(line);
+    }
+  }
+
+  /** Prints a failure to standard error, and returns its exit code. */
+  int fail(Failure failure) {
+    record Report(Exit error, String message) {}
+    String message = Failure.describe(failure);
+    if (failure.exit != Exit.PIPE_CLOSED) {
+      err.println(
+          escape(
+              json
+                  ? Protocol.JSON.toJson(new Report(failure.exit, message))
+                  : "raftlog: " + message));
+    }
+    return failure.exit.code;
+  }
+
+  /** Uses the escapes of JSON, so a line of JSON keeps its meaning. */
+  private static String escape(String text) {
+    StringBuilder safe = new StringBuilder(text.length());
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      switch (Character.getType(c)) {
+        case Character.CONTROL,
+            Character.FORMAT,
+            Character.LINE_SEPARATOR,
+            Character.PARAGRAPH_SEPARATOR -> {
+          int common = "\n\r\t".indexOf(c);
+          safe.append('\\')
+              .append(
+                  common >= 0
+                      ? "nrt".substring(common, common + 1)
+                      : "u" + HexFormat.of().toHexDigits(c));
+        }
+        default -> safe.append(c);
+      }
+    }
+    return safe.toString();
+  }
+}

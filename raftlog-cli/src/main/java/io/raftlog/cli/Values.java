@@ -1,0 +1,80 @@
+package io.raftlog.cli;
+
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.TypeConversionException;
+
+/** Parses and formats numbers, times and sizes. */
+final class Values {
+  private static final Pattern DURATION = Pattern.compile("([0-9]{1,5})(ms|s|m|h|d)");
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
+  private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
+
+  private Values() {}
+
+  static long natural(String text) {
+    if (!text.matches("[0-9]{1,18}")) {
+      throw new TypeConversionException(
+          "'" + text + "' is not a number from 0 up, of at most 18 digits");
+    }
+    return Long.parseLong(text);
+  }
+
+  static Duration duration(String text) {
+    Matcher parts = DURATION.matcher(text);
+    if (!parts.matches()) {
+      throw new TypeConversionException(
+          "'" + text + "' is not a duration such as 500ms, 10s, 5m, 2h or 7d");
+    }
+    long count = Long.parseLong(parts.group(1));
+    return switch (parts.group(2)) {
+      case "ms" -> Duration.ofMillis(count);
+      case "s" -> Duration.ofSeconds(count);
+      case "m" -> Duration.ofMinutes(count);
+      case "h" -> Duration.ofHours(count);
+      default -> Duration.ofDays(count);
+    };
+  }
+
+  static Instant instant(String text) {
+    try {
+      return DURATION.matcher(text).matches()
+          ? Instant.now().minus(duration(text))
+          : OffsetDateTime.parse(text).toInstant();
+    } catch (DateTimeException e) {
+      throw new TypeConversionException(
+          "'" + text + "' is neither an age such as 15m nor a time such as 2026-01-31T12:00Z");
+    }
+  }
+
+  static long bytes(String text) {
+    Matcher parts = Pattern.compile("([0-9]{1,6})(([KMGT]i)?B)").matcher(text);
+    if (!parts.matches()) {
+      throw new Failure(Exit.USAGE, "'" + text + "' is not a size such as 500MiB or 10GiB");
+    }
+    return Long.parseLong(parts.group(1)) << (10 * UNITS.indexOf(parts.group(2)));
+  }
+
+  static String time(long epochMillis) {
+    return TIME.format(Instant.ofEpochMilli(epochMillis));
+  }
+
+  static String size(long bytes) {
+    int unit = (63 - Long.numberOfLeadingZeros(bytes | 1)) / 10;
+    return String.format(Locale.ROOT, "%.1f %s", bytes / Math.pow(1024, unit), UNITS.get(unit));
+  }
+
+  static String count(long count, String noun) {
+    return count + " " + noun + (count == 1 ? "" : "s");
+  }
+}

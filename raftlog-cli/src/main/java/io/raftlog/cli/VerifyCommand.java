@@ -1,0 +1,79 @@
+package io.raftlog.cli;
+
+import io.raftlog.LogBackup;
+import io.raftlog.NodeStartException;
+import io.raftlog.internal.entry.MalformedEntryException;
+import io.raftlog.spi.StorageException;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "verify",
+    description = "Check a stopped node's directory, or an export. Changes nothing.")
+final class VerifyCommand extends Action {
+  @Parameters(paramLabel = "PATH", description = "A data directory or an exported file.")
+  Path path = Path.of("");
+
+  private final List<StoredLogs.Summary> intact = new ArrayList<>();
+  private final List<String> problems = new ArrayList<>();
+
+  record Report(boolean intact, List<String> problems, List<StoredLogs.Summary> logs) {}
+
+  @Override
+  Exit run(Terminal terminal) throws IOException {
+    if (Files.isDirectory(path)) {
+      verifyDirectory(terminal);
+    } else {
+      verifyFile();
+    }
+    terminal.data(new Report(problems.isEmpty(), problems, intact));
+    if (!intact.isEmpty()) {
+      StoredLogs.Summary.printTable(intact, terminal);
+    }
+    problems.forEach(problem -> terminal.text("PROBLEM: " + problem));
+    if (!problems.isEmpty()) {
+      return Exit.PROBLEM_FOUND;
+    }
+    terminal.text("No damage found.");
+    return Exit.OK;
+  }
+
+  private void verifyFile() throws FileSystemException {
+    try {
+      intact.add(StoredLogs.Summary.of(LogBackup.verify(path)));
+    } catch (FileSystemException e) {
+      throw e; // missing or forbidden, not damaged
+    } catch (IOException e) {
+      problems.add(Failure.describe(e));
+    }
+  }
+
+  private void verifyDirectory(Terminal terminal) throws IOException {
+    try (StoredLogs logs = new StoredLogs(path, terminal)) {
+      terminal.text(
+          "Node " + logs.directory.nodeId() + " of cluster " + logs.directory.clusterId());
+      logs.catalogProblem().ifPresent(problems::add);
+      for (String log : logs.names()) {
+        try {
+          intact.add(logs.verify(log));
+        } catch (StorageException | MalformedEntryException | NodeStartException e) {
+          problems.add(e.getMessage() + " [" + log + "]");
+        }
+      }
+    } catch (StorageException | NoSuchFileException e) {
+      problems.add(Failure.describe(e));
+    } catch (NodeStartException e) {
+      if (e.reason() != NodeStartException.Reason.CORRUPTED) {
+        throw e;
+      }
+      problems.add(Failure.describe(e));
+    }
+  }
+}

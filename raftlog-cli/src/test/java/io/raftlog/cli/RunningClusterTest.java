@@ -1,0 +1,176 @@
+package io.raftlog.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import io.raftlog.RaftLogNode;
+import io.raftlog.Retention;
+import io.raftlog.admin.AdminServer;
+import io.raftlog.admin.internal.Protocol;
+import io.raftlog.admin.internal.RecordView;
+import io.raftlog.memory.MemoryNetwork;
+import io.raftlog.memory.MemoryStorage;
+import java.io.ByteArrayOutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RunningClusterTest {
+  private static final List<String> IDS = List.of("n1", "n2", "n3");
+
+  private final Shell shell = new Shell();
+  private final MemoryNetwork network = new MemoryNetwork();
+  private final List<RaftLogNode> nodes = new ArrayList<>();
+  private final List<AdminServer> servers = new ArrayList<>();
+
+  @TempDir Path folder;
+
+  @BeforeEach
+  void start() {
+    for (String id : IDS) {
+      RaftLogNode.Builder builder = builder(id);
+      IDS.forEach(member -> builder.member(member, member));
+      nodes.add(builder.start());
+    }
+    shell.environment.put(
+        "RAFTLOG_NODES",
+        nodes.stream()
+            .map(node -> serve(AdminServer.builder(node)))
+            .collect(Collectors.joining(",")));
+    shell.ok("status --wait 30s");
+  }
+
+  private RaftLogNode.Builder builder(String id) {
+    return RaftLogNode.builder(id)
+        .cluster("test")
+        .transport(network.transport())
+        .storage(new MemoryStorage())
+        .log("orders", Shell.QUICK);
+  }
+
+  private String serve(AdminServer.Builder builder) {
+    AdminServer server = builder.address("127.0.0.1:0").token(Shell.TOKEN).start();
+    servers.add(server);
+    return "127.0.0.1:" + server.address().getPort();
+  }
+
+  @AfterEach
+  void close() {
+    servers.forEach(AdminServer::close);
+    nodes.forEach(RaftLogNode::close);
+  }
+
+  @Test
+  @Tag("long")
+  void shouldStoreRepeatedInputOnceAndReturnItAcrossPages() {
+    shell.input = IntStream.range(0, 1_100).mapToObj(i -> i + "\n").collect(Collectors.joining());
+    assertThat(shell.ok("append orders --producer p 0 1")).contains("Appended 2 records");
+    assertThat(shell.ok("append orders --producer p")).contains("1098 records", "already had 2");
+
+    assertThat(shell.ok("read orders --raw --since 1h")).isEqualTo(shell.input);
+    assertThat(shell.ok("tail orders --raw -n 2")).isEqualTo("1098\n1099\n");
+    assertThat(shell.ok("export orders --json", folder.resolve("file")))
+        .contains("\"endOffset\":1100");
+  }
+
+  @Test
+  void shouldPrintStoredTextAsText() {
+    String text = "é\n" + (char) 0x9b + (char) 0x202e;
+    shell.ok("append orders", "--producer=" + (char) 27, "--key=" + (char) 0, text);
+
+    assertThat(shell.ok("read orders"))
+        .endsWith("\\u001b#0  key=base64:AA==  é\\n\\u009b\\u202e\n");
+    String json = shell.ok("read orders --json");
+    assertThat(json).contains("\\u009b");
+    assertThat(Protocol.JSON.fromJson(json, RecordView.class).payload().text()).isEqualTo(text);
+    assertThat(shell.fails(Exit.FAILED, "read x&log=orders")).contains("no log \"x&log=orders\"");
+  }
+
+  @Test
+  @Tag("long")
+  void shouldMoveLeadership() {
+    shell.ok("transfer --to n1");
+    assertThat(shell.ok("transfer orders --to n2")).contains("n2 has taken over from n1");
+    assertThatThrownBy(() -> nodes.get(0).log("orders").transferLeadership("n3").join())
+        .hasMessageContaining("only the leader");
+    assertThat(shell.fails(Exit.FAILED, "transfer --to n9")).contains("no connected member");
+    assertThat(shell.ok("transfer --from n2")).contains("has taken over from n2");
+  }
+
+  @Test
+  @Tag("long")
+  void shouldGoOnWithAnotherNodeWhileAMajorityIsLeft() {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    var following =
+        CompletableFuture.runAsync(() -> shell.run(Exit.OK, out, "read orders -f -n 2 --raw"));
+    shell.ok("append orders a");
+    await().until(() -> out.size() > 0);
+
+    servers.get(0).close();
+    nodes.get(0).close();
+    shell.ok("append orders b");
+    assertThat(following).succeedsWithin(Duration.ofSeconds(30));
+    assertThat(out.toString(UTF_8)).isEqualTo("a\nb\n");
+    assertThat(shell.fails(Exit.PROBLEM_FOUND, "status")).contains("n2 cannot reach n1");
+
+    nodes.get(2).close();
+    assertThat(shell.fails(Exit.UNAVAILABLE, "append orders c --timeout 100ms"))
+        .contains("Nothing was appended");
+    assertThat(shell.ok("read orders --local --raw")).isEqualTo("a\nb\n");
+  }
+
+  @Test
+  @Tag("long")
+  void shouldNeedTheTokenAndATrustedCertificate() throws Exception {
+    X509Bundle own =
+        new CertificateBuilder()
+            .subject("CN=n1")
+            .addSanIpAddress("127.0.0.1")
+            .setIsCertificateAuthority(true)
+            .buildSelfSigned();
+    SSLContext tls = SSLContext.getInstance("TLS");
+    tls.init(own.toKeyManagerFactory().getKeyManagers(), null, null);
+    String address = serve(AdminServer.builder(nodes.get(0)).tls(tls));
+    Path authority = Files.writeString(folder.resolve("ca.crt"), own.getCertificatePEM());
+
+    shell.ok("append orders a --node", address, "--ca", authority);
+    shell.fails(Exit.UNAVAILABLE, "status --node", "https://" + address);
+    shell.environment.put("RAFTLOG_TOKEN", Shell.TOKEN + "0");
+    shell.fails(Exit.DENIED, "status --node", address, "--ca", authority);
+  }
+
+  @Test
+  @Tag("long")
+  void shouldChangeLogsAndMembers() {
+    shell.ok("logs create audit --keep-for 7d");
+    assertThat(nodes.get(0).log("audit").retention())
+        .isEqualTo(Retention.ofAge(Duration.ofDays(7)));
+    shell.fails(Exit.USAGE, "logs delete audit");
+    assertThat(shell.ok("logs delete audit --yes")).contains("is deleted");
+
+    shell.fails(Exit.OUTCOME_UNKNOWN, "members add n9 n9 --wait 0s");
+    await().until(() -> shell.ok("members").contains("joining [n9]"));
+    shell.ok("members cancel");
+
+    nodes.add(builder("n4").member("n4", "n4").member("n1", "n1").start());
+    shell.ok("members add-learner n4 n4 --wait 30s");
+    shell.ok("status --wait 30s --node", serve(AdminServer.builder(nodes.get(3))));
+    shell.ok("members remove n1 --yes --wait 30s");
+    assertThat(shell.fails(Exit.PROBLEM_FOUND, "status")).contains("n1 was removed");
+  }
+}

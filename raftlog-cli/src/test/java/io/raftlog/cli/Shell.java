@@ -1,0 +1,51 @@
+package io.raftlog.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.LogOptions;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Runs commands in this JVM. Owned by the test's thread. */
+final class Shell {
+  static final String TOKEN = "0123456789abcdef";
+  static final LogOptions QUICK =
+      LogOptions.builder()
+          .electionTimeout(Duration.ofMillis(300))
+          .heartbeatInterval(Duration.ofMillis(20))
+          .build();
+
+  final Map<String, String> environment = new HashMap<>(Map.of("RAFTLOG_TOKEN", TOKEN));
+  String input = "";
+
+  /** Returns standard output. */
+  String ok(String words, Object... more) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    run(Exit.OK, out, words, more);
+    return out.toString(UTF_8);
+  }
+
+  /** Returns standard error and standard output. */
+  String fails(Exit expected, String words, Object... more) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    return run(expected, out, words, more) + out.toString(UTF_8);
+  }
+
+  String run(Exit expected, ByteArrayOutputStream out, String words, Object... more) {
+    String[] args =
+        Stream.concat(Stream.of(words.split(" ", -1)), Stream.of(more).map(Object::toString))
+            .toArray(String[]::new);
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    int code =
+        Main.run(
+            new Terminal(new ByteArrayInputStream(input.getBytes(UTF_8)), out, err, environment),
+            args);
+    assertThat(code).as("%s: %s%s", words, out, err).isEqualTo(expected.code);
+    return err.toString(UTF_8);
+  }
+}
