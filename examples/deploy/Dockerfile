@@ -2,8 +2,9 @@
 ARG JAVA=eclipse-temurin:17-jre
 FROM ${JAVA}
 COPY target/lib /app
+COPY raftlog /usr/local/bin/
 # A new volume takes the owner of the directory that it covers. Keep data out of the image: it is one node's.
 RUN mkdir -p /data && chown 1000:1000 /data
 USER 1000:1000
 ENV DATA_DIR=/data/node HTTP_PORT=8080
-ENTRYPOINT ["java", "-cp", "/app/*", "io.raftlog.examples.deploy.OrdersService"]
+ENTRYPOINT ["java", "--enable-native-access=ALL-UNNAMED", "-cp", "/app/*", "io.raftlog.examples.deploy.OrdersService"]

@@ -1,34 +1,50 @@
 # Three nodes on one machine. Try it, from this folder:
 #   mvn -q package -DskipTests -pl examples/deploy -am   (in the project's folder)
+#   ./secrets.sh secrets n1 n2 n3
 #   docker compose up --build
 #   curl -X PUT --data 'order 1' localhost:8081/orders/shop-1/0
 #   curl localhost:8083/orders/0
+#   docker compose exec n1 raftlog status
 x-node: &node
   build: .
   restart: unless-stopped
   stop_grace_period: 60s
+  mem_limit: 1g
+  secrets: [token, ca.crt, tls.crt, tls.key]
 x-environment: &environment
   MEMBERS: n1=n1:7400,n2=n2:7400,n3=n3:7400
   JAVA_TOOL_OPTIONS: -Xmx512m
+  TLS_DIR: /run/secrets
+  RAFTLOG_TOKEN_FILE: /run/secrets/token
+  ADMIN_ADDRESS: 0.0.0.0:7500
+  # For the command line.
+  RAFTLOG_NODES: n1,n2,n3
+  RAFTLOG_CA: /run/secrets/ca.crt
 
 services:
   n1:
     <<: *node
     environment: { <<: *environment, NODE_ID: n1 }
     volumes: ["n1:/data"]
-    ports: ["8081:8080"]
+    ports: ["127.0.0.1:8081:8080"]
   n2:
     <<: *node
     environment: { <<: *environment, NODE_ID: n2 }
     volumes: ["n2:/data"]
-    ports: ["8082:8080"]
+    ports: ["127.0.0.1:8082:8080"]
   n3:
     <<: *node
     environment: { <<: *environment, NODE_ID: n3 }
     volumes: ["n3:/data"]
-    ports: ["8083:8080"]
+    ports: ["127.0.0.1:8083:8080"]
 
 volumes:
   n1:
   n2:
   n3:
+
+secrets:
+  token: { file: secrets/node/token }
+  ca.crt: { file: secrets/node/ca.crt }
+  tls.crt: { file: secrets/node/tls.crt }
+  tls.key: { file: secrets/node/tls.key }

@@ -1,3 +1,7 @@
+# Before applying it:
+#   ./secrets.sh secrets '*.orders-nodes'
+#   kubectl create secret generic orders --from-file=secrets/node
+#
 # The names under which the nodes find each other. Also before they are ready: they become ready together.
 apiVersion: v1
 kind: Service
@@ -65,6 +69,16 @@ spec:
               value: orders-0=orders-0.orders-nodes:7400,orders-1=orders-1.orders-nodes:7400,orders-2=orders-2.orders-nodes:7400
             - name: JAVA_TOOL_OPTIONS
               value: -Xmx512m
+            - name: TLS_DIR
+              value: /secrets
+            - name: RAFTLOG_TOKEN_FILE
+              value: /secrets/token
+            - name: ADMIN_ADDRESS
+              value: 0.0.0.0:7500
+            - name: RAFTLOG_NODES # for: kubectl exec orders-0 -- raftlog status
+              value: orders-0.orders-nodes,orders-1.orders-nodes,orders-2.orders-nodes
+            - name: RAFTLOG_CA
+              value: /secrets/ca.crt
           ports:
             - name: http
               containerPort: 8080
@@ -95,6 +109,13 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /data
+            - name: secrets
+              mountPath: /secrets
+              readOnly: true
+      volumes:
+        - name: secrets
+          secret:
+            secretName: orders
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -114,3 +135,23 @@ spec:
   selector:
     matchLabels:
       app: orders
+---
+# Only members reach the ports of raftlog and of its admin endpoint.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: orders
+spec:
+  podSelector:
+    matchLabels:
+      app: orders
+  ingress:
+    - ports:
+        - port: http
+    - from:
+        - podSelector:
+            matchLabels:
+              app: orders
+      ports:
+        - port: 7400
+        - port: 7500

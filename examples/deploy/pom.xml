@@ -34,6 +34,16 @@
       <artifactId>raftlog-storage-rocksdb</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.raftlog</groupId>
+      <artifactId>raftlog-admin</artifactId>
+    </dependency>
+    <!-- Beside the service, so that both use one copy of RocksDB. -->
+    <dependency>
+      <groupId>io.raftlog</groupId>
+      <artifactId>raftlog-cli</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>

@@ -4,18 +4,26 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.raftlog.AppendResult;
+import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogException;
 import io.raftlog.RaftLogNode;
 import io.raftlog.ReadResult;
+import io.raftlog.admin.AdminServer;
 import io.raftlog.netty.NettyTransport;
 import io.raftlog.rocksdb.RocksDbStorage;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.concurrent.Executors;
+import javax.net.ssl.SSLException;
 
 /**
  * A web service with one node of a cluster inside. {@code PUT /orders/PRODUCER/SEQUENCE} appends,
@@ -23,6 +31,8 @@ import java.util.concurrent.Executors;
  *
  * <p>It is configured by its environment: {@code NODE_ID}, {@code MEMBERS} (such as {@code
  * n1=host1:7400,n2=host2:7400,n3=host3:7400}), {@code DATA_DIR} and {@code HTTP_PORT} (0: any).
+ * {@code TLS_DIR}, {@code RAFTLOG_TOKEN_FILE} and {@code ADMIN_ADDRESS} are optional: see
+ * docs/deploy.md.
  */
 public final class OrdersService {
   private final RaftLog log;
@@ -41,6 +51,7 @@ public final class OrdersService {
     RaftLogNode node = startNode();
     // SIGTERM: hands leadership over, so that appends elsewhere go on at once.
     Runtime.getRuntime().addShutdownHook(new Thread(node::close));
+    startAdmin(node);
     OrdersService service = new OrdersService(node.log("orders"));
     int port = Integer.parseInt(setting("HTTP_PORT"));
     HttpServer http = HttpServer.create(new InetSocketAddress(port), 0);
@@ -52,10 +63,18 @@ public final class OrdersService {
     System.out.println("node " + node.id() + " serves HTTP at port " + http.getAddress().getPort());
   }
 
-  private static RaftLogNode startNode() {
+  private static RaftLogNode startNode() throws SSLException {
     String nodeId = setting("NODE_ID");
     RaftLogNode.Builder builder = RaftLogNode.builder(nodeId).cluster("orders").log("orders");
     NettyTransport.Builder transport = NettyTransport.builder();
+    if (isSet("TLS_DIR")) {
+      SslContext forDialing =
+          SslContextBuilder.forClient()
+              .keyManager(pem("tls.crt"), pem("tls.key"))
+              .trustManager(pem("ca.crt"))
+              .build();
+      transport.tls(forDialing, forAccepting());
+    }
     for (String member : setting("MEMBERS").split(",", -1)) {
       String[] idAndAddress = member.split("=", 2);
       builder.member(idAndAddress[0], idAndAddress[1]);
@@ -68,6 +87,38 @@ public final class OrdersService {
         .transport(transport.build())
         .storage(RocksDbStorage.at(Path.of(setting("DATA_DIR"))))
         .start();
+  }
+
+  /** Serves the command line until the process ends. */
+  private static void startAdmin(RaftLogNode node) throws SSLException {
+    if (!isSet("RAFTLOG_TOKEN_FILE")) {
+      return;
+    }
+    AdminServer.Builder admin =
+        AdminServer.builder(node).tokenFile(Path.of(setting("RAFTLOG_TOKEN_FILE")));
+    if (isSet("ADMIN_ADDRESS")) {
+      admin.address(setting("ADMIN_ADDRESS"));
+      if (isSet("TLS_DIR")) {
+        admin.tls(forAccepting().context());
+      }
+    }
+    admin.start();
+  }
+
+  private static JdkSslContext forAccepting() throws SSLException {
+    return (JdkSslContext)
+        SslContextBuilder.forServer(pem("tls.crt"), pem("tls.key"))
+            .trustManager(pem("ca.crt"))
+            .sslProvider(SslProvider.JDK)
+            .build();
+  }
+
+  private static File pem(String name) {
+    return new File(setting("TLS_DIR"), name);
+  }
+
+  private static boolean isSet(String name) {
+    return System.getenv(name) != null;
   }
 
   private static String setting(String name) {
@@ -86,7 +137,9 @@ public final class OrdersService {
     String[] path = request.getRequestURI().getPath().split("/", -1);
     try {
       if (request.getRequestMethod().equals("PUT")) {
-        byte[] order = request.getRequestBody().readAllBytes();
+        // One byte more than the log takes, so that it refuses a longer body.
+        byte[] order =
+            request.getRequestBody().readNBytes(LogOptions.DEFAULT_MAX_PAYLOAD_BYTES + 1);
         // A client that got no answer sends the same again, to any instance: it is stored once.
         AppendResult result = log.blocking().append(path[2], Long.parseLong(path[3]), order);
         answer(request, 200, result.outcome() + " at offset " + result.offset() + "\n");
