@@ -117,6 +117,13 @@
     </profile>
 
     <profile>
+      <id>grow</id>
+      <properties>
+        <compile.phase>compile</compile.phase>
+      </properties>
+    </profile>
+
+    <profile>
       <id>outbox</id>
       <properties>
         <compile.phase>compile</compile.phase>
