@@ -63,21 +63,22 @@ public final class TestCluster implements AutoCloseable {
   private final MemoryNetwork network = new MemoryNetwork();
   private final Map<String, Host> hosts = new ConcurrentHashMap<>();
   private final List<Consumer<RaftLogNode>> startActions = new CopyOnWriteArrayList<>();
-  private final List<String> ids;
+  private final List<String> ids = new CopyOnWriteArrayList<>();
   private final Map<String, LogOptions> logs;
   private final String firstLog;
-  private final Duration timeout;
   private final BiConsumer<String, RaftLogNode.Builder> customizer;
+  private volatile Duration timeout;
   private volatile boolean closed;
 
   private TestCluster(Builder builder) {
-    ids = IntStream.rangeClosed(1, builder.nodes).mapToObj(i -> "n" + i).toList();
+    IntStream.rangeClosed(1, builder.nodes).forEach(i -> ids.add("n" + i));
     logs =
         builder.logs.isEmpty()
             ? Map.of(DEFAULT_LOG, quickOptions().build())
             : new LinkedHashMap<>(builder.logs);
     firstLog = logs.keySet().iterator().next();
-    timeout = builder.timeout;
+    // The first start in a JVM loads classes, so a short timeout counts only after it.
+    timeout = builder.timeout.plusSeconds(DEFAULT_TIMEOUT_SECONDS);
     customizer = builder.customizer;
   }
 
@@ -224,13 +225,24 @@ public final class TestCluster implements AutoCloseable {
     return start(node.id().value(), new MemoryStorage());
   }
 
+  /** Starts a node with the next id, adds it to the members, and waits until it votes. */
+  public RaftLogNode addNode() {
+    String id = "n" + (ids.size() + 1);
+    RaftLogNode node = start(id, new MemoryStorage());
+    ids.add(id);
+    await(leader().members().add(id, id));
+    return node;
+  }
+
   private RaftLogNode start(String id, MemoryStorage disk) {
     if (closed) {
       throw new IllegalStateException("the cluster is closed");
     }
     Transport transport = network.transport();
     RaftLogNode.Builder builder = RaftLogNode.builder(id).cluster("test");
-    ids.forEach(member -> builder.member(member, member));
+    Stream.concat(ids.stream(), Stream.of(id))
+        .distinct()
+        .forEach(member -> builder.member(member, member));
     logs.forEach(builder::log);
     customizer.accept(id, builder);
     RaftLogNode node = builder.transport(transport).storage(disk).start();
@@ -441,6 +453,7 @@ public final class TestCluster implements AutoCloseable {
       try {
         cluster.ids.forEach(id -> cluster.start(id, new MemoryStorage()));
         cluster.await();
+        cluster.timeout = timeout;
         return cluster;
       } catch (RuntimeException | Error e) {
         cluster.close();

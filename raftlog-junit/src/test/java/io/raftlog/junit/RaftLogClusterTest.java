@@ -8,6 +8,7 @@ import io.raftlog.LogRecord;
 import io.raftlog.NodeClosedException;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -81,14 +82,26 @@ class RaftLogClusterTest {
   }
 
   @Test
-  @RaftLogCluster(nodes = 2, timeoutSeconds = 3)
-  void shouldShowAllNodesWhenAWaitTimesOut(TestCluster cluster) {
-    cluster.stop(cluster.node("n2"));
+  @RaftLogCluster(nodes = 1)
+  void shouldAddANode(TestCluster cluster) {
+    RaftLogNode added = cluster.addNode();
 
-    assertThatThrownBy(cluster::leader)
-        .isInstanceOf(AssertionError.class)
-        .hasMessageContainingAll(
-            "a leader of log test", "unreachable=[n2]", "node=n2 log=test role=CLOSED");
+    cluster.await();
+
+    assertThat(added.log("test").status().endOffset()).isEqualTo(1);
+  }
+
+  @Test
+  @RaftLogCluster(nodes = 1)
+  void shouldShowAllNodesWhenAWaitTimesOut() {
+    try (TestCluster cluster =
+        TestCluster.builder().nodes(2).timeout(Duration.ofMillis(50)).start()) {
+      cluster.stop(cluster.node("n2"));
+
+      assertThatThrownBy(() -> cluster.await("two nodes", () -> cluster.nodes().size() == 2))
+          .isInstanceOf(AssertionError.class)
+          .hasMessageContainingAll("two nodes", "unreachable=[n2]", "node=n2 log=test role=CLOSED");
+    }
   }
 
   @Nested
