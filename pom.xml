@@ -26,6 +26,7 @@
     <module>raftlog-storage-rocksdb</module>
     <module>raftlog-junit</module>
     <module>raftlog-cli</module>
+    <module>raftlog-spring-boot-starter</module>
     <module>verification/lint</module>
     <module>verification/testkit</module>
     <module>verification/packaging</module>
@@ -94,9 +95,10 @@
     <junit.version>5.14.4</junit.version>
     <netty-4.1.version>4.1.137.Final</netty-4.1.version>
     <reactive-streams.version>1.0.4</reactive-streams.version>
-    <!-- Not in dependencyManagement, where these two would replace the versions that Spring brings to its examples. -->
+    <!-- Not in dependencyManagement, where these three would replace the versions that Spring brings to its examples. -->
     <jackson.version>2.21.4</jackson.version>
     <snakeyaml.version>2.5</snakeyaml.version>
+    <jackson-3.version>3.1.8</jackson-3.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
     <testcontainers.version>2.0.5</testcontainers.version>

@@ -72,6 +72,11 @@
         <artifactId>raftlog-junit</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.raftlog</groupId>
+        <artifactId>raftlog-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -36,11 +36,11 @@
   <dependencies>
     <dependency>
       <groupId>io.raftlog</groupId>
-      <artifactId>raftlog-transport-netty</artifactId>
+      <artifactId>raftlog-spring-boot-starter</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.raftlog</groupId>
-      <artifactId>raftlog-storage-rocksdb</artifactId>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-actuator</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -71,6 +71,11 @@
   <build>
     <sourceDirectory>${project.basedir}/../src/main/java</sourceDirectory>
     <testSourceDirectory>${project.basedir}/../src/test/java</testSourceDirectory>
+    <resources>
+      <resource>
+        <directory>${project.basedir}/../src/main/resources</directory>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

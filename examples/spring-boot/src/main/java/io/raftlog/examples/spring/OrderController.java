@@ -2,10 +2,10 @@ package io.raftlog.examples.spring;
 
 import io.raftlog.AppendResult;
 import io.raftlog.Consistency;
+import io.raftlog.NodeId;
 import io.raftlog.OffsetOutOfRangeException;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogException;
-import io.raftlog.RaftLogNode;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.SequenceGapException;
@@ -14,6 +14,7 @@ import io.raftlog.UnknownProducerException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
@@ -34,8 +35,8 @@ class OrderController {
 
   private final RaftLog orders;
 
-  OrderController(RaftLogNode node) {
-    orders = node.log("orders");
+  OrderController(@Qualifier("orders") RaftLog orders) {
+    this.orders = orders;
   }
 
   /**
@@ -52,6 +53,12 @@ class OrderController {
   @GetMapping("/orders")
   CompletableFuture<List<String>> read(@RequestParam(defaultValue = "0") long from) {
     return orders.read(from, LATEST).thenApply(OrderController::texts);
+  }
+
+  /** The id of the process that leads the orders, or nothing during an election. */
+  @GetMapping("/leader")
+  String leader() {
+    return orders.status().leader().map(NodeId::toString).orElse("");
   }
 
   /** Answers 409 to a request that is wrong, and 503 to one that may be sent again as it is. */

@@ -70,6 +70,35 @@ class OrderServiceIT {
     for (ServiceProcess service : services.values()) {
       assertThat(service.get("/orders").body()).isEqualTo(expected);
     }
+    List<ServiceProcess> left = List.copyOf(services.values());
+    checkListeners(left.get(0));
+    checkActuator(left.get(0));
+
+    left.get(1).kill();
+    await().atMost(PATIENCE).until(() -> left.get(0).get("/ready").statusCode() == 503);
+    assertThat(left.get(0).says("/alive")).isTrue();
+  }
+
+  private static void checkListeners(ServiceProcess service)
+      throws IOException, InterruptedException {
+    service.post("/orders/shop/20", " ");
+
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () -> {
+              assertThat(service.get("/actuator/raftlog/unbilled").body())
+                  .contains("\"endOffset\":1,");
+              assertThat(service.get("/billed").body()).isEqualTo("20");
+            });
+  }
+
+  private static void checkActuator(ServiceProcess service)
+      throws IOException, InterruptedException {
+    assertThat(service.get("/actuator/health/raftlog").body()).contains("\"UP\"");
+    assertThat(service.get("/actuator/raftlog").body()).contains("\"billing.bill\"");
+    assertThat(service.get("/actuator/raftlog/other").statusCode()).isEqualTo(404);
+    assertThat(service.says("/actuator/metrics/raftlog.append.records")).isTrue();
   }
 
   /** Sends orders one after another, each to the next process. */

@@ -1,0 +1,97 @@
+package io.raftlog.spring;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.lang.reflect.Type;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.util.ClassUtils;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Finds the application's Jackson. Each version has its own class, which is loaded only with that
+ * version.
+ */
+final class JsonConverters {
+  private JsonConverters() {}
+
+  /** Prefers a mapper that is a bean to a new one, and then Jackson 3 to Jackson 2. */
+  static PayloadConverter find(ConfigurableListableBeanFactory beans) {
+    boolean has3 =
+        ClassUtils.isPresent("tools.jackson.databind.json.JsonMapper", beans.getBeanClassLoader());
+    boolean has2 =
+        ClassUtils.isPresent(
+            "com.fasterxml.jackson.databind.ObjectMapper", beans.getBeanClassLoader());
+    if (has3 && (Jackson3.isBean(beans) || !has2 || !Jackson2.isBean(beans))) {
+      return new Jackson3(beans);
+    }
+    return has2 ? new Jackson2(beans) : new Missing();
+  }
+
+  private static final class Jackson3 implements PayloadConverter {
+    private final JsonMapper mapper;
+
+    Jackson3(ListableBeanFactory beans) {
+      mapper =
+          beans
+              .getBeanProvider(JsonMapper.class)
+              .getIfAvailable(() -> JsonMapper.builder().findAndAddModules().build());
+    }
+
+    static boolean isBean(ListableBeanFactory beans) {
+      return beans.getBeanProvider(JsonMapper.class).getIfAvailable() != null;
+    }
+
+    @Override
+    public byte[] write(Object value) {
+      return mapper.writeValueAsBytes(value);
+    }
+
+    @Override
+    public @Nullable Object read(byte[] payload, Type type) {
+      return mapper.readValue(payload, mapper.constructType(type));
+    }
+  }
+
+  private static final class Jackson2 implements PayloadConverter {
+    private final ObjectMapper mapper;
+
+    Jackson2(ListableBeanFactory beans) {
+      mapper =
+          beans
+              .getBeanProvider(ObjectMapper.class)
+              .getIfAvailable(() -> new ObjectMapper().findAndRegisterModules());
+    }
+
+    static boolean isBean(ListableBeanFactory beans) {
+      return beans.getBeanProvider(ObjectMapper.class).getIfAvailable() != null;
+    }
+
+    @Override
+    public byte[] write(Object value) throws IOException {
+      return mapper.writeValueAsBytes(value);
+    }
+
+    @Override
+    public @Nullable Object read(byte[] payload, Type type) throws IOException {
+      return mapper.readValue(payload, mapper.constructType(type));
+    }
+  }
+
+  /** For an application without Jackson, which can still use text and bytes. */
+  static final class Missing implements PayloadConverter {
+    static final String REASON =
+        "payloads other than String, byte[] and ByteBuffer need Jackson or a PayloadConverter bean";
+
+    @Override
+    public byte[] write(Object value) {
+      throw new IllegalStateException(REASON);
+    }
+
+    @Override
+    public Object read(byte[] payload, Type type) {
+      throw new IllegalStateException(REASON);
+    }
+  }
+}

@@ -1,0 +1,232 @@
+package io.raftlog.spring;
+
+import io.raftlog.AppendOutcomeUnknownException;
+import io.raftlog.AppendResult;
+import io.raftlog.BackpressureException;
+import io.raftlog.Header;
+import io.raftlog.Message;
+import io.raftlog.NoLeaderException;
+import io.raftlog.NodeClosedException;
+import io.raftlog.Producer;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogException;
+import io.raftlog.UnknownProducerException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Registers a producer when an append needs one, and queues appends meanwhile. Guarded by its lock;
+ * futures complete outside of it.
+ *
+ * <p>A producer that has ended is replaced only when all its appends have an outcome, so that
+ * repeated appends keep their order.
+ */
+final class LazyProducer {
+  /** The window of a producer, so that it can take the whole queue at once. */
+  static final int MAX_QUEUED_APPENDS = 16_384;
+
+  /** Half of the least that a log takes in flight by default: records have an overhead there. */
+  static final long MAX_QUEUED_BYTES = 8L << 20;
+
+  private static final long RETRY_MILLIS = 100;
+
+  private record Append(
+      long number, List<Message> messages, long bytes, CompletableFuture<AppendResult> result) {}
+
+  private final RaftLog log;
+  private final String id;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Queue<Append> queue = new PriorityQueue<>(Comparator.comparingLong(Append::number));
+  private final List<Runnable> afterUnlock = new ArrayList<>();
+  private @Nullable Producer producer;
+  private @Nullable CompletableFuture<Void> idle;
+  private long nextNumber;
+  private long queuedBytes;
+
+  /** Appends and registrations that have no outcome yet. */
+  private int inFlight;
+
+  private boolean closed;
+
+  LazyProducer(RaftLog log, String id) {
+    this.log = log;
+    this.id = id;
+  }
+
+  RaftLog log() {
+    return log;
+  }
+
+  CompletableFuture<AppendResult> append(List<Message> messages) {
+    CompletableFuture<AppendResult> result = new CompletableFuture<>();
+    long bytes = messages.stream().mapToLong(LazyProducer::bytes).sum();
+    update(
+        () -> {
+          if (queue.isEmpty()
+              || (queue.size() < MAX_QUEUED_APPENDS && queuedBytes + bytes <= MAX_QUEUED_BYTES)) {
+            enqueue(new Append(nextNumber++, messages, bytes, result));
+          } else {
+            result.completeExceptionally(
+                new BackpressureException(
+                    "log \"%s\": %s appends of %s bytes wait for a leader; nothing was appended"
+                        .formatted(log.id(), queue.size(), queuedBytes)));
+          }
+        });
+    return result;
+  }
+
+  private static long bytes(Message message) {
+    ByteBuffer key = message.key();
+    long bytes = 1L + message.payload().remaining() + (key == null ? 0 : key.remaining());
+    for (Header header : message.headers()) {
+      bytes += header.name().length() + (long) header.value().remaining();
+    }
+    return bytes;
+  }
+
+  private void enqueue(Append append) {
+    queue.add(append);
+    queuedBytes += append.bytes();
+  }
+
+  private void drain(Consumer<Append> action) {
+    while (!queue.isEmpty()) {
+      action.accept(queue.remove());
+    }
+    queuedBytes = 0;
+  }
+
+  /**
+   * Changes the state, starts what the new state allows, and then runs callbacks without the lock.
+   */
+  private void update(Runnable change) {
+    List<Runnable> actions;
+    lock.lock();
+    try {
+      change.run();
+      advance();
+      actions = List.copyOf(afterUnlock);
+      afterUnlock.clear();
+    } finally {
+      lock.unlock();
+    }
+    actions.forEach(Runnable::run);
+  }
+
+  private void advance() {
+    if (closed) {
+      dropProducer();
+      drain(
+          append ->
+              fail(
+                  append,
+                  new NodeClosedException("the RaftLogTemplate is closed; nothing was appended")));
+    }
+    Producer current = producer;
+    if (current != null) {
+      drain(append -> send(current, append));
+    } else if (inFlight == 0 && !queue.isEmpty()) {
+      follow(() -> log.producer(id), this::registered);
+    }
+    CompletableFuture<Void> waiter = idle;
+    if (waiter != null && inFlight == 0) {
+      afterUnlock.add(() -> waiter.complete(null));
+    }
+  }
+
+  /** Makes a call, and later handles its outcome under the lock. */
+  private <T> void follow(
+      Supplier<CompletableFuture<T>> call, BiConsumer<T, @Nullable Throwable> handler) {
+    CompletableFuture<T> outcome = callOrFail(call);
+    inFlight++;
+    afterUnlock.add(
+        () -> {
+          var unused =
+              outcome.whenComplete(
+                  (value, failure) ->
+                      update(
+                          () -> {
+                            inFlight--;
+                            handler.accept(value, failure);
+                          }));
+        });
+  }
+
+  private static <T> CompletableFuture<T> callOrFail(Supplier<CompletableFuture<T>> call) {
+    try {
+      return call.get();
+    } catch (RuntimeException | OutOfMemoryError e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private void registered(Producer registered, @Nullable Throwable failure) {
+    if (failure == null) {
+      producer = registered;
+    } else if (failure instanceof NoLeaderException
+        || failure instanceof AppendOutcomeUnknownException
+        || failure instanceof BackpressureException) {
+      inFlight++; // The pause keeps the next registration back.
+      CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS)
+          .execute(() -> update(() -> inFlight--));
+    } else {
+      drain(append -> fail(append, failure));
+    }
+  }
+
+  private void send(Producer current, Append append) {
+    follow(
+        () -> current.appendMessages(append.messages()),
+        (result, failure) -> {
+          if (failure == null) {
+            afterUnlock.add(() -> append.result().complete(result));
+          } else {
+            failed(append, failure);
+          }
+        });
+  }
+
+  private void failed(Append append, Throwable failure) {
+    if (failure instanceof RaftLogException && !(failure instanceof BackpressureException)) {
+      producer = null; // It has ended, and fails its other appends.
+    }
+    if (failure instanceof UnknownProducerException) {
+      enqueue(append);
+    } else {
+      fail(append, failure);
+    }
+  }
+
+  private void fail(Append append, Throwable failure) {
+    afterUnlock.add(() -> append.result().completeExceptionally(failure));
+  }
+
+  private void dropProducer() {
+    if (producer != null) {
+      afterUnlock.add(producer::close);
+      producer = null;
+    }
+  }
+
+  /** Completes when all appends have an outcome. For one caller. */
+  CompletableFuture<Void> whenIdle() {
+    CompletableFuture<Void> waiter = new CompletableFuture<>();
+    update(() -> idle = waiter);
+    return waiter;
+  }
+
+  void close() {
+    update(() -> closed = true);
+  }
+}

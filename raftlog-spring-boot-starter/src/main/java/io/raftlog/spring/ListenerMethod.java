@@ -1,0 +1,110 @@
+package io.raftlog.spring;
+
+import io.raftlog.LogRecord;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.core.GenericTypeResolver;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.util.Assert;
+import org.springframework.util.ReflectionUtils;
+
+/** A checked method with {@link RaftLogListener}, with its placeholders resolved. Immutable. */
+record ListenerMethod(
+    String name,
+    Object bean,
+    Method method,
+    List<Type> parameters,
+    RaftLogListener annotation,
+    String log,
+    String subscription,
+    String deadLetterLog) {
+
+  static ListenerMethod of(
+      String beanName,
+      Object bean,
+      Method method,
+      RaftLogListener annotation,
+      UnaryOperator<String> placeholders) {
+    Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
+    Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
+    ReflectionUtils.makeAccessible(invocable);
+    Assert.isTrue(
+        CompletionStage.class.isAssignableFrom(method.getReturnType())
+            || (method.getReturnType() == void.class && !isAsync(method, type)),
+        "it must return a CompletionStage, or be void and not @Async: a record is committed when the method is done");
+    return new ListenerMethod(
+        beanName + "." + method.getName(),
+        bean,
+        invocable,
+        Stream.of(method.getGenericParameterTypes())
+            .map(parameter -> GenericTypeResolver.resolveType(parameter, type))
+            .toList(),
+        annotation,
+        placeholders.apply(annotation.log()),
+        placeholders.apply(annotation.subscription()),
+        placeholders.apply(annotation.deadLetterLog()));
+  }
+
+  private static boolean isAsync(Method method, Class<?> type) {
+    return AnnotatedElementUtils.hasAnnotation(method, Async.class)
+        || AnnotatedElementUtils.hasAnnotation(type, Async.class);
+  }
+
+  ListenerMethod {
+    long payloads = parameters.stream().filter(type -> !type.equals(LogRecord.class)).count();
+    Assert.isTrue(
+        !parameters.isEmpty() && payloads <= 1, "it must take a payload, a LogRecord, or both");
+    Assert.isTrue(annotation.attempts() >= 0, "attempts must not be negative");
+    if (!annotation.subscription().isEmpty()) {
+      Names.check("subscription", subscription);
+    }
+    if (deadLetterLog.isEmpty()) {
+      Assert.isTrue(
+          annotation.attempts() == 0,
+          "attempts needs a deadLetterLog: without one, a record is repeated until it succeeds");
+    } else {
+      Assert.isTrue(!subscription.isEmpty(), "deadLetterLog needs a subscription");
+      Assert.isTrue(!deadLetterLog.equals(log), "deadLetterLog must differ from log");
+      Names.check("the producer of dead letters", DeadLetters.writerName(log, subscription));
+    }
+  }
+
+  boolean isDurable() {
+    return !subscription.isEmpty();
+  }
+
+  Object[] arguments(LogRecord record, PayloadConverter converter) throws IOException {
+    List<@Nullable Object> arguments = new ArrayList<>();
+    for (Type type : parameters) {
+      arguments.add(Payloads.read(record, type, converter));
+    }
+    return arguments.toArray();
+  }
+
+  /** Calls the method, and waits until it is done. Returns its failure, or null. */
+  @Nullable Throwable call(Object[] arguments) throws InterruptedException {
+    try {
+      if (method.invoke(bean, arguments) instanceof CompletionStage<?> stage) {
+        stage.toCompletableFuture().get();
+      }
+      return null;
+    } catch (InvocationTargetException | ExecutionException e) {
+      return Objects.requireNonNullElse(e.getCause(), e);
+    } catch (IllegalAccessException | RuntimeException e) {
+      return e;
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package io.raftlog.spring;
+
+/**
+ * The state of a {@link RaftLogListener} in this process.
+ *
+ * @param name the bean's name and the method's
+ * @param log the id of the log
+ * @param subscription the subscription's name; empty without one
+ * @param state what the listener does
+ * @param handled the records that it has handled since the process started
+ * @param failures its failed attempts since then
+ * @param deadLetters its dead letters since then
+ * @param problem why it is retrying; empty in other states
+ */
+public record ListenerStatus(
+    String name,
+    String log,
+    String subscription,
+    State state,
+    long handled,
+    long failures,
+    long deadLetters,
+    String problem) {
+  /** What a listener does. */
+  public enum State {
+    /** Waits until this node leads the log, or until the log has a leader. */
+    STANDBY,
+    /** Handles records, or waits for the next. */
+    ACTIVE,
+    /** Repeats a record, or a call of the log, that has failed. */
+    RETRYING,
+    /** Does not run. */
+    STOPPED
+  }
+}

@@ -1,0 +1,196 @@
+package io.raftlog.spring;
+
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.raftlog.LogOptions;
+import io.raftlog.RaftLogNode;
+import io.raftlog.Retention;
+import io.raftlog.admin.AdminServer;
+import io.raftlog.memory.MemoryNetwork;
+import io.raftlog.memory.MemoryStorage;
+import io.raftlog.netty.NettyTransport;
+import io.raftlog.rocksdb.RocksDbStorage;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.util.Assert;
+import org.springframework.util.unit.DataSize;
+
+/** Translates the properties into the builders of a node and its admin endpoint. */
+final class NodeBuilders {
+  private NodeBuilders() {}
+
+  static RaftLogNode.Builder from(
+      RaftLogProperties properties,
+      @Nullable String applicationName,
+      Function<String, SslBundle> bundles) {
+    RaftLogNode.Builder node;
+    if (properties.inMemory()) {
+      node = RaftLogNode.builder("n1").cluster("in-memory").member("n1", "in-memory");
+      node.transport(new MemoryNetwork().transport()).storage(new MemoryStorage());
+    } else {
+      List<String> missing = new ArrayList<>();
+      String id = required(properties.id(), "raftlog.id", missing);
+      String data = required(properties.data(), "raftlog.data", missing);
+      String cluster =
+          required(
+              properties.cluster() != null ? properties.cluster() : applicationName,
+              "raftlog.cluster or spring.application.name",
+              missing);
+      if (properties.members().isEmpty()) {
+        missing.add("raftlog.members");
+      }
+      Assert.isTrue(
+          missing.isEmpty(),
+          "set " + String.join(", ", missing) + "; or raftlog.in-memory=true for a test");
+      node = RaftLogNode.builder(id).cluster(cluster);
+      properties.members().forEach(node::member);
+      node.transport(transport(properties, bundles))
+          .storage(storage(Path.of(data), properties.storage()));
+    }
+    for (String log : properties.options().keySet()) {
+      Assert.isTrue(
+          properties.logs().contains(log),
+          "raftlog.options." + log + " is not among raftlog.logs " + properties.logs());
+    }
+    properties.logs().forEach(log -> node.log(log, options(log, properties)));
+    return node;
+  }
+
+  /**
+   * Spring leaves a placeholder that it cannot resolve in the value. It must not name a directory
+   * or cluster.
+   */
+  private static String required(@Nullable String value, String name, List<String> missing) {
+    if (value == null || value.isBlank()) {
+      missing.add(name);
+      return "";
+    }
+    if (value.contains("${")) {
+      missing.add("the placeholder in " + name + "=" + value);
+    }
+    return value;
+  }
+
+  static AdminServer.Builder admin(
+      RaftLogNode node, RaftLogProperties.Admin admin, Function<String, SslBundle> bundles) {
+    Assert.isTrue(
+        (admin.token() == null) != (admin.tokenFile() == null),
+        "set either raftlog.admin.token or raftlog.admin.token-file");
+    Assert.isTrue(
+        admin.token() == null || !admin.token().contains("${"),
+        "set the placeholder in raftlog.admin.token");
+    AdminServer.Builder builder = AdminServer.builder(node).readOnly(admin.readOnly());
+    set(admin.address(), builder::address);
+    set(admin.token(), builder::token);
+    set(admin.tokenFile(), file -> builder.tokenFile(Path.of(file)));
+    set(admin.tlsBundle(), name -> builder.tls(bundles.apply(name).createSslContext()));
+    return builder;
+  }
+
+  private static LogOptions options(String log, RaftLogProperties properties) {
+    try {
+      LogOptions.Builder options = LogOptions.builder();
+      apply(properties.defaults(), options);
+      set(properties.options().get(log), own -> apply(own, options));
+      return options.build();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "raftlog.defaults or raftlog.options." + log + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static void apply(RaftLogProperties.Log log, LogOptions.Builder options) {
+    set(log.electionTimeout(), options::electionTimeout);
+    set(log.heartbeatInterval(), options::heartbeatInterval);
+    set(log.appendTimeout(), options::appendTimeout);
+    setBytes(log.maxPayloadBytes(), bytes -> options.maxPayloadBytes(asInt(bytes)));
+    setBytes(log.maxBatchBytes(), bytes -> options.maxBatchBytes(asInt(bytes)));
+    setBytes(log.maxInFlightBytes(), options::maxInFlightBytes);
+    set(log.maxInFlightAppends(), options::maxInFlightAppends);
+    set(log.maxWaitingReads(), options::maxWaitingReads);
+    setBytes(log.cacheBytes(), options::cacheBytes);
+    set(log.maxProducers(), options::maxProducers);
+    set(log.producerExpiry(), options::producerExpiry);
+    set(log.retention(), kept -> options.retention(retention(kept)));
+  }
+
+  private static int asInt(long bytes) {
+    Assert.isTrue(bytes == (int) bytes, bytes + " bytes are too many for a payload or batch");
+    return (int) bytes;
+  }
+
+  private static Retention retention(RaftLogProperties.Log.Retention kept) {
+    return new Retention(
+        Objects.requireNonNullElse(kept.age(), Duration.ZERO),
+        kept.bytes() == null ? 0 : kept.bytes().toBytes(),
+        kept.heldBytes() == null ? Retention.DEFAULT_HELD_BYTES : kept.heldBytes().toBytes());
+  }
+
+  private static NettyTransport transport(
+      RaftLogProperties properties, Function<String, SslBundle> bundles) {
+    NettyTransport.Builder builder = NettyTransport.builder();
+    RaftLogProperties.Transport transport = properties.transport();
+    set(transport.bindAddress(), builder::bindAddress);
+    set(transport.eventLoopThreads(), builder::eventLoopThreads);
+    set(transport.connectTimeout(), builder::connectTimeout);
+    setBytes(transport.maxOutboundBytesPerPeer(), builder::maxOutboundBytesPerPeer);
+    set(properties.tls().bundle(), name -> encrypt(builder, name, bundles.apply(name)));
+    return builder.build();
+  }
+
+  private static void encrypt(NettyTransport.Builder transport, String name, SslBundle bundle) {
+    // Without a trust store, every holder of a public authority's certificate could be a member.
+    Assert.isTrue(
+        bundle.getStores().getKeyStore() != null && bundle.getStores().getTrustStore() != null,
+        "raftlog.tls.bundle \"" + name + "\" needs a keystore and a truststore");
+    var keys = bundle.getManagers().getKeyManagerFactory();
+    try {
+      transport.tls(
+          context(SslContextBuilder.forClient().keyManager(keys), bundle),
+          context(SslContextBuilder.forServer(keys), bundle));
+    } catch (SSLException e) {
+      throw new IllegalArgumentException(
+          "raftlog.tls.bundle \"" + name + "\": " + e.getMessage(), e);
+    }
+  }
+
+  private static SslContext context(SslContextBuilder builder, SslBundle bundle)
+      throws SSLException {
+    set(bundle.getOptions().getCiphers(), ciphers -> builder.ciphers(List.of(ciphers)));
+    return builder
+        .protocols(bundle.getOptions().getEnabledProtocols())
+        .trustManager(bundle.getManagers().getTrustManagerFactory())
+        .build();
+  }
+
+  private static RocksDbStorage storage(Path data, RaftLogProperties.Storage storage) {
+    RocksDbStorage.Builder builder =
+        RocksDbStorage.builder(data).replaceIfDamaged(storage.replaceIfDamaged());
+    setBytes(storage.logFileBytes(), builder::logFileBytes);
+    setBytes(storage.blockCacheBytes(), builder::blockCacheBytes);
+    set(storage.maxOpenFiles(), builder::maxOpenFiles);
+    setBytes(storage.diskReserveBytes(), builder::diskReserveBytes);
+    setBytes(storage.diskWarningBytes(), builder::diskWarningBytes);
+    return builder.build();
+  }
+
+  /** Spring's PropertyMapper treats null differently in Spring Boot 3 and 4. */
+  private static <T> void set(@Nullable T value, Consumer<T> setter) {
+    if (value != null) {
+      setter.accept(value);
+    }
+  }
+
+  private static void setBytes(@Nullable DataSize size, LongConsumer setter) {
+    set(size, given -> setter.accept(given.toBytes()));
+  }
+}

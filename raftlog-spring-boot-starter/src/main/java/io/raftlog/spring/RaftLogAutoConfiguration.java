@@ -1,0 +1,91 @@
+package io.raftlog.spring;
+
+import io.raftlog.RaftLogNode;
+import io.raftlog.admin.AdminServer;
+import java.util.Objects;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.ApplicationAvailabilityBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+
+/**
+ * Starts a node from {@link RaftLogProperties}, without waiting for the other members. At a
+ * shutdown the listeners stop first. Spring then destroys each bean before those that it uses: the
+ * application's, the template, the node.
+ */
+@AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
+@ConditionalOnProperty(name = "raftlog.enabled", matchIfMissing = true)
+@EnableConfigurationProperties(RaftLogProperties.class)
+@Import(LogBeans.class)
+public final class RaftLogAutoConfiguration {
+  RaftLogAutoConfiguration() {}
+
+  @Bean
+  @Lazy(false) // The other members need this one, whether the application uses it or not.
+  @ConditionalOnMissingBean
+  RaftLogNode raftLogNode(
+      RaftLogProperties properties,
+      Environment environment,
+      ObjectProvider<SslBundles> bundles,
+      ObjectProvider<RaftLogNodeCustomizer> customizers) {
+    RaftLogNode.Builder builder =
+        NodeBuilders.from(
+            properties,
+            environment.getProperty("spring.application.name"),
+            name -> bundles.getObject().getBundle(name));
+    customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
+    return builder.start();
+  }
+
+  @Bean
+  @ConditionalOnMissingBean
+  PayloadConverter raftLogPayloadConverter(ConfigurableListableBeanFactory beans) {
+    return JsonConverters.find(beans);
+  }
+
+  @Bean
+  @ConditionalOnMissingBean
+  RaftLogTemplate raftLogTemplate(
+      RaftLogNode node, PayloadConverter converter, RaftLogProperties properties) {
+    String producerId = Objects.requireNonNullElse(properties.producerId(), "spring/" + node.id());
+    return new RaftLogTemplate(node, producerId, converter, properties.shutdownTimeout());
+  }
+
+  @Bean
+  @Lazy(false)
+  RaftLogListeners raftLogListeners(
+      ConfigurableListableBeanFactory beans,
+      Environment environment,
+      RaftLogNode node,
+      PayloadConverter converter,
+      RaftLogProperties properties) {
+    return new RaftLogListeners(beans, environment, node, converter, properties);
+  }
+
+  @Bean
+  @ConditionalOnMissingBean(ApplicationAvailability.class)
+  @ConditionalOnProperty(name = "raftlog.probes", matchIfMissing = true)
+  ApplicationAvailabilityBean applicationAvailability(ObjectProvider<RaftLogNode> node) {
+    return new NodeAvailability(node);
+  }
+
+  @Bean
+  @Lazy(false)
+  @ConditionalOnMissingBean
+  @ConditionalOnProperty(name = "raftlog.admin.enabled", havingValue = "true")
+  AdminServer raftLogAdminServer(
+      RaftLogNode node, RaftLogProperties properties, ObjectProvider<SslBundles> bundles) {
+    return NodeBuilders.admin(node, properties.admin(), name -> bundles.getObject().getBundle(name))
+        .start();
+  }
+}

@@ -1,0 +1,65 @@
+package io.raftlog.spring;
+
+import io.raftlog.OnTrimmed;
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Calls a method of a singleton bean with each record of a log, in order, on a thread of its own.
+ *
+ * <pre>
+ * &#64;RaftLogListener(log = "orders", subscription = "billing", deadLetterLog = "failed")
+ * void bill(Order order) { ... }
+ * </pre>
+ *
+ * <p>The method takes the payload, as the {@link PayloadConverter} reads it, or the {@link
+ * io.raftlog.LogRecord}, or both. It returns nothing, or a {@link
+ * java.util.concurrent.CompletionStage}, which is awaited. When it fails, it is called again with
+ * the same record. All strings may have <code>${placeholders}</code>.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
+public @interface RaftLogListener {
+  /** {@return the id of the log} */
+  String log();
+
+  /**
+   * The name of a durable subscription. The method runs in the instance that leads the log, and
+   * gets each record at least once. Without a name it runs in every instance, and begins anew with
+   * each process.
+   */
+  String subscription() default "";
+
+  /** {@return where a new subscription begins, or a listener without one} */
+  Start start() default Start.EARLIEST;
+
+  /**
+   * The log that gets a record, exactly once, when all attempts have failed or the payload cannot
+   * be converted. Needs a subscription. Without this log, a record is repeated until it succeeds.
+   */
+  String deadLetterLog() default "";
+
+  /**
+   * {@return the calls before a record becomes a dead letter; 0 for {@code
+   * raftlog.listener.attempts}}
+   */
+  int attempts() default 0;
+
+  /**
+   * {@return what to do when the next record was trimmed; {@code FAIL} logs errors and skips
+   * nothing}
+   */
+  OnTrimmed onTrimmed() default OnTrimmed.FAIL;
+
+  /** Where a listener begins. */
+  enum Start {
+    /** At the first retained record. */
+    EARLIEST,
+    /** At the end of the log when the listener first runs. */
+    LATEST
+  }
+}

@@ -1,0 +1,200 @@
+package io.raftlog.spring;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.convert.DurationUnit;
+import org.springframework.util.Assert;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * The properties under {@code raftlog}. An unknown one fails the start, so that a typing error
+ * cannot turn TLS off.
+ *
+ * @param enabled Whether to configure raftlog.
+ * @param id Id of the member that this process is.
+ * @param cluster Name of the cluster, which never changes. Defaults to spring.application.name.
+ * @param data Directory of this node's records, on a local disk that outlives the process.
+ * @param members Address (host:port) of each member by its id, including this node.
+ * @param logs Ids of the logs, the same in each process.
+ * @param inMemory Whether to run a single node without network and disk, for tests. Ignores id,
+ *     members, data and TLS.
+ * @param producerId Producer id of the RaftLogTemplate, different in each process. Defaults to
+ *     "spring/" and the node's id.
+ * @param probes Whether the application's liveness and readiness include those of the node.
+ * @param shutdownTimeout Time that a shutdown waits for listeners, and then again for appends.
+ * @param defaults Options of all logs.
+ * @param options Options of single logs by their ids, which override the defaults.
+ * @param listener Start and retries of listeners.
+ * @param transport Connections between nodes.
+ * @param tls Encryption between nodes.
+ * @param storage Files of this node.
+ * @param admin Endpoint for the command line.
+ */
+@ConfigurationProperties(prefix = "raftlog", ignoreUnknownFields = false)
+public record RaftLogProperties(
+    @DefaultValue("true") boolean enabled,
+    @Nullable String id,
+    @Nullable String cluster,
+    @Nullable String data,
+    @DefaultValue Map<String, String> members,
+    @DefaultValue List<String> logs,
+    @DefaultValue("false") boolean inMemory,
+    @Nullable String producerId,
+    @DefaultValue("true") boolean probes,
+    @DefaultValue("10s") Duration shutdownTimeout,
+    @DefaultValue Log defaults,
+    @DefaultValue Map<String, Log> options,
+    @DefaultValue Listener listener,
+    @DefaultValue Transport transport,
+    @DefaultValue Tls tls,
+    @DefaultValue Storage storage,
+    @DefaultValue Admin admin) {
+
+  /**
+   * The options of a log; see {@link io.raftlog.LogOptions} for their defaults.
+   *
+   * @param electionTimeout Time without a leader's message after which a follower calls for an
+   *     election.
+   * @param heartbeatInterval Time between the heartbeats of an idle leader.
+   * @param appendTimeout Time limit of one attempt to append.
+   * @param maxPayloadBytes Largest payload, with key and headers.
+   * @param maxBatchBytes Largest atomic list of records.
+   * @param maxInFlightBytes Most bytes of appends without an outcome.
+   * @param maxInFlightAppends Most appends without an outcome.
+   * @param maxWaitingReads Most reads that wait.
+   * @param cacheBytes Size of the cache of the newest entries.
+   * @param maxProducers Most producers that the log remembers. Fixed when the log is formed.
+   * @param producerExpiry Time for which the log remembers an idle producer. Fixed when the log is
+   *     formed.
+   * @param retention Records that the log keeps. Defaults to all.
+   */
+  public record Log(
+      @Nullable Duration electionTimeout,
+      @Nullable Duration heartbeatInterval,
+      @Nullable Duration appendTimeout,
+      @Nullable DataSize maxPayloadBytes,
+      @Nullable DataSize maxBatchBytes,
+      @Nullable DataSize maxInFlightBytes,
+      @Nullable Integer maxInFlightAppends,
+      @Nullable Integer maxWaitingReads,
+      @Nullable DataSize cacheBytes,
+      @Nullable Integer maxProducers,
+      @Nullable Duration producerExpiry,
+      @Nullable Retention retention) {
+
+    /**
+     * What a log keeps; see {@link io.raftlog.Retention}.
+     *
+     * @param age Age up to which records stay. A number without a unit is days.
+     * @param bytes Size of the newest records that stay, whatever their age.
+     * @param heldBytes Most bytes that stay only because a subscription has not committed them.
+     */
+    public record Retention(
+        @DurationUnit(ChronoUnit.DAYS) @Nullable Duration age,
+        @Nullable DataSize bytes,
+        @Nullable DataSize heldBytes) {
+      /** Refuses a retention that would keep nothing by omission. */
+      public Retention {
+        Assert.isTrue(age != null || bytes != null, "a retention needs age or bytes");
+      }
+    }
+  }
+
+  /**
+   * The start and retries of listeners.
+   *
+   * @param autoStartup Whether listeners start with the application.
+   * @param attempts Calls of a listener with a dead letter log before it gives a record up.
+   * @param backoff Pause after the first failure. Doubles with each further one.
+   * @param maxBackoff Longest pause after a failure.
+   */
+  public record Listener(
+      @DefaultValue("true") boolean autoStartup,
+      @DefaultValue("5") int attempts,
+      @DefaultValue("200ms") Duration backoff,
+      @DefaultValue("30s") Duration maxBackoff) {
+    /** Checks the ranges. */
+    public Listener {
+      Assert.isTrue(attempts >= 1, "attempts must be at least 1, is " + attempts);
+      Assert.isTrue(
+          backoff.toMillis() >= 1 && backoff.compareTo(maxBackoff) <= 0,
+          "backoff " + backoff + " must be from 1 ms to max-backoff " + maxBackoff);
+    }
+
+    Duration backoffAfter(long failures) {
+      long millis = (long) (backoff.toMillis() * Math.pow(2, failures - 1.0));
+      return Duration.ofMillis(Math.min(millis, maxBackoff.toMillis()));
+    }
+  }
+
+  /**
+   * The connections between nodes; see {@link io.raftlog.netty.NettyTransport.Builder}.
+   *
+   * @param bindAddress Address (host:port) to listen on. Defaults to this node's address among the
+   *     members.
+   * @param eventLoopThreads Threads that serve the connections.
+   * @param connectTimeout Time limit of one attempt to connect.
+   * @param maxOutboundBytesPerPeer Most bytes that wait for one peer.
+   */
+  public record Transport(
+      @Nullable String bindAddress,
+      @Nullable Integer eventLoopThreads,
+      @Nullable Duration connectTimeout,
+      @Nullable DataSize maxOutboundBytesPerPeer) {}
+
+  /**
+   * The encryption between nodes.
+   *
+   * @param bundle Name of an SSL bundle with a key store and a trust store. Turns mutual TLS on.
+   */
+  public record Tls(@Nullable String bundle) {}
+
+  /**
+   * The files of a node; see {@link io.raftlog.rocksdb.RocksDbStorage.Builder}.
+   *
+   * @param replaceIfDamaged Whether a start that finds damage fetches the logs from the other
+   *     members.
+   * @param logFileBytes Size at which a file of the write-ahead log is full.
+   * @param blockCacheBytes Size of the cache of the index.
+   * @param maxOpenFiles Most open files of the index.
+   * @param diskReserveBytes Free space below which the disk counts as full.
+   * @param diskWarningBytes Free space below which warnings are logged.
+   */
+  public record Storage(
+      @DefaultValue("false") boolean replaceIfDamaged,
+      @Nullable DataSize logFileBytes,
+      @Nullable DataSize blockCacheBytes,
+      @Nullable Integer maxOpenFiles,
+      @Nullable DataSize diskReserveBytes,
+      @Nullable DataSize diskWarningBytes) {}
+
+  /**
+   * The endpoint for the command line; see {@link io.raftlog.admin.AdminServer.Builder}.
+   *
+   * @param enabled Whether to serve the command line. Needs a token or a token file.
+   * @param address Address (host:port) to listen on. Defaults to 127.0.0.1:7500. Beyond loopback it
+   *     needs TLS.
+   * @param token Secret that gives access to all records.
+   * @param tokenFile File that holds the token.
+   * @param tlsBundle Name of an SSL bundle with a key store. Turns HTTPS on.
+   * @param readOnly Whether to refuse all changes.
+   */
+  public record Admin(
+      @DefaultValue("false") boolean enabled,
+      @Nullable String address,
+      @Nullable String token,
+      @Nullable String tokenFile,
+      @Nullable String tlsBundle,
+      @DefaultValue("false") boolean readOnly) {
+    /** Leaves out the token. */
+    @Override
+    public String toString() {
+      return "Admin[enabled=" + enabled + ", address=" + address + "]";
+    }
+  }
+}

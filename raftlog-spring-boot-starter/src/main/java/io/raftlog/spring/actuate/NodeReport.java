@@ -1,0 +1,96 @@
+package io.raftlog.spring.actuate;
+
+import io.raftlog.LogStatus;
+import io.raftlog.NodeId;
+import io.raftlog.PeerStatus;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
+import io.raftlog.spring.RaftLogListeners;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Describes a node with maps, lists, strings and numbers, which every JSON library writes alike.
+ * Never blocks.
+ */
+record NodeReport(RaftLogNode node, RaftLogListeners listeners) {
+  String healthStatus() {
+    if (!node.isAlive()) {
+      return "DOWN";
+    }
+    return node.isReady() ? "UP" : "OUT_OF_SERVICE";
+  }
+
+  Map<String, Object> summary() {
+    return describe(log -> summaryOf(log.status()));
+  }
+
+  Map<String, Object> details() {
+    return describe(NodeReport::detailsOf);
+  }
+
+  private Map<String, Object> describe(Function<RaftLog, Map<String, Object>> describer) {
+    Map<String, Object> logs = new TreeMap<>();
+    node.logs().forEach(id -> findLog(id).ifPresent(log -> logs.put(id, describer.apply(log))));
+    Map<String, Object> report = new LinkedHashMap<>();
+    report.put("node", node.id().value());
+    report.put("alive", node.isAlive());
+    report.put("ready", node.isReady());
+    report.put("logs", logs);
+    report.put("listeners", listeners.statuses());
+    return report;
+  }
+
+  /** A log may be deleted at any time. */
+  Optional<RaftLog> findLog(String id) {
+    try {
+      return Optional.of(node.log(id));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Map<String, Object> summaryOf(LogStatus status) {
+    Map<String, Object> report = new LinkedHashMap<>();
+    report.put("role", status.role());
+    status.leader().ifPresent(leader -> report.put("leader", leader.value()));
+    report.put("formed", status.formed());
+    report.put("ready", status.isReady());
+    report.put(
+        "unreachable",
+        status.peers().stream()
+            .filter(peer -> !peer.connected())
+            .map(peer -> peer.node().value())
+            .toList());
+    status.failure().ifPresent(failure -> report.put("failure", failure));
+    return report;
+  }
+
+  static Map<String, Object> detailsOf(RaftLog log) {
+    LogStatus status = log.status();
+    Map<String, Object> report = summaryOf(status);
+    report.put("term", status.term());
+    report.put("voting", status.voting());
+    report.put("caughtUp", status.caughtUp());
+    report.put("startOffset", status.startOffset());
+    report.put("endOffset", status.endOffset());
+    report.put("storageDelayMillis", status.storageDelay().toMillis());
+    status.disk().ifPresent(disk -> report.put("disk", disk));
+    report.put("fullDisks", status.fullDisks().stream().map(NodeId::value).toList());
+    report.put("peers", status.peers().stream().map(NodeReport::describePeer).toList());
+    report.put("subscriptions", log.subscriptions());
+    return report;
+  }
+
+  private static Map<String, Object> describePeer(PeerStatus peer) {
+    Map<String, Object> report = new LinkedHashMap<>();
+    report.put("node", peer.node().value());
+    report.put("connected", peer.connected());
+    peer.problem().ifPresent(problem -> report.put("problem", problem));
+    peer.behind().ifPresent(behind -> report.put("behind", behind));
+    return report;
+  }
+}

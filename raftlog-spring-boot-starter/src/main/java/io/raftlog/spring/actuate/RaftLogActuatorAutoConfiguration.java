@@ -1,0 +1,91 @@
+package io.raftlog.spring.actuate;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.raftlog.RaftLogNode;
+import io.raftlog.micrometer.RaftLogMetrics;
+import io.raftlog.spring.RaftLogAutoConfiguration;
+import io.raftlog.spring.RaftLogListeners;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.actuate.health.Health;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/**
+ * Adds the health indicator, the metrics and the endpoint. Spring Boot 3 and 4 have their health
+ * classes in different packages.
+ */
+@AutoConfiguration(after = RaftLogAutoConfiguration.class)
+@ConditionalOnBean(RaftLogListeners.class)
+public final class RaftLogActuatorAutoConfiguration {
+  RaftLogActuatorAutoConfiguration() {}
+
+  @Bean
+  NodeReport raftLogNodeReport(RaftLogNode node, RaftLogListeners listeners) {
+    return new NodeReport(node, listeners);
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
+  static class Endpoints {
+    @Bean
+    @ConditionalOnAvailableEndpoint
+    RaftLogEndpoint raftLogEndpoint(NodeReport report) {
+      return new RaftLogEndpoint(report);
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(ConditionalOnEnabledHealthIndicator.class)
+  static class Boot3Health {
+    @Bean
+    @ConditionalOnMissingBean(name = "raftlogHealthIndicator")
+    @ConditionalOnEnabledHealthIndicator("raftlog")
+    HealthIndicator raftlogHealthIndicator(NodeReport report) {
+      return () -> Health.status(report.healthStatus()).withDetails(report.summary()).build();
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(org.springframework.boot.health.contributor.HealthIndicator.class)
+  static class Boot4Health {
+    @Bean
+    @ConditionalOnMissingBean(name = "raftlogHealthIndicator")
+    @org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator(
+        "raftlog")
+    org.springframework.boot.health.contributor.HealthIndicator raftlogHealthIndicator(
+        NodeReport report) {
+      return () ->
+          org.springframework.boot.health.contributor.Health.status(report.healthStatus())
+              .withDetails(report.summary())
+              .build();
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass({MeterRegistry.class, RaftLogMetrics.class})
+  static class Metrics {
+    @Bean
+    @ConditionalOnMissingBean
+    RaftLogMetrics raftLogMetrics(RaftLogNode node) {
+      return new RaftLogMetrics(node);
+    }
+
+    /**
+     * For a registry without the actuator, which would bind the metrics. Binding twice does
+     * nothing.
+     */
+    @Bean
+    SmartInitializingSingleton raftLogMetricsBinding(
+        RaftLogMetrics metrics, ObjectProvider<MeterRegistry> registry) {
+      return () -> registry.ifUnique(metrics::bindTo);
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package io.raftlog.spring.actuate;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
+import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+import org.springframework.boot.actuate.endpoint.annotation.Selector;
+
+/** Serves {@code /actuator/raftlog}. It changes nothing, and shows no record. */
+@Endpoint(id = "raftlog")
+public final class RaftLogEndpoint {
+  private final NodeReport report;
+
+  RaftLogEndpoint(NodeReport report) {
+    this.report = report;
+  }
+
+  /** {@return the state of the node, its logs and its listeners} */
+  @ReadOperation
+  public Map<String, Object> node() {
+    return report.details();
+  }
+
+  /** {@return the state of one log; null, which is 404, when the node has no such log} */
+  @ReadOperation
+  public @Nullable Map<String, Object> log(@Selector String id) {
+    return report.findLog(id).map(NodeReport::detailsOf).orElse(null);
+  }
+}

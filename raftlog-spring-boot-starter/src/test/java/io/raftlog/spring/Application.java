@@ -1,0 +1,67 @@
+package io.raftlog.spring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftlog.LogRecord;
+import io.raftlog.RaftLogNode;
+import java.lang.reflect.Type;
+import java.util.List;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.core.env.StandardEnvironment;
+
+/** The starter's parts on one node, without the cost of an application context. */
+final class Application implements AutoCloseable {
+  final RaftLogTemplate template;
+  final RaftLogListeners listeners;
+
+  Application(RaftLogNode node, Object bean, String... settings) {
+    DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
+    beans.registerSingleton("bean", bean);
+    RaftLogProperties properties = properties(settings);
+    RaftLogAutoConfiguration starter = new RaftLogAutoConfiguration();
+    PayloadConverter converter = new Numbers();
+    template = starter.raftLogTemplate(node, converter, properties);
+    listeners =
+        starter.raftLogListeners(beans, new StandardEnvironment(), node, converter, properties);
+    listeners.afterSingletonsInstantiated();
+    listeners.start();
+  }
+
+  static RaftLogProperties properties(String... settings) {
+    MapConfigurationPropertySource source = new MapConfigurationPropertySource();
+    source.put("raftlog.listener.backoff", "1ms");
+    for (String setting : settings) {
+      String[] parts = setting.split("=", 2);
+      source.put("raftlog." + parts[0], parts[1]);
+    }
+    return new Binder(source).bindOrCreate("raftlog", RaftLogProperties.class);
+  }
+
+  static List<String> texts(List<LogRecord> records) {
+    return records.stream().map(record -> new String(record.payloadBytes(), UTF_8)).toList();
+  }
+
+  ListenerStatus status() {
+    return listeners.statuses().get(0);
+  }
+
+  @Override
+  public void close() {
+    listeners.stop();
+    template.close();
+  }
+
+  private static final class Numbers implements PayloadConverter {
+    @Override
+    public byte[] write(Object value) {
+      return value.toString().getBytes(UTF_8);
+    }
+
+    @Override
+    public Object read(byte[] payload, Type type) {
+      return Integer.valueOf(new String(payload, UTF_8));
+    }
+  }
+}

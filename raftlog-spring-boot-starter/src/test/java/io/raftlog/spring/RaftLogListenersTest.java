@@ -1,0 +1,133 @@
+package io.raftlog.spring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlog.LogRecord;
+import io.raftlog.SubscriptionStatus;
+import io.raftlog.junit.RaftLogCluster;
+import io.raftlog.junit.TestCluster;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.scheduling.annotation.Async;
+
+@Tag("long")
+@RaftLogCluster(nodes = 1)
+class RaftLogListenersTest {
+  private final List<String> calls = new CopyOnWriteArrayList<>();
+  private volatile CompletableFuture<Void> outcome = CompletableFuture.completedFuture(null);
+
+  final class Durable {
+    @RaftLogListener(log = "test", subscription = "s")
+    CompletableFuture<Void> take(String text) {
+      CompletableFuture<Void> result = outcome;
+      calls.add(text);
+      return result;
+    }
+  }
+
+  final class Everywhere {
+    @RaftLogListener(log = "test")
+    void take(LogRecord record, byte[] payload) {
+      calls.add(record.offset() + new String(payload, UTF_8));
+    }
+  }
+
+  static final class Mistyped {
+    @RaftLogListener(log = "tset")
+    void take(String text) {}
+  }
+
+  static final class Detached {
+    @Async
+    @RaftLogListener(log = "test")
+    void take(String text) {}
+  }
+
+  static final class Twice {
+    @RaftLogListener(log = "test", subscription = "s")
+    void take(String text) {}
+
+    @RaftLogListener(log = "test", subscription = "s")
+    void take(byte[] bytes) {}
+  }
+
+  @Test
+  void shouldSkipNothingWithoutADeadLetterLog(TestCluster cluster) {
+    outcome = CompletableFuture.failedFuture(new IOException("secret"));
+    try (Application application = new Application(cluster.leader(), new Durable())) {
+      cluster.await(application.template.appendAll("test", List.of("a", "b")));
+      cluster.await(() -> calls.size() > 6);
+      assertThat(calls).containsOnly("a");
+      assertThat(application.status().problem()).isEqualTo("java.io.IOException at offset 0");
+
+      outcome = CompletableFuture.completedFuture(null);
+
+      cluster.await(() -> application.status().handled() == 2);
+    }
+    assertThat(cluster.log().subscriptions()).containsExactly(new SubscriptionStatus("s", 2, 0));
+  }
+
+  @Test
+  void shouldRepeatARecordThatAStopHasInterrupted(TestCluster cluster) {
+    outcome = new CompletableFuture<>();
+    try (Application application =
+        new Application(cluster.leader(), new Durable(), "shutdown-timeout=10ms")) {
+      cluster.await(application.template.append("test", "a"));
+      cluster.await(() -> calls.size() == 1);
+
+      application.listeners.stop();
+      outcome.complete(null);
+      application.listeners.start();
+
+      cluster.await(() -> calls.equals(List.of("a", "a")));
+    }
+  }
+
+  @Test
+  @RaftLogCluster(nodes = 2)
+  void shouldRunOnAFollowerFromTheEarliestRecordWithoutASubscription(TestCluster cluster) {
+    cluster.await(cluster.log().append("p", 0, new byte[1]));
+    cluster.await(cluster.node("n1").log("test").trimBefore(1));
+    cluster.await(cluster.node("n2").log("test").trimBefore(1));
+    try (Application application = new Application(cluster.followers().get(0), new Everywhere())) {
+      cluster.await(application.template.append("test", "b"));
+
+      cluster.await(() -> calls.equals(List.of("1b")));
+    }
+  }
+
+  @Test
+  void shouldNotSkipTrimmedRecordsUnasked(TestCluster cluster) {
+    cluster.await(cluster.log().subscription("s"));
+    cluster.await(cluster.log().append("p", 0, List.of(new byte[1], new byte[1])));
+    cluster.await(cluster.log().trimBefore(1));
+
+    try (Application application = new Application(cluster.leader(), new Durable())) {
+      cluster.await(() -> application.status().problem().contains("OffsetTrimmedException"));
+    }
+
+    assertThat(calls).isEmpty();
+  }
+
+  @Test
+  void shouldRefuseMethodsThatCannotWork(TestCluster cluster) {
+    Map.of(
+            new Mistyped(),
+            "\"tset\" is not among",
+            new Detached(),
+            "not @Async",
+            new Twice(),
+            "same subscription")
+        .forEach(
+            (bean, reason) ->
+                assertThatThrownBy(() -> new Application(cluster.leader(), bean))
+                    .hasMessageContainingAll("bean.take", reason));
+  }
+}

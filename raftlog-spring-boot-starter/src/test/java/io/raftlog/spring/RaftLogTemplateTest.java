@@ -1,0 +1,98 @@
+package io.raftlog.spring;
+
+import static io.raftlog.spring.Application.texts;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlog.BackpressureException;
+import io.raftlog.LogOptions;
+import io.raftlog.NodeClosedException;
+import io.raftlog.RaftLogException;
+import io.raftlog.RaftLogNode;
+import io.raftlog.junit.RaftLogCluster;
+import io.raftlog.junit.TestCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("long")
+class RaftLogTemplateTest {
+  private static RaftLogTemplate template(RaftLogNode node) {
+    return new RaftLogTemplate(node, "shop", new JsonConverters.Missing(), Duration.ofMillis(10));
+  }
+
+  @Test
+  void shouldOutlastTheAppendTimeoutWithoutALeader() {
+    LogOptions options = TestCluster.quickOptions().appendTimeout(Duration.ofMillis(200)).build();
+    try (TestCluster cluster = TestCluster.builder().nodes(2).log("test", options).start();
+        RaftLogTemplate template = template(cluster.node("n1"))) {
+      cluster.kill(cluster.node("n2"));
+      var first = template.append("test", "a");
+      assertThatThrownBy(() -> cluster.await(cluster.node("n1").log("test").producer("other")))
+          .isInstanceOf(RaftLogException.class);
+      var second = template.append("test", "b");
+
+      cluster.restart(cluster.node("n2"));
+
+      cluster.await(CompletableFuture.allOf(first, second));
+      assertThat(texts(cluster.records())).containsExactly("a", "b");
+    }
+  }
+
+  @Test
+  void shouldKeepTheOrderWhenTheLogHasForgottenTheProducer() {
+    LogOptions options = TestCluster.quickOptions().maxProducers(1).build();
+    List<String> sent = IntStream.range(0, 200).mapToObj(Integer::toString).toList();
+    try (TestCluster cluster = TestCluster.builder().nodes(1).log("test", options).start();
+        RaftLogTemplate template = template(cluster.leader())) {
+      cluster.await(template.append("test", sent.get(0)));
+      cluster.await(cluster.log().producer("other"));
+
+      sent.stream()
+          .skip(1)
+          .map(text -> template.append("test", text))
+          .toList()
+          .forEach(cluster::await);
+
+      assertThat(texts(cluster.records())).isEqualTo(sent);
+    }
+  }
+
+  @Test
+  @RaftLogCluster(nodes = 1)
+  void shouldGoOnAfterARefusalAndInALogThatIsCreatedAgain(TestCluster cluster) {
+    RaftLogNode node = cluster.leader();
+    try (RaftLogTemplate template = template(node)) {
+      for (int round = 0; round < 2; round++) {
+        cluster.await(
+            node.createLog("new", TestCluster.quickOptions().maxPayloadBytes(10).build()));
+        assertThatThrownBy(() -> cluster.await(template.append("new", new byte[11])))
+            .isInstanceOf(IllegalArgumentException.class);
+        assertThat(cluster.await(template.append("new", "a")).offset()).isZero();
+        cluster.await(node.deleteLog("new"));
+      }
+    }
+  }
+
+  @Test
+  @RaftLogCluster(nodes = 2)
+  void shouldBoundTheQueueAndFailItAtTheClose(TestCluster cluster) {
+    cluster.kill(cluster.node("n2"));
+    RaftLogTemplate template = template(cluster.node("n1"));
+    var first = template.append("test", "a");
+
+    var tooLarge = template.append("test", new byte[(int) LazyProducer.MAX_QUEUED_BYTES]);
+    long refused =
+        IntStream.range(0, LazyProducer.MAX_QUEUED_APPENDS)
+            .filter(i -> template.append("test", "").isDone())
+            .count();
+    template.close();
+
+    assertThat(refused).isEqualTo(1);
+    assertThatThrownBy(tooLarge::join).hasCauseInstanceOf(BackpressureException.class);
+    assertThatThrownBy(() -> cluster.await(first)).isInstanceOf(NodeClosedException.class);
+  }
+}
