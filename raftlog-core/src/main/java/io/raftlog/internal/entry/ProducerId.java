@@ -1,8 +1,6 @@
 package io.raftlog.internal.entry;
 
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -57,15 +55,14 @@ public final class ProducerId implements Subject {
 
   /** Encodes a name. Refuses invalid Unicode, since two such names could become the same bytes. */
   private static byte[] encode(String name) {
-    try {
-      ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(name));
-      byte[] utf8 = new byte[encoded.remaining()];
-      encoded.get(utf8);
-      return utf8;
-    } catch (CharacterCodingException e) {
-      throw new IllegalArgumentException(
-          "the name of a producer or subscription must be valid Unicode text", e);
+    for (int i = 0; i < name.length(); i += Character.charCount(name.codePointAt(i))) {
+      if (Character.getType(name.codePointAt(i))
+          == Character.SURROGATE) { // getBytes would write '?'
+        throw new IllegalArgumentException(
+            "the name of a producer or subscription must be valid Unicode text");
+      }
     }
+    return name.getBytes(StandardCharsets.UTF_8);
   }
 
   /**
