@@ -68,6 +68,7 @@ class ArchitectureTest {
   private static final String READ = INTERNAL + "read";
   private static final String REPLICA = INTERNAL + "replica";
   private static final String SCHEDULE = INTERNAL + "schedule";
+  private static final String STORED = INTERNAL + "stored";
   private static final String SUBSCRIPTION = INTERNAL + "subscription";
   private static final String TRIM = INTERNAL + "trim";
   private static final String WIRE = INTERNAL + "wire";
@@ -120,13 +121,15 @@ class ArchitectureTest {
               Set.of(API, SPI, ENTRY, MESSAGE, POSITION, CORE_STATE, CORE, PORT, LOG, APPEND)),
           Map.entry(
               MACHINE, Set.of(API, ENTRY, POSITION, CORE_STATE, PORT, LOG, APPEND, READ, REPLICA)),
-          Map.entry(BACKUP, Set.of(API, SPI, ENTRY, PORT, LOG, TRIM, CATALOG)),
+          Map.entry(BACKUP, Set.of(API, SPI, ENTRY, LOG, TRIM, STORED)),
           Map.entry(OBSERVE, Set.of(API, SPI, PORT, LOG, APPEND, READ, REPLICA)),
           Map.entry(LOOP, Set.of(API, SPI, ENTRY, MESSAGE, WIRE, PORT, REPLICA, SCHEDULE)),
           Map.entry(
               SCHEDULE, Set.of(API, SPI, ENTRY, MESSAGE, WIRE, CORE_STATE, CORE, PORT, REPLICA)),
-          Map.entry(CATALOG, Set.of(API, SPI, ENTRY, CORE_STATE, PORT, LOG)),
-          Map.entry(CLUSTER, Set.of(API, SPI, ENTRY, CORE_STATE, PORT, REPLICA, LOOP, CATALOG)),
+          Map.entry(CATALOG, Set.of(API, ENTRY, CORE_STATE, PORT)),
+          Map.entry(STORED, Set.of(API, SPI, ENTRY, PORT, LOG, CATALOG)),
+          Map.entry(
+              CLUSTER, Set.of(API, SPI, ENTRY, CORE_STATE, PORT, REPLICA, LOOP, CATALOG, STORED)),
           Map.entry(SUBSCRIPTION, Set.of(API)),
           Map.entry(
               NODE,

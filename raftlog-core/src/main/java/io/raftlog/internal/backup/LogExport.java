@@ -1,12 +1,12 @@
 package io.raftlog.internal.backup;
 
 import io.raftlog.LogBackup;
-import io.raftlog.internal.catalog.StoredCatalog;
 import io.raftlog.internal.entry.MalformedEntryException;
 import io.raftlog.internal.log.ImportState;
 import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.log.ShiftedStorage;
-import io.raftlog.internal.port.WriteWaiter;
+import io.raftlog.internal.stored.StoredCatalog;
+import io.raftlog.internal.stored.WriteWaiter;
 import io.raftlog.internal.trim.HeldLog;
 import io.raftlog.internal.trim.Holds;
 import io.raftlog.spi.LogStorage;

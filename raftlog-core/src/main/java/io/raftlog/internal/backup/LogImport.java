@@ -1,7 +1,6 @@
 package io.raftlog.internal.backup;
 
 import io.raftlog.LogBackup;
-import io.raftlog.internal.catalog.StoredCatalog;
 import io.raftlog.internal.entry.EntryHeader;
 import io.raftlog.internal.entry.EntryKind;
 import io.raftlog.internal.entry.EntryLayout;
@@ -9,7 +8,8 @@ import io.raftlog.internal.log.Checkpoint;
 import io.raftlog.internal.log.ImportState;
 import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.log.ShiftedStorage;
-import io.raftlog.internal.port.WriteWaiter;
+import io.raftlog.internal.stored.StoredCatalog;
+import io.raftlog.internal.stored.WriteWaiter;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageException;

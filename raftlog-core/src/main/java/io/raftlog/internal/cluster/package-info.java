@@ -9,7 +9,7 @@
  *       {@code Gossip}.
  * </ul>
  *
- * <p>Depends on catalog and replica; node depends on it.
+ * <p>Depends on catalog, stored and replica; node depends on it.
  */
 @NullMarked
 package io.raftlog.internal.cluster;

@@ -1,4 +1,4 @@
-package io.raftlog.internal.port;
+package io.raftlog.internal.stored;
 
 import io.raftlog.spi.StorageListener;
 import java.io.IOException;

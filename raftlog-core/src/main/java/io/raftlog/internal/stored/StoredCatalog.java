@@ -1,10 +1,12 @@
-package io.raftlog.internal.catalog;
+package io.raftlog.internal.stored;
 
+import io.raftlog.internal.catalog.CatalogState;
+import io.raftlog.internal.catalog.CreatedLog;
+import io.raftlog.internal.catalog.Fields;
 import io.raftlog.internal.entry.MalformedEntryException;
 import io.raftlog.internal.log.Checkpoint;
 import io.raftlog.internal.log.Recovery;
 import io.raftlog.internal.port.ReplicaConfig;
-import io.raftlog.internal.port.WriteWaiter;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageException;
