@@ -138,7 +138,10 @@ final class LeaderSpread {
       log.vouch(nowNanos);
       Role role = log.core.role();
       long timeout = log.core.config().electionTimeoutNanos();
-      if (role.isCaughtUp(target) && role.hasHeard(target, nowNanos - timeout)) {
+      // A sleeping leader does not repeat its measurement.
+      boolean isCaughtUp =
+          role.isCaughtUp(target) || role.matchIndex(target) >= log.core.commitIndex();
+      if (isCaughtUp && role.hasHeard(target, nowNanos - timeout)) {
         log.placedNanos = nowNanos + RETRY_TIMEOUTS * timeout;
         log.replica.tasks().execute(() -> log.core.transferLeadership(target::equals, nowNanos));
         movable.remove(i);

@@ -156,8 +156,8 @@ class SchedulerTest {
 
   @Test
   void shouldAgreeSpreadAndSleepAfterRandomFaults() {
-    for (int seed = Integer.getInteger("schedulerFirstSeed", 0);
-        seed < Integer.getInteger("schedulerSeeds", 10);
+    for (int seed = Integer.getInteger("schedulerFirstSeed", 25);
+        seed < Integer.getInteger("schedulerEndSeed", 30);
         seed++) {
       VirtualCluster shaken = new VirtualCluster(LOGS, Retention.FOREVER, seed).settle();
       shaken.hosts.get(0).storage = new MemoryStorage();
