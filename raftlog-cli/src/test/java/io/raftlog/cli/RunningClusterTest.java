@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class RunningClusterTest {
   private static final List<String> IDS = List.of("n1", "n2", "n3");
 
@@ -76,7 +77,6 @@ class RunningClusterTest {
   }
 
   @Test
-  @Tag("long")
   void shouldStoreRepeatedInputOnceAndReturnItAcrossPages() {
     shell.input = IntStream.range(0, 1_100).mapToObj(i -> i + "\n").collect(Collectors.joining());
     assertThat(shell.ok("append orders --producer p 0 1")).contains("Appended 2 records");
@@ -102,7 +102,6 @@ class RunningClusterTest {
   }
 
   @Test
-  @Tag("long")
   void shouldMoveLeadership() {
     shell.ok("transfer --to n1");
     assertThat(shell.ok("transfer orders --to n2")).contains("n2 has taken over from n1");
@@ -113,7 +112,6 @@ class RunningClusterTest {
   }
 
   @Test
-  @Tag("long")
   void shouldGoOnWithAnotherNodeWhileAMajorityIsLeft() {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     var following =
@@ -135,7 +133,6 @@ class RunningClusterTest {
   }
 
   @Test
-  @Tag("long")
   void shouldNeedTheTokenAndATrustedCertificate() throws Exception {
     X509Bundle own =
         new CertificateBuilder()
@@ -155,7 +152,6 @@ class RunningClusterTest {
   }
 
   @Test
-  @Tag("long")
   void shouldChangeLogsAndMembers() {
     shell.ok("logs create audit --keep-for 7d");
     assertThat(nodes.get(0).log("audit").retention())
