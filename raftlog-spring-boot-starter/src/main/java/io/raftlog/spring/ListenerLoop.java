@@ -224,8 +224,8 @@ final class ListenerLoop implements Runnable {
         failure = unconvertible;
         isLast = true;
       }
-      Thread.interrupted(); // A flag that the method has left would end every wait, and reset the
-      // attempts.
+      // A flag that the method has left would end every wait, and reset the attempts.
+      Thread.interrupted();
       if (failure == null) {
         handled.incrementAndGet();
         break;

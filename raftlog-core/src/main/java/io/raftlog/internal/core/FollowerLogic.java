@@ -28,8 +28,8 @@ final class FollowerLogic {
 
   void onAppendRequest(Envelope envelope, AppendRequest request, long nowNanos) {
     if (request.isPlanned() && !state.plan.isAgreed() && state.log.membership() == null) {
-      return; // until the node has stored a plan, it would take the first members for a wrong
-              // configuration
+      // Until the node has stored a plan, it would take the first members for a misconfiguration.
+      return;
     }
     boolean isForThisIncarnation = state.cluster.recognisesOrNotices(envelope);
     if (request.term() < state.term()) {
