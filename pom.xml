@@ -41,6 +41,8 @@
     <module>examples/jobs</module>
     <module>examples/shop</module>
     <module>verification/trials</module>
+    <module>examples/broker</module>
+    <module>verification/broker</module>
     <module>examples/spring-boot</module>
     <module>examples/deploy</module>
     <module>verification/summary</module>
@@ -102,6 +104,8 @@
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
     <testcontainers.version>2.0.5</testcontainers.version>
+    <!-- For the broker example. Vert.x must not ask for a newer Netty than ours. -->
+    <vertx.version>5.0.7</vertx.version>
     <xchart.version>3.8.8</xchart.version>
 
     <!-- Whom we compare with. -->
@@ -137,6 +141,11 @@
       <dependency>
         <groupId>io.raftlog</groupId>
         <artifactId>raftlog-trials</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftlog</groupId>
+        <artifactId>raftlog-broker</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -239,6 +248,45 @@
         <groupId>org.openjdk.jmh</groupId>
         <artifactId>jmh-core</artifactId>
         <version>${jmh.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java-util</artifactId>
+        <version>${protobuf.version}</version>
+        <!-- Gson brings a newer version. -->
+        <exclusions>
+          <exclusion>
+            <groupId>com.google.errorprone</groupId>
+            <artifactId>error_prone_annotations</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-core</artifactId>
+        <version>${vertx.version}</version>
+        <!-- The broker takes our newer Jackson instead. -->
+        <exclusions>
+          <exclusion>
+            <groupId>com.fasterxml.jackson.core</groupId>
+            <artifactId>jackson-core</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-grpc-client</artifactId>
+        <version>${vertx.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-grpc-server</artifactId>
+        <version>${vertx.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-web</artifactId>
+        <version>${vertx.version}</version>
       </dependency>
       <dependency>
         <groupId>org.knowm.xchart</groupId>
@@ -588,6 +636,19 @@
     <profile>
       <!-- mvn -q -Poutbox: the same for the outbox. See verification/trials/pom.xml. -->
       <id>outbox</id>
+      <properties>
+        <compile.phase>none</compile.phase>
+        <enforce.phase>none</enforce.phase>
+        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
+      </properties>
+      <build>
+        <defaultGoal>process-classes</defaultGoal>
+      </build>
+    </profile>
+
+    <profile>
+      <!-- mvn -q -Pbroker: the same for the broker. See verification/broker/pom.xml. -->
+      <id>broker</id>
       <properties>
         <compile.phase>none</compile.phase>
         <enforce.phase>none</enforce.phase>

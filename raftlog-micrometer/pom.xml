@@ -77,6 +77,13 @@
 
   <profiles>
     <profile>
+      <id>broker</id>
+      <properties>
+        <compile.phase>compile</compile.phase>
+      </properties>
+    </profile>
+
+    <profile>
       <id>bench</id>
       <properties>
         <compile.phase>compile</compile.phase>

@@ -185,6 +185,13 @@
     </profile>
 
     <profile>
+      <id>broker</id>
+      <properties>
+        <compile.phase>compile</compile.phase>
+      </properties>
+    </profile>
+
+    <profile>
       <id>shop</id>
       <properties>
         <compile.phase>compile</compile.phase>

@@ -52,6 +52,9 @@
       <id>outbox</id>
     </profile>
     <profile>
+      <id>broker</id>
+    </profile>
+    <profile>
       <id>shop</id>
     </profile>
     <profile>

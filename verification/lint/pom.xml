@@ -44,6 +44,10 @@
       <artifactId>protobuf-java</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java-util</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
     </dependency>
@@ -71,6 +75,18 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-grpc-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-grpc-server</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-web</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
@@ -209,6 +225,7 @@
               <protocVersion>${protobuf.version}</protocVersion>
               <sourceDirectories>
                 <sourceDirectory>${maven.multiModuleProjectDirectory}/raftlog-core/src/main/proto</sourceDirectory>
+                <sourceDirectory>${maven.multiModuleProjectDirectory}/examples/broker/src/main/proto</sourceDirectory>
               </sourceDirectories>
               <ignoreProjectDependencies>true</ignoreProjectDependencies>
               <registerAsCompilationRoot>false</registerAsCompilationRoot>

@@ -38,6 +38,18 @@
     </dependency>
     <dependency>
       <groupId>io.raftlog</groupId>
+      <artifactId>raftlog-broker-trials</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.raftlog</groupId>
       <artifactId>raftlog-deploy-example</artifactId>
       <version>${project.version}</version>
       <type>pom</type>

@@ -1,0 +1,9 @@
+# After: mvn -q package -DskipTests -pl examples/broker -am
+ARG JAVA=eclipse-temurin:17-jre
+FROM ${JAVA}
+COPY target/lib /app
+# A new volume takes the owner of the directory that it covers. Keep data out of the image: it is one node's.
+RUN mkdir -p /data && chown 1000:1000 /data
+USER 1000:1000
+ENV BROKER_DATA=/data BROKER_HTTP_HOST=0.0.0.0
+ENTRYPOINT ["java", "-cp", "/app/*", "io.raftlog.examples.broker.server.BrokerService"]

@@ -1,0 +1,163 @@
+package io.raftlog.examples.broker;
+
+import io.raftlog.LogOptions;
+import io.raftlog.LogStatus;
+import io.raftlog.NodeId;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
+import io.raftlog.Replicated;
+import io.raftlog.Retention;
+import io.raftlog.examples.broker.proto.NodeStatus;
+import io.raftlog.examples.broker.proto.Subscription;
+import io.raftlog.examples.broker.proto.Topic;
+import io.raftlog.examples.broker.proto.TopicStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The broker on one node, without a server. Thread-safe. Each topic is a log; one more log holds
+ * the {@link Catalog}. The catalog's leader also pushes, and deletes the logs of deleted topics.
+ */
+public final class Broker implements AutoCloseable {
+  /** The name of the catalog's log. */
+  public static final String CATALOG = "catalog";
+
+  private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
+  private static final Duration APPEND_TIMEOUT = Duration.ofSeconds(10);
+  private static final long UPKEEP_MILLIS = 500;
+
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final Store store;
+  private final Topics topics;
+  private final Subscriptions subscriptions;
+  private final Pushes pushes;
+  private final Map<String, String> urls;
+
+  /** Starts a node with the catalog's log. The URLs, by node id, are told to clients. */
+  public Broker(RaftLogNode.Builder node, AllowList allowed, Map<String, String> urls) {
+    this.urls = urls;
+    store = new Store(node.log(CATALOG, logOptions(Retention.NEEDED)).start());
+    topics = new Topics(store);
+    subscriptions = new Subscriptions(store, topics, allowed);
+    pushes = new Pushes(subscriptions, allowed, threads);
+    threads.execute(this::keepUp);
+  }
+
+  static LogOptions logOptions(Retention retention) {
+    return LogOptions.builder().retention(retention).appendTimeout(APPEND_TIMEOUT).build();
+  }
+
+  public RaftLogNode node() {
+    return store.node;
+  }
+
+  public Replicated<?> machine() {
+    return store.catalog;
+  }
+
+  public Topics topics() {
+    return topics;
+  }
+
+  public Subscriptions subscriptions() {
+    return subscriptions;
+  }
+
+  /** Returns what this node knows, without asking another. */
+  public NodeStatus status() {
+    LogStatus log = node().log(CATALOG).status();
+    Map<String, Boolean> connected = new TreeMap<>(Map.of(node().id().toString(), true));
+    log.peers().forEach(peer -> connected.put(peer.node().toString(), peer.connected()));
+    NodeStatus.Builder status =
+        NodeStatus.newBuilder()
+            .setNode(node().id().toString())
+            .setReady(node().isReady())
+            .setLeader(leader(log))
+            .setTerm(log.term());
+    connected.forEach(
+        (id, up) ->
+            status
+                .addMembersBuilder()
+                .setNode(id)
+                .setConnected(up)
+                .setLag(lag(id))
+                .setUrl(urls.getOrDefault(id, "")));
+    return status.addAllTopics(store.queryLocally(this::topicStatuses)).build();
+  }
+
+  private long lag(String member) {
+    return topics.logIds().stream()
+        .flatMap(id -> store.log(id).stream())
+        .flatMap(log -> log.status().peers().stream())
+        .filter(peer -> peer.node().toString().equals(member))
+        .mapToLong(peer -> peer.behind().orElse(0))
+        .sum();
+  }
+
+  private List<TopicStatus> topicStatuses(Catalog catalog) {
+    List<TopicStatus> statuses = new ArrayList<>();
+    for (Topic topic : catalog.topics()) {
+      TopicStatus.Builder status =
+          TopicStatus.newBuilder().setTopic(topic.getTopic()).setTopicId(topic.getTopicId());
+      store
+          .log(topic.getTopicId())
+          .map(RaftLog::status)
+          .ifPresent(
+              log ->
+                  status
+                      .setLeader(leader(log))
+                      .setTerm(log.term())
+                      .setStartOffset(log.startOffset())
+                      .setEndOffset(log.endOffset()));
+      catalog
+          .groups(topic.getTopic())
+          .map(group -> group.status(status.getStartOffset(), status.getEndOffset()))
+          .forEach(status::addSubscriptions);
+      statuses.add(status.build());
+    }
+    return statuses;
+  }
+
+  private static String leader(LogStatus log) {
+    return log.leader().map(NodeId::toString).orElse("");
+  }
+
+  private void keepUp() {
+    while (!threads.isShutdown()) {
+      try {
+        TimeUnit.MILLISECONDS.sleep(UPKEEP_MILLIS);
+        topics.forgetDeletedLogs();
+        boolean leads = node().log(CATALOG).status().role() == LogStatus.Role.LEADER;
+        pushes.runOnly(leads ? store.queryLocally(Broker::pushed) : Set.of());
+        if (leads) {
+          topics.deleteUnlistedLogs();
+        }
+      } catch (InterruptedException | RejectedExecutionException closed) {
+        return;
+      } catch (RuntimeException e) {
+        LOG.debug("upkeep failed, and is repeated: {}", Refusal.of(e).reason());
+      }
+    }
+  }
+
+  private static Set<Subscription> pushed(Catalog catalog) {
+    return catalog.groups().filter(Group::isPush).map(Group::settings).collect(Collectors.toSet());
+  }
+
+  @Override
+  public void close() {
+    threads.shutdownNow();
+    node().close();
+  }
+}

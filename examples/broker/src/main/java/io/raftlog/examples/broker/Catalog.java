@@ -1,0 +1,208 @@
+package io.raftlog.examples.broker;
+
+import static io.raftlog.examples.broker.Refusal.Code.ALREADY_EXISTS;
+import static io.raftlog.examples.broker.Refusal.Code.FAILED_PRECONDITION;
+import static io.raftlog.examples.broker.Refusal.Code.NOT_FOUND;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlog.LogRecord;
+import io.raftlog.StateMachine;
+import io.raftlog.examples.broker.proto.Command;
+import io.raftlog.examples.broker.proto.Outcome;
+import io.raftlog.examples.broker.proto.PullRequest;
+import io.raftlog.examples.broker.proto.Receipt;
+import io.raftlog.examples.broker.proto.Start;
+import io.raftlog.examples.broker.proto.Subscription;
+import io.raftlog.examples.broker.proto.SubscriptionName;
+import io.raftlog.examples.broker.proto.Topic;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The replicated state: all topics and their subscriptions. Owned by raftlog's thread for this
+ * machine.
+ */
+final class Catalog implements StateMachine {
+  static final int MAX_TOPICS = 100;
+  static final int MAX_SUBSCRIPTIONS = 1_000;
+
+  /** A topic's id names its log. So the topic's name reaches no file, and no id is used twice. */
+  static final String TOPIC_ID_PREFIX = "topic-";
+
+  private record Listing(Topic topic, Map<String, Group> groups) {}
+
+  private final Map<String, Listing> listings = new TreeMap<>();
+
+  @Override
+  public byte[] apply(LogRecord record) {
+    try {
+      return execute(Command.parseFrom(record.payload()), record.offset(), record.timestamp())
+          .toByteArray();
+    } catch (Refusal e) {
+      return Outcome.newBuilder()
+          .setRefusal(e.code().name())
+          .setReason(e.reason())
+          .build()
+          .toByteArray();
+    } catch (InvalidProtocolBufferException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Outcome execute(Command command, long offset, long nowMillis) {
+    return switch (command.getKindCase()) {
+      case CREATE_TOPIC -> create(command.getCreateTopic(), TOPIC_ID_PREFIX + offset);
+      case DELETE_TOPIC -> delete(command.getDeleteTopic().getTopic());
+      case SUBSCRIBE -> subscribe(command.getSubscribe(), command);
+      case UNSUBSCRIBE -> unsubscribe(command.getUnsubscribe());
+      case LEASE -> lease(command, offset, nowMillis);
+      case ACK -> settled(group(command.getAck()).ack(command.getAck()));
+      case NACK -> settled(group(command.getNack()).nack(command.getNack(), nowMillis));
+      // Stops this node's machine: going on without the command would give it another state.
+      case KIND_NOT_SET -> throw new IllegalStateException("the command is of a newer broker");
+    };
+  }
+
+  private Outcome create(Topic wanted, String id) {
+    if (!listings.containsKey(wanted.getTopic())) {
+      if (listings.size() >= MAX_TOPICS) {
+        throw new Refusal(FAILED_PRECONDITION, "the limit is " + MAX_TOPICS + " topics");
+      }
+      add(wanted.toBuilder().setTopicId(id).build());
+    }
+    Topic topic = topic(wanted.getTopic(), "");
+    if (topic.getRetentionSeconds() != wanted.getRetentionSeconds()) {
+      throw new Refusal(
+          ALREADY_EXISTS, "the topic exists with retentionSeconds " + topic.getRetentionSeconds());
+    }
+    return Outcome.newBuilder().setTopic(topic).build();
+  }
+
+  private void add(Topic topic) {
+    listings.put(topic.getTopic(), new Listing(topic, new TreeMap<>()));
+  }
+
+  private void add(Group group) {
+    listing(group.settings().getTopic(), "")
+        .groups()
+        .put(group.settings().getSubscription(), group);
+  }
+
+  private Outcome delete(String topic) {
+    listings.remove(topic);
+    return Outcome.getDefaultInstance();
+  }
+
+  private Outcome subscribe(Subscription wanted, Command seen) {
+    Group group =
+        listing(wanted.getTopic(), seen.getTopicId()).groups().get(wanted.getSubscription());
+    if (group == null) {
+      if (groups().count() >= MAX_SUBSCRIPTIONS) {
+        throw new Refusal(
+            FAILED_PRECONDITION, "the limit is " + MAX_SUBSCRIPTIONS + " subscriptions");
+      }
+      boolean earliest = wanted.getStart() == Start.EARLIEST;
+      add(new Group(wanted, earliest ? seen.getStartOffset() : seen.getEndOffset()));
+    } else if (!group.settings().equals(wanted)) {
+      throw new Refusal(ALREADY_EXISTS, "the subscription exists with other settings");
+    }
+    return Outcome.getDefaultInstance();
+  }
+
+  private Outcome unsubscribe(SubscriptionName name) {
+    listing(name.getTopic(), "").groups().remove(name.getSubscription());
+    return Outcome.getDefaultInstance();
+  }
+
+  private Outcome lease(Command command, long lease, long nowMillis) {
+    PullRequest pull = command.getLease();
+    Group group = group(pull.getTopic(), command.getTopicId(), pull.getSubscription());
+    if (!group.settings().getPushUrl().equals(command.getPushUrl())) {
+      throw new Refusal(NOT_FOUND, "the subscription was replaced");
+    }
+    group.skipTo(command.getStartOffset());
+    return group.lease(lease, pull.getMaxMessages(), command.getEndOffset(), nowMillis);
+  }
+
+  private static Outcome settled(List<Long> offsets) {
+    return Outcome.newBuilder().addAllOffsets(offsets).build();
+  }
+
+  /** Finds a topic. An id that is not empty must match too. */
+  Topic topic(String name, String id) {
+    return listing(name, id).topic();
+  }
+
+  private Listing listing(String name, String id) {
+    Listing listing = listings.get(name);
+    if (listing == null) {
+      throw new Refusal(NOT_FOUND, "no such topic");
+    }
+    if (!id.isEmpty() && !id.equals(listing.topic().getTopicId())) {
+      throw new Refusal(NOT_FOUND, "the topic has another id: it was deleted and created again");
+    }
+    return listing;
+  }
+
+  Group group(Receipt receipt) {
+    return group(receipt.getTopic(), "", receipt.getSubscription());
+  }
+
+  Group group(String topic, String topicId, String subscription) {
+    Group group = listing(topic, topicId).groups().get(subscription);
+    if (group == null) {
+      throw new Refusal(NOT_FOUND, "no such subscription");
+    }
+    return group;
+  }
+
+  List<Topic> topics() {
+    return listings.values().stream().map(Listing::topic).toList();
+  }
+
+  Stream<Group> groups() {
+    return listings.keySet().stream().flatMap(this::groups);
+  }
+
+  Stream<Group> groups(String topic) {
+    return listing(topic, "").groups().values().stream();
+  }
+
+  @Override
+  public long wakeAt() {
+    return groups().mapToLong(Group::nextDeadline).min().orElse(NEVER);
+  }
+
+  @Override
+  public void onTime(long nowMillis) {
+    groups().forEach(group -> group.endLeases(nowMillis));
+  }
+
+  @Override
+  public void save(DataOutputStream out) throws IOException {
+    out.writeInt(listings.size());
+    for (Listing listing : listings.values()) {
+      listing.topic().writeDelimitedTo(out);
+      out.writeInt(listing.groups().size());
+      for (Group group : listing.groups().values()) {
+        group.save(out);
+      }
+    }
+  }
+
+  @Override
+  public void load(DataInputStream in) throws IOException {
+    for (int topics = in.readInt(); topics > 0; topics--) {
+      add(Topic.parseDelimitedFrom(in));
+      for (int groups = in.readInt(); groups > 0; groups--) {
+        add(Group.load(in));
+      }
+    }
+  }
+}

@@ -1,0 +1,196 @@
+package io.raftlog.examples.broker;
+
+import io.raftlog.StateMachine;
+import io.raftlog.examples.broker.proto.Batch;
+import io.raftlog.examples.broker.proto.GroupStatus;
+import io.raftlog.examples.broker.proto.Outcome;
+import io.raftlog.examples.broker.proto.Receipt;
+import io.raftlog.examples.broker.proto.Subscription;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * Tracks which messages of a subscription are acknowledged, leased or due. It holds offsets, and no
+ * payloads. Owned by the catalog's thread.
+ */
+final class Group {
+  /** With this many unacknowledged messages, only they are delivered. */
+  static final int MAX_OPEN = 1_000;
+
+  private static final long NO_LEASE = -1;
+
+  /** An unacknowledged message. It is due for another delivery when it has no deadline. */
+  private record Open(long lease, long deadline, int attempts) {
+    boolean isDue() {
+      return deadline == StateMachine.NEVER;
+    }
+
+    /** Keeps the lease: a late acknowledgement counts until the message is leased again. */
+    Open due() {
+      return new Open(lease, StateMachine.NEVER, attempts);
+    }
+  }
+
+  private final Subscription settings;
+  private final NavigableMap<Long, Open> open = new TreeMap<>();
+
+  /** The first offset that was never leased. */
+  private long next;
+
+  private long expired;
+
+  // Derived from the open messages, because they are read after every command.
+  private long nextDeadline = StateMachine.NEVER;
+  private long firstDue = -1;
+
+  Group(Subscription settings, long firstOffset) {
+    this.settings = settings;
+    next = firstOffset;
+  }
+
+  Subscription settings() {
+    return settings;
+  }
+
+  boolean isPush() {
+    return !settings.getPushUrl().isEmpty();
+  }
+
+  long nextDeadline() {
+    return nextDeadline;
+  }
+
+  /** Whether a lease would get a message of a topic with this end. */
+  boolean hasWork(long endOffset) {
+    if (settings.getOrdered() && nextDeadline != StateMachine.NEVER) {
+      return false;
+    }
+    return firstDue >= 0 ? firstDue < endOffset : next < endOffset && open.size() < MAX_OPEN;
+  }
+
+  /** Leases consecutive messages before an end: the oldest due ones, or else new ones. */
+  Outcome lease(long lease, int maxMessages, long endOffset, long nowMillis) {
+    if (!hasWork(endOffset)) {
+      return Outcome.getDefaultInstance();
+    }
+    Outcome.Builder leased = Outcome.newBuilder().setLease(lease);
+    long deadline = nowMillis + settings.getLeaseSeconds() * 1_000L;
+    long from = firstDue >= 0 ? firstDue : next;
+    for (long offset = from; offset < Math.min(endOffset, from + maxMessages); offset++) {
+      Open before = open.get(offset);
+      boolean isFree = before == null ? offset == next && open.size() < MAX_OPEN : before.isDue();
+      if (!isFree) {
+        break;
+      }
+      int attempts = before == null ? 1 : before.attempts() + 1;
+      open.put(offset, new Open(lease, deadline, attempts));
+      next = Math.max(next, offset + 1);
+      leased.addOffsets(offset).setAttempt(Math.max(attempts, leased.getAttempt()));
+    }
+    summarize();
+    return leased.build();
+  }
+
+  List<Long> ack(Receipt receipt) {
+    List<Long> offsets = offsetsOf(receipt);
+    offsets.forEach(open::remove);
+    summarize();
+    return offsets;
+  }
+
+  List<Long> nack(Receipt receipt, long nowMillis) {
+    long delayMillis = receipt.getDelaySeconds() * 1_000L;
+    long deadline = delayMillis == 0 ? StateMachine.NEVER : nowMillis + delayMillis;
+    List<Long> offsets = offsetsOf(receipt);
+    for (long offset : offsets) {
+      open.computeIfPresent(offset, (same, was) -> new Open(NO_LEASE, deadline, was.attempts()));
+    }
+    summarize();
+    return offsets;
+  }
+
+  private List<Long> offsetsOf(Receipt receipt) {
+    return open.entrySet().stream()
+        .filter(entry -> entry.getValue().lease() == receipt.getLease())
+        .map(Map.Entry::getKey)
+        .filter(
+            offset -> receipt.getOffsetsCount() == 0 || receipt.getOffsetsList().contains(offset))
+        .toList();
+  }
+
+  /** Whether the lease of a batch still runs for one of its messages. */
+  boolean isLeased(Batch batch) {
+    long from = batch.getMessages(0).getOffset();
+    return open.subMap(from, from + batch.getMessagesCount()).values().stream()
+        .anyMatch(message -> message.lease() == batch.getReceipt().getLease() && !message.isDue());
+  }
+
+  void endLeases(long nowMillis) {
+    if (nextDeadline <= nowMillis) {
+      open.replaceAll(
+          (offset, message) -> message.deadline() <= nowMillis ? message.due() : message);
+      summarize();
+    }
+  }
+
+  /** Gives up the messages that the topic's retention has deleted. */
+  void skipTo(long startOffset) {
+    expired += unacknowledgedBefore(startOffset);
+    open.headMap(startOffset).clear();
+    next = Math.max(next, startOffset);
+    summarize();
+  }
+
+  GroupStatus status(long startOffset, long endOffset) {
+    long deleted = unacknowledgedBefore(startOffset);
+    return GroupStatus.newBuilder()
+        .setSubscription(settings.getSubscription())
+        .setPush(isPush())
+        .setLag(unacknowledgedBefore(endOffset) - deleted)
+        .setExpired(expired + deleted)
+        .build();
+  }
+
+  private long unacknowledgedBefore(long offset) {
+    return open.headMap(offset).size() + Math.max(0, offset - next);
+  }
+
+  private void summarize() {
+    nextDeadline = StateMachine.NEVER;
+    firstDue = -1;
+    for (Map.Entry<Long, Open> entry : open.entrySet()) {
+      nextDeadline = Math.min(nextDeadline, entry.getValue().deadline());
+      if (firstDue < 0 && entry.getValue().isDue()) {
+        firstDue = entry.getKey();
+      }
+    }
+  }
+
+  void save(DataOutputStream out) throws IOException {
+    settings.writeDelimitedTo(out);
+    out.writeLong(next);
+    out.writeLong(expired);
+    out.writeInt(open.size());
+    for (Map.Entry<Long, Open> entry : open.entrySet()) {
+      out.writeLong(entry.getKey());
+      out.writeLong(entry.getValue().lease());
+      out.writeLong(entry.getValue().deadline());
+      out.writeInt(entry.getValue().attempts());
+    }
+  }
+
+  static Group load(DataInputStream in) throws IOException {
+    Group group = new Group(Subscription.parseDelimitedFrom(in), in.readLong());
+    group.expired = in.readLong();
+    for (int left = in.readInt(); left > 0; left--) {
+      group.open.put(in.readLong(), new Open(in.readLong(), in.readLong(), in.readInt()));
+    }
+    group.summarize();
+    return group;
+  }
+}

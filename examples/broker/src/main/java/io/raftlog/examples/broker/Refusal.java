@@ -1,0 +1,83 @@
+package io.raftlog.examples.broker;
+
+import io.raftlog.BackpressureException;
+import io.raftlog.OffsetOutOfRangeException;
+import io.raftlog.OffsetTrimmedException;
+import io.raftlog.RaftLogException;
+import io.raftlog.SequenceGapException;
+import io.raftlog.SequenceReusedException;
+import io.raftlog.UnknownProducerException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.LoggerFactory;
+
+/** Tells a client why its request failed. */
+public final class Refusal extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  /** The status codes of gRPC that the broker uses, each with its HTTP status. */
+  public enum Code {
+    INVALID_ARGUMENT(400),
+    PERMISSION_DENIED(403),
+    NOT_FOUND(404),
+    ALREADY_EXISTS(409),
+    FAILED_PRECONDITION(409),
+    OUT_OF_RANGE(416),
+    RESOURCE_EXHAUSTED(429),
+    INTERNAL(500),
+    UNAVAILABLE(503);
+
+    public final int httpStatus;
+
+    Code(int httpStatus) {
+      this.httpStatus = httpStatus;
+    }
+  }
+
+  private final Code code;
+
+  public Refusal(Code code, String reason) {
+    super(reason, null, false, false);
+    this.code = code;
+  }
+
+  /** Translates a failure. An unexpected one is logged, and its text is kept from the client. */
+  public static Refusal of(Throwable failure) {
+    if ((failure instanceof CompletionException || failure instanceof ExecutionException)
+        && failure.getCause() != null) {
+      return of(failure.getCause());
+    }
+    if (failure instanceof Refusal refusal) {
+      return refusal;
+    }
+    if (failure instanceof RaftLogException known) {
+      return new Refusal(codeOf(known), String.valueOf(known.getMessage()));
+    }
+    if (failure instanceof TimeoutException || failure instanceof InterruptedException) {
+      return new Refusal(Code.UNAVAILABLE, "no result in time; a change may still be applied");
+    }
+    LoggerFactory.getLogger(Refusal.class).error("unexpected failure", failure);
+    return new Refusal(Code.INTERNAL, "internal error; see the node's log");
+  }
+
+  private static Code codeOf(RaftLogException failure) {
+    if (failure instanceof SequenceGapException
+        || failure instanceof SequenceReusedException
+        || failure instanceof UnknownProducerException) {
+      return Code.FAILED_PRECONDITION;
+    }
+    if (failure instanceof OffsetOutOfRangeException || failure instanceof OffsetTrimmedException) {
+      return Code.OUT_OF_RANGE;
+    }
+    return failure instanceof BackpressureException ? Code.RESOURCE_EXHAUSTED : Code.UNAVAILABLE;
+  }
+
+  public Code code() {
+    return code;
+  }
+
+  public String reason() {
+    return String.valueOf(getMessage());
+  }
+}

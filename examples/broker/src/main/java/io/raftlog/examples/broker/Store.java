@@ -1,0 +1,99 @@
+package io.raftlog.examples.broker;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlog.Consistency;
+import io.raftlog.OffsetTrimmedException;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
+import io.raftlog.Replicated;
+import io.raftlog.StateOptions;
+import io.raftlog.examples.broker.proto.Command;
+import io.raftlog.examples.broker.proto.Outcome;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Calls raftlog, waits for the result, and turns failures into refusals. Thread-safe. */
+final class Store {
+  /** Ends the calls that have no timeout of their own, such as a producer's appends. */
+  private static final long TIMEOUT_SECONDS = 12;
+
+  private static final long SNAPSHOT_BYTES = 1 << 20;
+
+  final RaftLogNode node;
+  final Replicated<Catalog> catalog;
+
+  Store(RaftLogNode node) {
+    this.node = node;
+    catalog =
+        node.replicated(
+            Broker.CATALOG, Catalog::new, StateOptions.DEFAULT.withSnapshotBytes(SNAPSHOT_BYTES));
+  }
+
+  Outcome submit(Command.Builder command) {
+    try {
+      Outcome outcome =
+          Outcome.parseFrom(result(catalog.submit(command.build().toByteArray())).value());
+      if (!outcome.getRefusal().isEmpty()) {
+        throw new Refusal(Refusal.Code.valueOf(outcome.getRefusal()), outcome.getReason());
+      }
+      return outcome;
+    } catch (InvalidProtocolBufferException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Sees every change that any node has answered. Fails on a node without a majority. */
+  <T> T query(Function<Catalog, T> question) {
+    return result(catalog.query(Consistency.LINEARIZABLE, question));
+  }
+
+  <T> T queryLocally(Function<Catalog, T> question) {
+    return result(catalog.query(Consistency.LOCAL, question));
+  }
+
+  /** Completes when the condition holds, or the time is up. */
+  CompletableFuture<?> when(Predicate<Catalog> condition, Duration limit) {
+    return catalog.await(
+        state -> condition.test(state) ? Optional.of(true) : Optional.empty(), limit);
+  }
+
+  /** Returns a topic's log; empty if this node does not have it yet, or any more. */
+  Optional<RaftLog> log(String topicId) {
+    try {
+      return Optional.of(node.log(topicId));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Ignores interrupts, so that a consumer that disconnects still learns which lease to return. */
+  static <T> T result(CompletableFuture<T> call) {
+    try {
+      return call.copy().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+    } catch (CompletionException e) {
+      throw Refusal.of(e);
+    }
+  }
+
+  /** Waits for the first of some events, and cancels the others. */
+  static void awaitAny(CompletableFuture<?>... events) throws InterruptedException {
+    try {
+      CompletableFuture.anyOf(events).get();
+    } catch (ExecutionException e) {
+      // A trim can overtake a wait for new messages. The caller's next read handles that.
+      if (!(e.getCause() instanceof OffsetTrimmedException)) {
+        throw Refusal.of(e);
+      }
+    } finally {
+      Stream.of(events).forEach(event -> event.cancel(false));
+    }
+  }
+}

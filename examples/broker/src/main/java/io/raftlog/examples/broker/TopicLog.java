@@ -1,0 +1,65 @@
+package io.raftlog.examples.broker;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlog.Consistency;
+import io.raftlog.LogRecord;
+import io.raftlog.LogStatus;
+import io.raftlog.RaftLog;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.examples.broker.proto.Batch;
+import io.raftlog.examples.broker.proto.Command;
+import io.raftlog.examples.broker.proto.Message;
+import io.raftlog.examples.broker.proto.Topic;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** A topic with the log of its messages. */
+record TopicLog(Topic topic, RaftLog log) {
+  /** Returns an end that includes every message that any node has confirmed. */
+  long confirmedEnd() {
+    return Store.result(log.endOffset(Consistency.LINEARIZABLE));
+  }
+
+  /** Completes when there is a message at the offset, or the time is up. */
+  CompletableFuture<?> whenPublished(long offset, Duration limit) {
+    return log.read(offset, ReadOptions.DEFAULT.withMaxRecords(1).withWaitFor(limit));
+  }
+
+  /** Reads a number of messages; fewer only at the end of the topic. */
+  Batch.Builder read(long offset, int count) {
+    Batch.Builder batch = emptyBatch();
+    ReadResult read;
+    do {
+      int done = batch.getMessagesCount();
+      read = Store.result(log.read(offset + done, count - done));
+      read.records().forEach(record -> batch.addMessages(message(record)));
+    } while (batch.getMessagesCount() < count && read.nextOffset() < read.endOffset());
+    return batch;
+  }
+
+  private static Message.Builder message(LogRecord record) {
+    try {
+      return Message.newBuilder()
+          .mergeFrom(record.payloadBytes())
+          .setOffset(record.offset())
+          .setTimestamp(record.timestamp());
+    } catch (InvalidProtocolBufferException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  Batch.Builder emptyBatch() {
+    return Batch.newBuilder().setTopic(topic.getTopic()).setTopicId(topic.getTopicId());
+  }
+
+  /** Begins a command that tells the catalog which messages this node has. */
+  Command.Builder command() {
+    LogStatus status = log.status();
+    return Command.newBuilder()
+        .setTopicId(topic.getTopicId())
+        .setStartOffset(status.startOffset())
+        .setEndOffset(status.endOffset());
+  }
+}

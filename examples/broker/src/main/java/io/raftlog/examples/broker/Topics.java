@@ -1,0 +1,157 @@
+package io.raftlog.examples.broker;
+
+import static io.raftlog.examples.broker.Refusal.Code.OUT_OF_RANGE;
+import static io.raftlog.examples.broker.Refusal.Code.RESOURCE_EXHAUSTED;
+import static io.raftlog.examples.broker.Refusal.Code.UNAVAILABLE;
+
+import io.raftlog.AppendResult;
+import io.raftlog.Producer;
+import io.raftlog.RaftLog;
+import io.raftlog.Retention;
+import io.raftlog.examples.broker.proto.Batch;
+import io.raftlog.examples.broker.proto.Command;
+import io.raftlog.examples.broker.proto.Empty;
+import io.raftlog.examples.broker.proto.FollowRequest;
+import io.raftlog.examples.broker.proto.PublishRequest;
+import io.raftlog.examples.broker.proto.Published;
+import io.raftlog.examples.broker.proto.Start;
+import io.raftlog.examples.broker.proto.Topic;
+import io.raftlog.examples.broker.proto.TopicName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/**
+ * Creates and deletes topics, publishes to them and streams them. Thread-safe; all methods block.
+ */
+public final class Topics {
+  private final Store store;
+
+  /** This node's producers, by topic id, for clients that name none. */
+  private final Map<String, CompletableFuture<Producer>> producers = new ConcurrentHashMap<>();
+
+  Topics(Store store) {
+    this.store = store;
+  }
+
+  public Topic create(Topic wanted) {
+    Command.Builder command = Command.newBuilder().setCreateTopic(Limits.checked(wanted));
+    return withLog(store.submit(command).getTopic()).topic();
+  }
+
+  /** Removes the topic from the catalog. {@link #deleteUnlistedLogs} frees the disk space. */
+  public Empty delete(TopicName name) {
+    Limits.name("topic", name.getTopic());
+    store.submit(Command.newBuilder().setDeleteTopic(name));
+    return Empty.getDefaultInstance();
+  }
+
+  public Published publish(PublishRequest request) {
+    Limits.range(
+        "the number of messages", request.getMessagesCount(), 1, Limits.MAX_PUBLISHED_MESSAGES);
+    List<byte[]> payloads =
+        request.getMessagesList().stream()
+            .map(message -> Limits.checked(message).toByteArray())
+            .toList();
+    boolean numbered = !request.getProducer().isEmpty() || request.getSequence() != 0;
+    if (numbered) {
+      Limits.name("producer", request.getProducer());
+      Limits.range("sequence", request.getSequence(), 0, Long.MAX_VALUE / 2);
+    }
+    RaftLog log = find(request.getTopic(), "").log();
+    AppendResult result =
+        numbered
+            ? Store.result(
+                log.append("client/" + request.getProducer(), request.getSequence(), payloads))
+            : appendAsNode(log, payloads);
+    return Published.newBuilder()
+        .setOffset(result.offset())
+        .setDuplicate(numbered && result.outcome() == AppendResult.Outcome.DUPLICATE)
+        .build();
+  }
+
+  private AppendResult appendAsNode(RaftLog log, List<byte[]> payloads) {
+    CompletableFuture<Producer> producer =
+        producers.computeIfAbsent(log.id(), id -> log.producer("node/" + store.node.id()));
+    try {
+      return Store.result(Store.result(producer).append(payloads));
+    } catch (Refusal e) {
+      if (e.code() == RESOURCE_EXHAUSTED && !producer.isCompletedExceptionally()) {
+        throw e;
+      }
+      // The producer may have ended. The next request registers another, which fences this one.
+      producers.remove(log.id(), producer);
+      throw new Refusal(UNAVAILABLE, e.reason());
+    }
+  }
+
+  /** Sends each message once and in order, until the thread is interrupted. */
+  public void follow(FollowRequest request, Sink sink) throws InterruptedException {
+    Limits.start(request.getStart());
+    TopicLog topic = find(request.getTopic(), request.getTopicId());
+    long next = firstOffset(request, topic);
+    sink.send(topic.emptyBatch().setNextOffset(next).build());
+    while (true) {
+      Store.awaitAny(topic.whenPublished(next, Sink.IDLE));
+      Batch.Builder batch = topic.read(next, Limits.MAX_BATCH_MESSAGES);
+      if (batch.getMessagesCount() == 0) {
+        // Ends the stream on a node that is cut off, so that the client goes to another.
+        find(batch.getTopic(), batch.getTopicId());
+      }
+      next += batch.getMessagesCount();
+      sink.send(batch.setNextOffset(next).build());
+    }
+  }
+
+  private static long firstOffset(FollowRequest request, TopicLog topic) {
+    long end = topic.confirmedEnd();
+    long start = topic.log().status().startOffset();
+    if (!request.hasOffset()) {
+      return request.getStart() == Start.EARLIEST ? start : end;
+    }
+    if (request.getOffset() < start || request.getOffset() > end) {
+      throw new Refusal(
+          OUT_OF_RANGE,
+          "offset must be from " + start + " to " + end + ", is " + request.getOffset());
+    }
+    return request.getOffset();
+  }
+
+  TopicLog find(String name, String id) {
+    Limits.name("topic", name);
+    return withLog(store.query(catalog -> catalog.topic(name, id)));
+  }
+
+  /** Any request creates a missing log: the topic's creator may have crashed before it did. */
+  private TopicLog withLog(Topic topic) {
+    return new TopicLog(topic, store.log(topic.getTopicId()).orElseGet(() -> createLog(topic)));
+  }
+
+  private RaftLog createLog(Topic topic) {
+    Retention retention = Retention.ofAge(Duration.ofSeconds(topic.getRetentionSeconds()));
+    return Store.result(store.node.createLog(topic.getTopicId(), Broker.logOptions(retention)));
+  }
+
+  void deleteUnlistedLogs() {
+    // The logs are listed first. A topic is in the catalog before its log exists, so a log that
+    // the later query does not name belongs to a deleted topic.
+    Set<String> unlisted = logIds();
+    store.query(Catalog::topics).forEach(topic -> unlisted.remove(topic.getTopicId()));
+    unlisted.forEach(id -> Store.result(store.node.deleteLog(id)));
+  }
+
+  void forgetDeletedLogs() {
+    producers.keySet().removeIf(id -> store.log(id).isEmpty());
+  }
+
+  Set<String> logIds() {
+    return store.node.logs().stream()
+        .filter(id -> id.startsWith(Catalog.TOPIC_ID_PREFIX))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+}

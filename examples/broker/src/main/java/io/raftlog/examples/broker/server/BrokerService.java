@@ -1,0 +1,186 @@
+package io.raftlog.examples.broker.server;
+
+import static io.raftlog.examples.broker.Refusal.Code.INVALID_ARGUMENT;
+import static io.raftlog.examples.broker.Refusal.Code.PERMISSION_DENIED;
+
+import io.raftlog.RaftLogNode;
+import io.raftlog.examples.broker.Broker;
+import io.raftlog.examples.broker.Refusal;
+import io.raftlog.micrometer.RaftLogMetrics;
+import io.raftlog.netty.NettyTransport;
+import io.raftlog.rocksdb.RocksDbStorage;
+import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.BodyHandler;
+import io.vertx.grpc.server.GrpcServer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Objects;
+
+/** One instance of the broker: a node, and one port for all protocols and the page. Thread-safe. */
+public final class BrokerService implements AutoCloseable {
+  private static final int IDLE_SECONDS = 60;
+
+  private final Metrics metrics = new Metrics();
+  private final Settings settings;
+  private final Broker broker;
+  private final Api api;
+  private final Vertx vertx;
+  private final int port;
+
+  BrokerService(Settings settings, RaftLogNode.Builder node) {
+    this.settings = settings;
+    broker = new Broker(node, settings.pushAllowed, settings.urls);
+    new RaftLogMetrics(broker.node()).bindTo(metrics.registry);
+    api = new Api(broker, settings.maxSubscribers, metrics.registry);
+    FileSystemOptions noCache = new FileSystemOptions().setClassPathResolvingEnabled(false);
+    vertx = Vertx.vertx(new VertxOptions().setFileSystemOptions(noCache));
+    port =
+        vertx
+            .createHttpServer(new HttpServerOptions().setIdleTimeout(IDLE_SECONDS))
+            .requestHandler(routes())
+            .listen(settings.port, settings.text("BROKER_HTTP_HOST"))
+            .await()
+            .actualPort();
+  }
+
+  /** Runs one instance until it is stopped, with the settings of the environment and .env. */
+  public static void main(String[] arguments) {
+    try {
+      Settings settings = Settings.load(Path.of(".env"), System.getenv());
+      BrokerService service = start(settings);
+      Runtime.getRuntime().addShutdownHook(new Thread(service::close));
+      System.out.println(
+          "serving http://" + settings.text("BROKER_HTTP_HOST") + ":" + service.port);
+    } catch (IOException | RuntimeException e) {
+      System.err.println("the broker cannot start: " + e);
+      System.exit(1);
+    }
+  }
+
+  /** Starts an instance with sockets and a disk. */
+  public static BrokerService start(Settings settings) {
+    String id = settings.text("BROKER_NODE");
+    return new BrokerService(
+        settings,
+        RaftLogNode.builder(id)
+            .cluster("broker")
+            .members(settings.text("BROKER_MEMBERS"))
+            .transport(NettyTransport.builder().build())
+            .storage(RocksDbStorage.at(Path.of(settings.text("BROKER_DATA"), id))));
+  }
+
+  private Router routes() {
+    Router router = Router.router(vertx);
+    GrpcServer grpc = GrpcCall.server(vertx, api);
+    router.route().handler(this::guard).failureHandler(BrokerService::failed);
+    router.post("/raftlog.broker.v1.Broker/*").handler(http -> grpc.handle(http.request()));
+    router.options("/v1/:method").handler(http -> http.response().setStatusCode(204).end());
+    router
+        .post("/v1/:method")
+        .handler(
+            http -> {
+              // curl labels every body as a form, which Vert.x would try to decode.
+              http.request().headers().remove("Content-Type");
+              http.next();
+            });
+    router
+        .post("/v1/:method")
+        .handler(BodyHandler.create(false).setBodyLimit(Api.MAX_REQUEST_BYTES));
+    router.post("/v1/:method").method(HttpMethod.GET).handler(http -> HttpCall.serve(api, http));
+    router
+        .get("/ready")
+        .handler(http -> http.response().setStatusCode(broker.node().isReady() ? 200 : 503).end());
+    router.get("/metrics").handler(this::scrape);
+    router.get("/").handler(file("index.html", "text/html"));
+    router.get("/page.js").handler(file("page.js", "text/javascript"));
+    router.get("/page.css").handler(file("page.css", "text/css"));
+    return router;
+  }
+
+  /** Keeps the pages of other sites from calling the broker through a user's browser. */
+  private void guard(RoutingContext http) {
+    HttpServerRequest request = http.request();
+    String origin = request.getHeader("Origin");
+    String site = request.getHeader("Sec-Fetch-Site");
+    boolean allowed =
+        origin == null
+            ? site == null || !site.endsWith("-site") || request.path().equals("/")
+            : settings.origins.contains(origin) || origin.endsWith("://" + request.authority());
+    http.response()
+        .putHeader("Cache-Control", "no-store")
+        .putHeader("X-Content-Type-Options", "nosniff");
+    if (!allowed) {
+      throw new Refusal(PERMISSION_DENIED, "BROKER_ORIGINS does not allow the calling page");
+    }
+    if (origin != null) {
+      http.response()
+          .putHeader("Access-Control-Allow-Origin", origin)
+          .putHeader("Access-Control-Allow-Headers", "Content-Type, Last-Event-ID");
+    }
+    http.next();
+  }
+
+  private static void failed(RoutingContext http) {
+    HttpCall call = new HttpCall(http.response(), false);
+    int status = http.statusCode();
+    if (status / 100 == 4) {
+      String reason =
+          status == 413
+              ? "the limit is " + Api.MAX_REQUEST_BYTES + " bytes"
+              : http.response().setStatusCode(status).getStatusMessage();
+      call.reply(status, HttpCall.json(new Refusal(INVALID_ARGUMENT, reason)));
+    } else if (!http.response().closed()) {
+      call.end(Refusal.of(http.failure()));
+    }
+  }
+
+  private void scrape(RoutingContext http) {
+    http.response().putHeader("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
+    vertx
+        .executeBlocking(() -> metrics.scrape(broker.status()))
+        .onSuccess(http::end)
+        .onFailure(http::fail);
+  }
+
+  private Handler<RoutingContext> file(String name, String type) {
+    String policy =
+        "default-src 'self'; img-src data:; frame-ancestors 'none'; connect-src 'self' "
+            + String.join(" ", settings.urls.values());
+    try (InputStream in = BrokerService.class.getResourceAsStream("/page/" + name)) {
+      byte[] content = Objects.requireNonNull(in).readAllBytes();
+      return http ->
+          http.response()
+              .putHeader("Content-Type", type + "; charset=utf-8")
+              .putHeader("Content-Security-Policy", policy.strip())
+              .end(Buffer.buffer(content));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  public Broker broker() {
+    return broker;
+  }
+
+  public int port() {
+    return port;
+  }
+
+  @Override
+  public void close() {
+    api.close();
+    broker.close();
+    vertx.close().await();
+  }
+}

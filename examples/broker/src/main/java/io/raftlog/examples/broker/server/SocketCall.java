@@ -1,0 +1,44 @@
+package io.raftlog.examples.broker.server;
+
+import com.google.protobuf.Message;
+import io.raftlog.examples.broker.Json;
+import io.raftlog.examples.broker.Refusal;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.ServerWebSocket;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One stream over a WebSocket. The client acknowledges a batch by sending its receipt back. */
+record SocketCall(ServerWebSocket socket) implements Api.Caller {
+  /** RFC 6455 leaves the close codes from here on to applications. The HTTP status is added. */
+  private static final int CLOSE_CODES = 4_000;
+
+  void serve(Api api, Api.Rpc rpc, Supplier<Message> request) {
+    Runnable cancel = api.call(rpc, request, this);
+    Api.Rpc ack = api.rpc("Ack");
+    socket.closeHandler(closed -> cancel.run()).exceptionHandler(broken -> socket.close());
+    socket.textMessageHandler(
+        text -> {
+          socket.pause(); // One acknowledgement at a time.
+          api.call(ack, () -> HttpCall.parse(Buffer.buffer(text), ack), this);
+        });
+  }
+
+  @Override
+  public Future<Void> write(Message message) {
+    return socket.writeTextMessage(Json.print(message));
+  }
+
+  @Override
+  public void end(@Nullable Refusal failure) {
+    if (socket.isClosed()) {
+      return;
+    }
+    socket.resume();
+    if (failure != null) {
+      socket.writeTextMessage(HttpCall.json(failure));
+      socket.close((short) (CLOSE_CODES + failure.code().httpStatus), failure.code().name());
+    }
+  }
+}

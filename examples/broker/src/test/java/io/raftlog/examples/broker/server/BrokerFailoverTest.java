@@ -1,0 +1,105 @@
+package io.raftlog.examples.broker.server;
+
+import static io.raftlog.examples.broker.server.TestBrokers.batch;
+import static io.raftlog.examples.broker.server.TestBrokers.publishing;
+import static io.raftlog.examples.broker.server.TestBrokers.texts;
+import static io.raftlog.examples.broker.server.TestBrokers.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.examples.broker.proto.NodeStatus;
+import io.raftlog.examples.broker.proto.PullRequest;
+import io.raftlog.examples.broker.proto.Subscription;
+import io.raftlog.examples.broker.proto.Topic;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class BrokerFailoverTest {
+  private static final PullRequest PULL =
+      PullRequest.newBuilder()
+          .setTopic("t")
+          .setSubscription("g")
+          .setMaxMessages(1)
+          .setWaitSeconds(30)
+          .build();
+
+  @AutoClose private final TestBrokers brokers = new TestBrokers();
+
+  private void start(int retentionSeconds, Map<String, String> settings) {
+    brokers.start(settings);
+    brokers.call(
+        0, "CreateTopic", Topic.newBuilder().setTopic("t").setRetentionSeconds(retentionSeconds));
+    brokers.call(
+        0,
+        "Subscribe",
+        Subscription.newBuilder()
+            .setTopic("t")
+            .setSubscription("g")
+            .setLeaseSeconds(1)
+            .setOrdered(true));
+    brokers.call(0, "Publish", publishing("t", "a", "b"));
+  }
+
+  private NodeStatus status(int node) {
+    return brokers.nodes.get(node).broker().status();
+  }
+
+  private void isolate(int node) {
+    brokers.network.isolate(brokers.nodes.get(node).broker().node().id());
+  }
+
+  @Test
+  void shouldGoOnWhereTheLostLeaderStopped() {
+    start(0, Map.of());
+    int leader = Integer.parseInt(status(0).getLeader().substring(1));
+    int other = (leader + 1) % 3;
+    brokers.call(leader, "Ack", batch(brokers.call(leader, "Pull", PULL)).getReceipt());
+    brokers.call(leader, "Pull", PULL);
+
+    isolate(leader);
+    brokers.call(other, "Publish", publishing("t", "c"));
+
+    assertThat(texts(batch(brokers.call(other, "Pull", PULL.toBuilder().setMaxMessages(9)))))
+        .containsExactly("b", "c");
+    assertThat(status(other).getLeader()).isNotEqualTo("n" + leader);
+  }
+
+  @Test
+  @Tag("long")
+  void shouldEndStreamOfNodeWithoutMajority() {
+    start(0, Map.of());
+    BlockingQueue<String> events = brokers.events(0, "/v1/Follow?topic=t");
+
+    isolate(0);
+
+    until(() -> events.stream().anyMatch(event -> event.contains("UNAVAILABLE")));
+    assertThat(brokers.send(0, "/ready", "").status()).isEqualTo(503);
+    assertThat(brokers.send(0, "/v1/Status", "").body()).contains("\"leader\":\"\"");
+  }
+
+  @Test
+  @Tag("long")
+  void shouldReportWhatTheRetentionDeleted() {
+    start(1, Map.of());
+
+    until(() -> status(0).getTopics(0).getStartOffset() == 2);
+
+    assertThat(texts(batch(brokers.call(0, "Pull", PULL.toBuilder().setWaitSeconds(0))))).isEmpty();
+    assertThat(status(0).getTopics(0).getSubscriptions(0).getExpired()).isEqualTo(2);
+    assertThat(brokers.send(0, "/v1/Follow?topic=t&offset=0", "").status()).isEqualTo(416);
+  }
+
+  @Test
+  @Tag("long")
+  void shouldTakePublishersWhenSubscribersAreAtTheLimit() {
+    start(0, Map.of("BROKER_MAX_SUBSCRIBERS", "1"));
+    brokers.events(0, "/v1/Follow?topic=t");
+
+    assertThat(brokers.send(0, "/v1/Follow?topic=t", "").status()).isEqualTo(429);
+    brokers.call(0, "Publish", publishing("t", "c"));
+  }
+}

@@ -1,0 +1,59 @@
+package io.raftlog.examples.broker.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SettingsTest {
+  @TempDir Path folder;
+
+  private Settings load(String text, Map<String, String> environment) throws IOException {
+    return Settings.load(Files.writeString(folder.resolve(".env"), text), environment);
+  }
+
+  @Test
+  void shouldPreferEnvironmentToFileAndFileToDefault() throws IOException {
+    Settings settings =
+        load(
+            "\uFEFFexport BROKER_NODE = n2 # mine\r\n# a comment\r\nBROKER_DATA=\"C:\\my #1\"\r\n"
+                + "BROKER_HTTP_PORT=1\r\nBROKER_URLS= # none\r\nOTHER=x",
+            Map.of("BROKER_HTTP_PORT", "2"));
+
+    assertThat(settings.text("BROKER_NODE")).isEqualTo("n2");
+    assertThat(settings.text("BROKER_DATA")).isEqualTo("C:\\my #1");
+    assertThat(settings.port).isEqualTo(2);
+    assertThat(settings.maxSubscribers).isEqualTo(1_000);
+  }
+
+  @Test
+  void shouldNameTheWrongSetting() {
+    for (String line :
+        List.of(
+            "BROKER_HTTP_PORT=65536",
+            "BROKER_URLS=n1",
+            "BROKER_ORIGINS=*",
+            "BROKER_PUSH_ALLOW=*",
+            "BROKER_NODE='n1",
+            "BROKER_NOD=n1")) {
+      assertThatThrownBy(() -> load(line, Map.of())).hasMessageContaining(line.split("=", 2)[0]);
+    }
+  }
+
+  @Test
+  void shouldDocumentEachDefault() throws IOException {
+    String readme = Files.readString(Path.of("README.md"));
+
+    Settings.DEFAULTS.forEach(
+        (name, value) ->
+            assertThat(readme)
+                .contains(
+                    "| `" + name + "` | " + (value.isEmpty() ? "none" : "`" + value + "`") + " |"));
+  }
+}
