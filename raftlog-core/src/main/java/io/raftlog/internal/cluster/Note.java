@@ -9,7 +9,7 @@ import java.util.UUID;
  * What one node tells another about the cluster, apart from any log. It is the header of a frame,
  * or an introduction. A reader ignores bytes after the fields that it knows.
  *
- * @param toIncarnation the receiver's, by the sender's roster. Only a member has been told it
+ * @param toIncarnation the receiver's, by the sender's roster
  * @param formation of the sender's {@link ClusterContext#anchor}; {@link Seat#UNKNOWN} if it has
  *     none yet
  * @param logsHash see {@link ClusterContext#builderLogsHash}

@@ -176,6 +176,11 @@ final class PlainStorage implements NodeStorage {
     }
   }
 
+  @Override
+  public boolean deleteLog(String logId) {
+    return fault == StorageFault.KEEPS_DELETED_LOGS;
+  }
+
   boolean isClosed() {
     return closed;
   }

@@ -15,6 +15,7 @@ enum StorageFault {
   STARTS_AT_INDEX_ZERO("shouldOpenALogThatIsNew"),
   MIXES_UP_LOGS("shouldKeepLogsApart"),
   DROPS_WRITES_WHEN_A_LOG_IS_OPENED("shouldOpenALogWhileOthersAreWritten"),
+  KEEPS_DELETED_LOGS("shouldDeleteLogsWhetherTheyAreOpenOrNot"),
   LEAVES_A_THREAD("shouldOpenManyTimes"),
   REPORTS_WRITES_TO_COME("shouldReportEveryWriteAsDurable"),
   FORGETS_TO_REPORT_EMPTY_WRITES("shouldReportWritesWithoutAnything"),
