@@ -141,6 +141,9 @@ public final class ForgettingTrial implements SeededRun {
     producers.forEach(RestlessProducer::start);
     log.startTrims();
     faults.start();
+    for (long at = 2 * SECOND; at + 2 * SECOND < seconds * SECOND; at += 5 * SECOND) {
+      world.queue.at(at, this::changeLeaderBehindAFollower);
+    }
     while (world.now() < seconds * SECOND) {
       world.queue.runUntil(world.now() + SECOND / 100);
       world.check();
@@ -154,6 +157,26 @@ public final class ForgettingTrial implements SeededRun {
       if (life != null && !node.isPaused()) {
         producers.forEach(producer -> producer.checkNobodyWaits(life));
       }
+    }
+  }
+
+  /**
+   * Keeps entries from one follower while producers are evicted, and then changes the leader. The
+   * follower repeats appends whose outcomes it has not seen. Random faults rarely do that.
+   */
+  private void changeLeaderBehindAFollower() {
+    cluster.nodes().stream()
+        .filter(node -> !node.leads())
+        .findFirst()
+        .ifPresent(node -> cluster.network().links().starve(node.number()));
+    world.queue.after(SECOND, () -> cluster.nodes().forEach(ForgettingTrial::transferLeadership));
+    world.queue.after(3 * SECOND / 2, cluster.network().links()::feedAll);
+  }
+
+  private static void transferLeadership(SimulatedNode node) {
+    Life life = node.life();
+    if (life != null && life.leads()) {
+      life.replica(LOG).tasks().execute(() -> life.core(LOG).transferLeadership(life.nowNanos()));
     }
   }
 
