@@ -74,6 +74,7 @@
       The profiles that run a program set these to "none", so that nothing is fetched or compiled for a module which that
       program does not need; the modules that it needs set compile.phase back.
     -->
+    <generate.phase>generate-sources</generate.phase>
     <compile.phase>compile</compile.phase>
     <enforce.phase>validate</enforce.phase>
 
@@ -585,6 +586,7 @@
       <!-- mvn -q -Pquickstart: compiles what the quickstart needs, without the gates, and runs it. See examples/quickstart/pom.xml. -->
       <id>quickstart</id>
       <properties>
+        <generate.phase>none</generate.phase>
         <compile.phase>none</compile.phase>
         <enforce.phase>none</enforce.phase>
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
@@ -598,6 +600,7 @@
       <!-- mvn -q -Pfailover: the same for a leader that is cut off. See verification/trials/pom.xml. -->
       <id>failover</id>
       <properties>
+        <generate.phase>none</generate.phase>
         <compile.phase>none</compile.phase>
         <enforce.phase>none</enforce.phase>
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
@@ -611,6 +614,7 @@
       <!-- mvn -q -Pkill9: the same for three processes that are killed. See verification/trials/pom.xml. -->
       <id>kill9</id>
       <properties>
+        <generate.phase>none</generate.phase>
         <compile.phase>none</compile.phase>
         <enforce.phase>none</enforce.phase>
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
@@ -624,6 +628,7 @@
       <!-- mvn -q -Pgrow: the same for a growing cluster. See verification/trials/pom.xml. -->
       <id>grow</id>
       <properties>
+        <generate.phase>none</generate.phase>
         <compile.phase>none</compile.phase>
         <enforce.phase>none</enforce.phase>
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
@@ -637,6 +642,7 @@
       <!-- mvn -q -Poutbox: the same for the outbox. See verification/trials/pom.xml. -->
       <id>outbox</id>
       <properties>
+        <generate.phase>none</generate.phase>
         <compile.phase>none</compile.phase>
         <enforce.phase>none</enforce.phase>
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
@@ -650,6 +656,7 @@
       <!-- mvn -q -Pbroker: the same for the broker. See verification/broker/pom.xml. -->
       <id>broker</id>
       <properties>
+        <generate.phase>none</generate.phase>
         <compile.phase>none</compile.phase>
         <enforce.phase>none</enforce.phase>
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
@@ -663,6 +670,7 @@
       <!-- mvn -q -Pshop: the same for the shop. See verification/trials/pom.xml. -->
       <id>shop</id>
       <properties>
+        <generate.phase>none</generate.phase>
         <compile.phase>none</compile.phase>
         <enforce.phase>none</enforce.phase>
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
@@ -676,6 +684,7 @@
       <!-- mvn -q -Pjobs: the same for the job queue. See verification/trials/pom.xml. -->
       <id>jobs</id>
       <properties>
+        <generate.phase>none</generate.phase>
         <compile.phase>none</compile.phase>
         <enforce.phase>none</enforce.phase>
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
@@ -689,6 +698,7 @@
       <!-- mvn -q -Psimulate: the same for the simulator. See verification/simulation/pom.xml. -->
       <id>simulate</id>
       <properties>
+        <generate.phase>none</generate.phase>
         <compile.phase>none</compile.phase>
         <enforce.phase>none</enforce.phase>
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
@@ -702,6 +712,7 @@
       <!-- mvn -q -Pbench: the same for the benchmarks. See verification/benchmarks/pom.xml. -->
       <id>bench</id>
       <properties>
+        <generate.phase>none</generate.phase>
         <compile.phase>none</compile.phase>
         <enforce.phase>none</enforce.phase>
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
@@ -715,6 +726,7 @@
       <!-- mvn -q -Pjepsen: the same for clusters in containers. See verification/jepsen/pom.xml. -->
       <id>jepsen</id>
       <properties>
+        <generate.phase>none</generate.phase>
         <compile.phase>none</compile.phase>
         <enforce.phase>none</enforce.phase>
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>

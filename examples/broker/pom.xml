@@ -17,8 +17,6 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- Before the compiler, and "none" in the profiles of the other programs. -->
-    <generate.phase>${enforce.phase}</generate.phase>
   </properties>
 
   <dependencies>
