@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three processes of the service; the one that leads is killed. */
 @Tag("long")
+@Tag("alone")
 class OrderServiceIT {
   private static final List<String> IDS = List.of("n1", "n2", "n3");
   private static final Duration PATIENCE = Duration.ofSeconds(60);
