@@ -8,6 +8,8 @@ import io.raftlog.internal.core.state.Invariants;
 import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.core.state.Recovered;
 import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.message.Envelope;
+import java.util.UUID;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,9 @@ final class RaftState {
 
   private HardState hardState;
   private boolean hardStateChanged;
+
+  /** The hard state's formation before this replica was last elected to form the log. */
+  private UUID unformed = Envelope.UNFORMED;
 
   /** The write that makes the hard state durable. */
   private long hardStateWriteId;
@@ -96,6 +101,11 @@ final class RaftState {
     }
     if (role instanceof Leader leading) {
       leading.reads.fail(outbox.readGrants());
+      if (log.membership() == null) {
+        // Deposed before its first entry, so the formation is not stored. With a formation and no
+        // membership it would neither stand nor vote, and the log could never be formed.
+        setHardState(new HardState(term(), hardState.votedFor(), unformed));
+      }
     }
     setRole(new Follower(leader, hardStateWriteId));
     resetElectionDeadline(nowNanos);
@@ -103,6 +113,7 @@ final class RaftState {
 
   void becomeLeader(VoteTally tally, long nowNanos) {
     if (log.membership() == null) {
+      unformed = hardState.formation();
       setHardState(hardState.formedAnew(random.nextLong(), random.nextLong()));
     }
     setRole(new Leader(this, tally, nowNanos));

@@ -383,4 +383,26 @@ final class FormationTest {
       cluster.settle();
     }
   }
+
+  @Test
+  @DisplayName("the last vote and a newer term arrive in one round, before the first entry")
+  void shouldStayUnformedWhenDeposedBeforeItsFirstEntry() {
+    LoneCore lone = LoneCore.unformed(3);
+    lone.server().expireTimer();
+    lone.receiveUnformed("n2", new PreVoteResponse(0, 1, true));
+    lone.receiveUnformed("n3", new PreVoteResponse(0, 1, true));
+    lone.advance(1);
+    lone.receiveUnformed("n2", new VoteResponse(1, true));
+    RaftCore core = lone.core();
+
+    core.receive(LoneCore.envelope("n3", Envelope.UNFORMED, 1, 1, new VoteResponse(1, true)), 0);
+    assertThat(lone.role()).isEqualTo(Role.Kind.LEADER);
+    lone.receiveUnformed("n3", new PreVoteResponse(2, 2, false));
+    lone.advance(1);
+
+    assertThat(core.standing()).isEqualTo(Standing.UNFORMED);
+    lone.receiveUnformed("n3", new VoteRequest(2, 0, 0, false, core.config().plan().voters()));
+    lone.advance(1);
+    assertThat(lone.only(VoteResponse.class).granted()).isTrue();
+  }
 }
