@@ -30,7 +30,10 @@ final class FollowerProgress {
   /** At this slowness a probe may take eight election timeouts, and carries a 64th of the bytes. */
   private static final int MAX_SLOWNESS = 3;
 
-  /** Requests for a follower that catches up grow to this many times the normal size. */
+  /**
+   * Requests for a follower that catches up grow to this many times the normal size, or to half the
+   * window if that is more.
+   */
   private static final int MAX_GROWTH = 8;
 
   private record InFlight(long lastIndex, int bytes) {}
@@ -181,7 +184,8 @@ final class FollowerProgress {
     if (!continues) {
       growth = 1;
     } else if (nowNanos - probeSentNanos < config.electionTimeoutNanos() / 2) {
-      growth = Math.min(2 * growth, MAX_GROWTH);
+      long most = Math.max(MAX_GROWTH, config.maxInflightBytes() / 2 / config.maxAppendBytes());
+      growth = (int) Math.min(2L * growth, most);
     }
     long grown = Math.min((long) growth * config.maxAppendBytes(), config.maxInflightBytes());
     return (int) Math.max(config.maxAppendBytes(), grown);

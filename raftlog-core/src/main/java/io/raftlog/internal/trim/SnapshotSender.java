@@ -115,7 +115,7 @@ final class SnapshotSender {
         && response.receivedBytes() < transfer.bytes.limit()) {
       boolean isQuick =
           response.requestId() == transfer.partRequestId
-              && nowNanos - transfer.partNanos < core.config().heartbeatNanos() / 2;
+              && nowNanos - transfer.partNanos < core.config().electionTimeoutNanos() / 2;
       transfer.doublings = isQuick ? Math.min(MAX_DOUBLINGS, transfer.doublings + 1) : 0;
       sendPart(follower, transfer, response.receivedBytes(), nowNanos);
     }
