@@ -40,7 +40,7 @@ public interface Members {
 
   /**
    * Adds a learner, or takes the vote from a voter. A learner has all logs and serves all calls,
-   * but never leads, and no commit waits for it.
+   * and no commit waits for it. It leads only briefly, if no voter can be elected during a change.
    *
    * @param nodeId the node's id
    * @param address as for {@link #add}

@@ -166,4 +166,17 @@ class MembersTest {
     cluster.add("c", "b");
     cluster.awaitReady();
   }
+
+  @Test
+  void shouldNotDenyAChangeThatGoesOnAfterTheClose() {
+    cluster.form("a");
+    var adding = cluster.members("a").add("b", "nowhere");
+    cluster.awaitWaitingFor("a", "node b does not answer at nowhere");
+
+    cluster.stop("a");
+
+    failure(adding, AppendOutcomeUnknownException.class);
+    cluster.start("a");
+    cluster.awaitWaitingFor("a", "node b does not answer at nowhere");
+  }
 }

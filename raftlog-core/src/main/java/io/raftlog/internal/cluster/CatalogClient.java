@@ -1,5 +1,6 @@
 package io.raftlog.internal.cluster;
 
+import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.LogFailedException;
 import io.raftlog.NoLeaderException;
 import io.raftlog.NodeClosedException;
@@ -113,7 +114,7 @@ final class CatalogClient {
    * Waits for a condition on this node's state, without a time limit. It is checked on the agent's
    * thread.
    */
-  <T> CompletableFuture<T> until(Function<LocalState, Optional<T>> condition) {
+  private <T> CompletableFuture<T> until(Function<LocalState, Optional<T>> condition) {
     return waits.until(
         () -> {
           LogFailedException failed = failure;
@@ -130,6 +131,23 @@ final class CatalogClient {
         });
   }
 
+  /** As {@link #until}, after the catalog has accepted a command, which a close does not undo. */
+  <T> CompletableFuture<T> untilEffect(Function<LocalState, Optional<T>> condition) {
+    return afterAcceptance(until(condition));
+  }
+
+  private <T> CompletableFuture<T> afterAcceptance(CompletableFuture<T> wait) {
+    return wait.exceptionallyCompose(
+        thrown ->
+            CompletableFuture.failedFuture(
+                thrown instanceof NodeClosedException
+                    ? new AppendOutcomeUnknownException(
+                        "node "
+                            + node.id()
+                            + " was closed or removed, but the cluster goes on with the call; repeat it on another node")
+                    : thrown));
+  }
+
   /** As {@link #until}, for at most the append timeout, before a command is submitted. */
   <T> CompletableFuture<T> inTime(Function<LocalState, Optional<T>> condition, String whyLate) {
     return inTime(
@@ -139,8 +157,13 @@ final class CatalogClient {
                 "node " + node.id() + ": nothing was done, since " + whyLate + "; call again"));
   }
 
-  /** As {@link #until}, for at most the append timeout. */
-  <T> CompletableFuture<T> inTime(
+  /** As {@link #untilEffect}, for at most the append timeout. */
+  <T> CompletableFuture<T> effectInTime(
+      Function<LocalState, Optional<T>> condition, Supplier<RaftLogException> late) {
+    return afterAcceptance(inTime(condition, late));
+  }
+
+  private <T> CompletableFuture<T> inTime(
       Function<LocalState, Optional<T>> condition, Supplier<RaftLogException> late) {
     long deadlineNanos = System.nanoTime() + node.timing().appendTimeout().toNanos();
     return until(

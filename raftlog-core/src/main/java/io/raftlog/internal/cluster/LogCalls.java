@@ -45,7 +45,7 @@ public final class LogCalls {
                 .thenCompose(this::applied)
                 .thenCompose(
                     opened ->
-                        client.inTime(
+                        client.effectInTime(
                             local -> ifFormed(name),
                             () ->
                                 new AppendOutcomeUnknownException(
@@ -71,7 +71,7 @@ public final class LogCalls {
   }
 
   private CompletableFuture<LocalState> applied(Decision decision) {
-    return client.until(
+    return client.untilEffect(
         local ->
             Optional.of(local).filter(state -> state.catalog().revision() >= decision.revision()));
   }

@@ -155,7 +155,7 @@ final class MemberCalls implements Members {
         .submit(command)
         .thenCompose(
             decision ->
-                client.until(
+                client.untilEffect(
                     local ->
                         Optional.of(local.roster())
                             .filter(
