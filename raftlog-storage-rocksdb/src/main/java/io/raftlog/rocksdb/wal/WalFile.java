@@ -25,7 +25,8 @@ import java.util.zip.CRC32C;
  * <p>After a small record the file grows by zeros, for the next records. Their syncs are cheap
  * then: neither the file's length nor its blocks change, so only data is written. After a large
  * record there are no zeros. It costs little to change length and blocks with it, and its bytes are
- * written only once. Records are written by a {@link BlockWriter}; everything else here goes
+ * written only once. Nor are there zeros after a small record among large ones, which would
+ * overwrite them at once. Records are written by a {@link BlockWriter}; everything else here goes
  * through the operating system's cache.
  */
 public final class WalFile implements AutoCloseable {
@@ -39,6 +40,8 @@ public final class WalFile implements AutoCloseable {
 
   /** A record with a payload of this many bytes or more is large. */
   private static final int LARGE_BYTES = 64 << 10;
+
+  private static final int RECENT_RECORDS = 8;
 
   /** The zeros after a small record have space for this many records of the same size. */
   private static final int ZEROS_FACTOR = 16;
@@ -65,6 +68,10 @@ public final class WalFile implements AutoCloseable {
   private final FileChannel channel;
   private final WalHeader header;
   private long bytes;
+
+  /** A moving average of the payload lengths, in bytes. */
+  private int recentLength;
+
   private final CRC32C crc = new CRC32C();
   private final ByteBuffer sealed = ByteBuffer.allocate(SEALED_BYTES);
   private final ByteBuffer recordHeader = ByteBuffer.allocate(RECORD_HEADER_BYTES);
@@ -162,7 +169,8 @@ public final class WalFile implements AutoCloseable {
     }
     final long end = end(position, length);
     out.put(ByteBuffer.allocate((int) (end - out.position())));
-    boolean hasZeros = end > bytes && length < LARGE_BYTES;
+    recentLength += (Math.min(length, BlockWriter.BUFFER_BYTES) - recentLength) / RECENT_RECORDS;
+    boolean hasZeros = end > bytes && Math.max(length, recentLength) < LARGE_BYTES;
     int zeros = hasZeros ? Math.max(MIN_ZEROS, ZEROS_FACTOR * length) : 0;
     bytes = Math.max(bytes, out.write(zeros));
     out.sync();
