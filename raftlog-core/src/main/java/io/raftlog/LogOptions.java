@@ -64,7 +64,8 @@ public final class LogOptions {
   /**
    * The most bytes of durable entries that are cached for readers and followers. The cache holds
    * the newest entries. 32 MiB, or a sixteenth of the JVM's maximum heap if that is less, but at
-   * least 16 MiB. All logs of a node together cache a sixteenth of the heap.
+   * least 16 MiB. All logs of a node together cache a sixteenth of the heap. Up to this default, a
+   * busy log caches less while no reader or follower is behind.
    */
   public static final long DEFAULT_CACHE_BYTES =
       fitting(32L << 20, Runtime.getRuntime().maxMemory() / 16);

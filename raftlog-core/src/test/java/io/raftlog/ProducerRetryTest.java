@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlog.spi.StorageException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -176,5 +177,32 @@ class ProducerRetryTest {
     } catch (InterruptedException e) {
       throw new AssertionError("nobody interrupts", e);
     }
+  }
+
+  @Test
+  void shouldSendAgainTheBytesOfTheCallThoughTheCallerReusesItsArray() {
+    cluster.startAll();
+    String home = cluster.awaitLeader();
+    RaftLog log = cluster.log(home);
+    Producer producer = repeated(() -> log.producer("p"));
+    List<String> others = cluster.others(home);
+    others.forEach(cluster::stop);
+    await().atMost(SOON).until(() -> log.status().leader().isEmpty());
+    byte[] reused = bytes("a");
+
+    appends.add(producer.append(List.of(reused, new byte[0])));
+    reused[0] = 'b';
+    appends.add(producer.append(Message.of(reused).withKey(bytes("key"))));
+    reused[0] = 'c';
+    // Appends time out in the order of their calls.
+    failure(log.append("later", 0, reused), NoLeaderException.class);
+    others.forEach(cluster::start);
+    appends.forEach(TestCluster::get);
+
+    List<LogRecord> records = get(log.read(0, ReadOptions.DEFAULT)).records();
+    assertThat(records)
+        .map(LogRecord::payloadBytes)
+        .containsExactly(bytes("a"), new byte[0], bytes("b"));
+    assertThat(records.get(2).key()).isEqualTo(ByteBuffer.wrap(bytes("key")));
   }
 }

@@ -21,12 +21,13 @@ import io.raftlog.internal.port.ReplicaConfig;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -56,10 +57,10 @@ public final class AppendAccumulator {
   private volatile @Nullable RaftLogException closed;
 
   /**
-   * Buffer of the previous batch, reused by the next: one array is filled while the other one is
+   * Buffers of earlier batches, reused by the next: one array is filled while the other one is
    * taken and copied. At most {@link AppendBatch#MAX_KEPT_ROOM_BYTES} long.
    */
-  private final AtomicReference<byte @Nullable []> spareRoom = new AtomicReference<>();
+  private final Queue<byte[]> spareRooms = new ArrayBlockingQueue<>(2);
 
   /** Bytes in all batches. Read without the lock to see whether there is anything to take. */
   private volatile long openBytes;
@@ -77,22 +78,40 @@ public final class AppendAccumulator {
   /** Appends records under a registration of their producer, or without one if that is 0. */
   public CompletableFuture<AppendResult> append(
       ProducerId producer, long registration, long firstSequence, RecordBodies records) {
-    BackpressureException refused = refusalOfRecords();
-    if (refused != null) {
-      return refuse(refused, probe);
+    CompletableFuture<AppendResult> future = new CompletableFuture<>();
+    RaftLogException refusal =
+        tryAppend(producer, registration, firstSequence, records, AppendCaller.completing(future));
+    return refusal == null ? future : CompletableFuture.failedFuture(refusal);
+  }
+
+  /**
+   * Copies records into a batch.
+   *
+   * @return why they are refused; null if the caller will get an outcome
+   */
+  public @Nullable RaftLogException tryAppend(
+      ProducerId producer,
+      long registration,
+      long firstSequence,
+      RecordBodies records,
+      AppendCaller caller) {
+    RaftLogException refusal = refusalOfRecords();
+    if (refusal == null) {
+      long bytes = EntryDraft.bytesFor(producer, records);
+      AppendStopwatch stopwatch = AppendStopwatch.maybeStart(probe);
+      refusal =
+          tryAdd(
+              bytes,
+              batch -> {
+                PendingAppend added =
+                    batch.add(producer, registration, firstSequence, records, bytes, caller);
+                added.stopwatch = stopwatch;
+              });
     }
-    long bytes = EntryDraft.bytesFor(producer, records);
-    Probe observed = probe;
-    AppendStopwatch stopwatch = AppendStopwatch.maybeStart(observed);
-    return add(
-        bytes,
-        observed,
-        batch -> {
-          PendingAppend.Records append =
-              batch.add(producer, registration, firstSequence, records, bytes);
-          append.stopwatch = stopwatch;
-          return append.future;
-        });
+    if (refusal != null) {
+      reportFailure(refusal);
+    }
+    return refusal;
   }
 
   /** Appends a control run; it does not get into the log if another one has come first. */
@@ -102,13 +121,8 @@ public final class AppendAccumulator {
       return CompletableFuture.failedFuture(refused);
     }
     PendingAppend.Control control = new PendingAppend.Control(run);
-    return add(
-        control.reservedBytes,
-        null,
-        batch -> {
-          batch.add(control);
-          return control.future;
-        });
+    RaftLogException refusal = tryAdd(control.reservedBytes, batch -> batch.add(control));
+    return refusal == null ? control.future : CompletableFuture.failedFuture(refusal);
   }
 
   private @Nullable BackpressureException refusalOfRecords() {
@@ -149,50 +163,43 @@ public final class AppendAccumulator {
                 : levels.below(FeatureLevels.STATE_MACHINES);
   }
 
-  private <T> CompletableFuture<T> add(
-      long bytes, @Nullable Probe observed, Function<AppendBatch, CompletableFuture<T>> append) {
+  private @Nullable RaftLogException tryAdd(long bytes, Consumer<AppendBatch> append) {
     BackpressureException refused = reserve(bytes);
     if (refused != null) {
       RaftLogException over = closed;
-      return refuse(over == null ? refused : over, observed);
+      return over == null ? refused : over;
     }
-    @Nullable CompletableFuture<T> future = null;
+    boolean isAdded = false;
     boolean worthWaking;
     lock.lock();
     try {
       if (closed != null) {
-        return refuse(closed, observed);
+        return closed;
       }
-      future = append.apply(openBatch(bytes));
+      append.accept(openBatch(bytes));
+      isAdded = true;
       long before = openBytes;
       openBytes = before + bytes;
       worthWaking =
           before == 0 || (before < config.maxBatchBytes() && openBytes >= config.maxBatchBytes());
     } finally {
       lock.unlock();
-      if (future == null) {
+      if (!isAdded) {
         unreserve(bytes); // closed, or there was no memory to encode it
       }
     }
     if (worthWaking) {
       wakeUp.run();
     }
-    return future;
-  }
-
-  private static <T> CompletableFuture<T> refuse(RaftLogException cause, @Nullable Probe observed) {
-    if (observed != null) {
-      observed.appendFailed(cause);
-    }
-    return CompletableFuture.failedFuture(cause);
+    return null;
   }
 
   private AppendBatch openBatch(long bytes) {
     AppendBatch open = batches.peekLast();
     if (open == null || open.isFull() || open.length() + bytes > config.maxBatchBytes()) {
-      byte[] spare = spareRoom.getAndSet(null);
+      byte[] spare = spareRooms.poll();
       byte[] room = spare == null ? new byte[EntryDraft.SMALLEST_ROOM_BYTES] : spare;
-      open = new AppendBatch(room, spareRoom::set);
+      open = new AppendBatch(room, spareRooms::offer);
       batches.add(open);
     }
     return open;
@@ -250,8 +257,8 @@ public final class AppendAccumulator {
     share.giveBack(inFlightBytes);
     if (inFlightBytes.get() > 0) {
       lastUsed = room.now();
-    } else if (spareRoom.get() != null && room.isStale(lastUsed)) {
-      spareRoom.set(null);
+    } else if (room.isStale(lastUsed)) {
+      spareRooms.clear();
     }
   }
 

@@ -46,10 +46,11 @@ final class AppendBatch {
       long registration,
       long firstSequence,
       RecordBodies records,
-      long bytes) {
+      long bytes,
+      AppendCaller caller) {
     PendingAppend.Records append =
         new PendingAppend.Records(
-            producer, registration, firstSequence, records.crcs(), bytes, this);
+            producer, registration, firstSequence, records.crcs(), bytes, this, caller);
     prepare(append);
     int from = draft.append(producer, registration, firstSequence, records);
     append.encodedAt(from, draft.length());
@@ -89,7 +90,10 @@ final class AppendBatch {
     return appends;
   }
 
-  /** The batch as an entry whose header is still empty; nothing can be added any more. */
+  /**
+   * The batch as an entry whose header is still empty; nothing can be added any more. After the
+   * first call, any thread may call it.
+   */
   ByteBuffer encoded() {
     if (encoded == null) {
       byte[] room = draft.room();

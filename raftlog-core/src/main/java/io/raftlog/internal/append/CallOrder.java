@@ -29,7 +29,9 @@ final class CallOrder {
     }
   }
 
-  /** Removes an append. Its own links stay, so that a loop along the list can go on. */
+  /**
+   * Removes an append. With its links, one in the old generation would keep all later ones alive.
+   */
   void remove(PendingAppend append) {
     if (append.previous == null) {
       first = append.next;
@@ -44,6 +46,8 @@ final class CallOrder {
     if (unsent == append) {
       unsent = append.next;
     }
+    append.previous = null;
+    append.next = null;
   }
 
   @Nullable PendingAppend first() {

@@ -1,9 +1,10 @@
 package io.raftlog.internal.append;
 
-import io.raftlog.AppendResult;
+import io.raftlog.RaftLogException;
 import io.raftlog.internal.entry.ControlRun;
 import io.raftlog.internal.entry.EntryDraft;
 import io.raftlog.internal.entry.ProducerId;
+import io.raftlog.internal.entry.RecordBodies;
 import io.raftlog.internal.entry.Subject;
 import io.raftlog.internal.log.ControlOutcome;
 import io.raftlog.internal.log.ReplicatedTables;
@@ -126,8 +127,8 @@ public abstract sealed class PendingAppend {
     state = State.ENDED;
   }
 
-  /** The caller's future. */
-  abstract CompletableFuture<?> future();
+  /** Tells the caller of a failure; called on the callback thread. */
+  abstract void fail(RaftLogException cause);
 
   /** Its sequences; empty for a control run, on which a leader gives no verdicts. */
   abstract Span span();
@@ -141,7 +142,7 @@ public abstract sealed class PendingAppend {
   static final class Records extends PendingAppend {
     final long firstSequence;
     final int[] payloadCrcs;
-    final CompletableFuture<AppendResult> future = new CompletableFuture<>();
+    final AppendCaller caller;
     private final ProducerId producer;
     private final long registration;
 
@@ -160,13 +161,15 @@ public abstract sealed class PendingAppend {
         long firstSequence,
         int[] payloadCrcs,
         long reservedBytes,
-        AppendBatch batch) {
+        AppendBatch batch,
+        AppendCaller caller) {
       super(producer, reservedBytes);
       this.producer = producer;
       this.registration = registration;
       this.firstSequence = firstSequence;
       this.payloadCrcs = payloadCrcs;
       this.batch = batch;
+      this.caller = caller;
     }
 
     /** Sets where its records are within its batch; the end is exclusive. */
@@ -185,8 +188,8 @@ public abstract sealed class PendingAppend {
     }
 
     @Override
-    CompletableFuture<?> future() {
-      return future;
+    void fail(RaftLogException cause) {
+      caller.failed(cause, () -> RecordBodies.decode(batch.encoded(), recordsFrom, recordsTo));
     }
 
     @Override
@@ -236,8 +239,8 @@ public abstract sealed class PendingAppend {
     }
 
     @Override
-    CompletableFuture<?> future() {
-      return future;
+    void fail(RaftLogException cause) {
+      future.completeExceptionally(cause);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.raftlog.internal.entry.ProducerId;
 import io.raftlog.internal.entry.Subject;
 import io.raftlog.internal.entry.SubscriptionId;
 import io.raftlog.internal.log.CommitListener;
+import io.raftlog.internal.log.ControlOutcome;
 import io.raftlog.internal.log.ReplicatedTables;
 import io.raftlog.internal.message.Verdict;
 import io.raftlog.internal.port.Completions;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -70,8 +70,11 @@ public final class PendingAppends implements CommitListener {
 
   void add(PendingAppend append) {
     order.add(append);
-    SubjectCalls calls =
-        bySubject.computeIfAbsent(append.subject, id -> new SubjectCalls(id, committed));
+    SubjectCalls calls = bySubject.get(append.subject);
+    if (calls == null) {
+      calls = new SubjectCalls(append.subject, committed);
+      bySubject.put(append.subject, calls);
+    }
     boolean first = calls.isEmpty();
     calls.add(append);
     if (first) {
@@ -94,6 +97,8 @@ public final class PendingAppends implements CommitListener {
     accumulator.takeInto(arriving, enoughBytes);
     List<AppendBatch> taken = List.copyOf(arriving);
     for (AppendBatch batch : taken) {
+      // Now, since the caller of a failed append reads these bytes on another thread.
+      var unused = batch.encoded();
       for (PendingAppend append : batch.appends()) {
         append.deadlineNanos = deadlineNanos;
         add(append);
@@ -219,7 +224,13 @@ public final class PendingAppends implements CommitListener {
 
   private void complete(PendingAppend append) {
     if (append instanceof PendingAppend.Control control) {
-      complete(control, control.future, Objects.requireNonNull(control.outcome));
+      ControlOutcome outcome = Objects.requireNonNull(control.outcome);
+      completions.add(
+          () -> {
+            accumulator.release(control.reservedBytes);
+            control.future.complete(outcome);
+          });
+      remove(control);
     } else if (append instanceof PendingAppend.Records records) {
       complete(records, Objects.requireNonNull(records.check));
     }
@@ -238,15 +249,12 @@ public final class PendingAppends implements CommitListener {
     AppendResult.Outcome outcome =
         appended ? AppendResult.Outcome.APPENDED : AppendResult.Outcome.DUPLICATE;
     tally.succeeded(append, appended);
-    complete(append, append.future, new AppendResult(found.offset(), found.timestamp(), outcome));
-  }
-
-  private <T> void complete(PendingAppend append, CompletableFuture<T> future, T outcome) {
+    AppendResult result = new AppendResult(found.offset(), found.timestamp(), outcome);
     completions.add(
         () -> {
           accumulator.release(append.reservedBytes); // first: a callback may append again
           append.stopTiming();
-          future.complete(outcome);
+          append.caller.succeeded(result);
         });
     remove(append);
   }
@@ -256,7 +264,7 @@ public final class PendingAppends implements CommitListener {
     completions.add(
         () -> {
           accumulator.release(append.reservedBytes);
-          append.future().completeExceptionally(cause);
+          append.fail(cause);
         });
     remove(append);
   }

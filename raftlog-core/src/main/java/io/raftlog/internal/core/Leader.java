@@ -96,4 +96,13 @@ final class Leader implements Role {
     FollowerProgress progress = tracker.of(follower);
     return progress != null && progress.isCaughtUp() && !progress.isPaused;
   }
+
+  @Override
+  public long replicatedIndex() {
+    long lowest = Long.MAX_VALUE;
+    for (FollowerProgress progress : tracker.followers()) {
+      lowest = Math.min(lowest, progress.matchIndex());
+    }
+    return lowest;
+  }
 }

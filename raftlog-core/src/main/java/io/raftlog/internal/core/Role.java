@@ -77,4 +77,9 @@ public sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
   default boolean isCaughtUp(NodeId follower) {
     return false;
   }
+
+  /** The last entry that all followers have; {@code Long.MAX_VALUE} unless this replica leads. */
+  default long replicatedIndex() {
+    return Long.MAX_VALUE;
+  }
 }

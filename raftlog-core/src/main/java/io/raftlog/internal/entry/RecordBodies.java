@@ -47,20 +47,6 @@ public final class RecordBodies {
   }
 
   /**
-   * Creates records that have only a payload, from copies of the payloads.
-   *
-   * @param payloads copied here
-   * @return the bodies
-   */
-  public static RecordBodies copyOf(List<byte[]> payloads) {
-    List<byte[]> own = new ArrayList<>(payloads.size());
-    for (byte[] payload : payloads) {
-      own.add(payload.clone());
-    }
-    return new RecordBodies(own);
-  }
-
-  /**
    * Creates a record that has only a payload, from a copy of the payload.
    *
    * @param payload copied here
@@ -145,5 +131,26 @@ public final class RecordBodies {
 
   boolean isStructured(int number) {
     return structured.get(number);
+  }
+
+  /** The same records in arrays of their own. */
+  public RecordBodies copy() {
+    return new RecordBodies(bodies.stream().map(byte[]::clone).toList(), structured);
+  }
+
+  /** Copies the records that {@link #put} has written between two absolute positions. */
+  public static RecordBodies decode(ByteBuffer draft, int from, int to) {
+    List<byte[]> bodies = new ArrayList<>();
+    BitSet structured = new BitSet();
+    for (int at = from; at < to; ) {
+      byte[] body = new byte[draft.getInt(at)];
+      draft.get(at + EntryLayout.RECORD_HEADER_BYTES, body);
+      structured.set(
+          bodies.size(),
+          (draft.get(at + EntryLayout.RECORD_ATTRIBUTES) & EntryLayout.STRUCTURED) != 0);
+      bodies.add(body);
+      at += EntryLayout.RECORD_HEADER_BYTES + body.length;
+    }
+    return new RecordBodies(bodies, structured);
   }
 }

@@ -1,5 +1,6 @@
 package io.raftlog.internal.log;
 
+import io.raftlog.internal.port.CacheDemand;
 import io.raftlog.internal.port.CacheRoom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -7,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the newest entries in memory: all that are not both applied and durable, and as many others
- * as fit into this log's capacity and into the memory that all logs share. The loop thread changes
- * it; any thread may look up entries.
+ * as fit into this log's capacity and into the memory that all logs share, if there is {@link
+ * CacheDemand demand} for them. The loop thread changes it; any thread may look up entries.
  *
  * <p>A lookup may run while the loop evicts or truncates. It returns no entry, or one with the
  * index that was asked for. A committed and applied record is missing only if its entry is before
@@ -29,6 +30,7 @@ public final class TailCache {
 
   private final long capacityBytes;
   private final CacheRoom room;
+  private final CacheDemand demand;
   private volatile Range range;
 
   /** The age of each entry in {@link CacheRoom}, in the same slots. Loop thread only. */
@@ -39,6 +41,7 @@ public final class TailCache {
   public TailCache(long capacityBytes, CacheRoom room, long nextIndex) {
     this.capacityBytes = capacityBytes;
     this.room = room;
+    this.demand = new CacheDemand(capacityBytes, room);
     this.range = new Range(new AtomicReferenceArray<>(INITIAL_SLOTS), nextIndex, nextIndex - 1);
   }
 
@@ -63,6 +66,7 @@ public final class TailCache {
     slots.set((int) (entry.index() & (slots.length() - 1)), entry);
     ages[(int) (entry.index() & (ages.length - 1))] = room.add(entry.length());
     bytes.addAndGet(entry.length());
+    demand.added(entry.header().firstOffset());
     range = new Range(slots, now.from(), entry.index());
   }
 
@@ -88,12 +92,17 @@ public final class TailCache {
    * thread only.
    */
   public void evict(long keepAfter) {
+    evict(keepAfter, keepAfter);
+  }
+
+  /** The same on a leader: entries after {@code replicatedIndex} stay without readers too. */
+  public void evict(long keepAfter, long replicatedIndex) {
     Range now = range;
     long from = now.from();
     long left = bytes.get();
     while (from <= keepAfter
         && from <= now.to()
-        && (left > capacityBytes || room.isStale(ages[(int) (from & (ages.length - 1))]))) {
+        && (left > capacityBytes || !isWorthKeeping(from, replicatedIndex))) {
       LogEntry oldest = now.get(from);
       left -= oldest == null ? 0 : oldest.length();
       from++;
@@ -115,6 +124,11 @@ public final class TailCache {
    */
   public boolean isRoomOverfull() {
     return room.isOverfull();
+  }
+
+  private boolean isWorthKeeping(long index, long replicatedIndex) {
+    long age = ages[(int) (index & (ages.length - 1))];
+    return !room.isStale(age) && (index > replicatedIndex || demand.wants(age));
   }
 
   private void remove(Range now, long index) {
@@ -158,6 +172,7 @@ public final class TailCache {
         return entry;
       }
     }
+    demand.missed(offset);
     return null;
   }
 

@@ -16,7 +16,7 @@ public final class NonBlockingThread extends Thread {
 
   /** Whether the calling thread is one of these, or runs a round of the loop. */
   public static boolean isCurrent() {
-    return Thread.currentThread() instanceof NonBlockingThread || LENT.get() != null;
+    return Thread.currentThread() instanceof NonBlockingThread || Boolean.TRUE.equals(LENT.get());
   }
 
   /**
@@ -41,6 +41,6 @@ public final class NonBlockingThread extends Thread {
 
   /** Notes that the calling thread has ended a round of the loop. */
   static void takeBack() {
-    LENT.remove();
+    LENT.set(false);
   }
 }

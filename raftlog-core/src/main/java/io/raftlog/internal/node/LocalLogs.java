@@ -217,7 +217,8 @@ final class LocalLogs implements LogHost {
             new SplittableRandom(),
             slot::wakeUp,
             config.transport()::connections,
-            heap.budget());
+            heap.budget(),
+            NodeThreads.pauses(blockingReads));
     Replica replica = new Replica(settings, codec, ports, journal, System.nanoTime());
     NodeLog api =
         new NodeLog(

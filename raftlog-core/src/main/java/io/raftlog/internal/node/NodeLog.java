@@ -20,6 +20,7 @@ import io.raftlog.StartAt;
 import io.raftlog.SubscribeOptions;
 import io.raftlog.Subscription;
 import io.raftlog.SubscriptionStatus;
+import io.raftlog.internal.append.AppendCaller;
 import io.raftlog.internal.entry.ControlRun;
 import io.raftlog.internal.entry.EntryDraft;
 import io.raftlog.internal.entry.EntryLayout;
@@ -109,13 +110,13 @@ final class NodeLog implements RaftLog, ProducerLog {
   @Override
   public CompletableFuture<AppendResult> append(
       String producerId, long firstSequence, List<byte[]> payloads) {
-    return append(producerId(producerId), 0, firstSequence, RecordBodies.of(payloads));
+    return appendUnregistered(producerId, firstSequence, RecordBodies.of(payloads));
   }
 
   @Override
   public CompletableFuture<AppendResult> appendMessages(
       String producerId, long firstSequence, List<Message> messages) {
-    return append(producerId(producerId), 0, firstSequence, RecordBodies.ofMessages(messages));
+    return appendUnregistered(producerId, firstSequence, RecordBodies.ofMessages(messages));
   }
 
   @Override
@@ -145,10 +146,21 @@ final class NodeLog implements RaftLog, ProducerLog {
   }
 
   @Override
-  public CompletableFuture<AppendResult> append(
-      ProducerId producer, long registration, long firstSequence, RecordBodies records) {
+  public @Nullable RaftLogException tryAppend(
+      ProducerId producer,
+      long registration,
+      long firstSequence,
+      RecordBodies records,
+      AppendCaller caller) {
     checkLimits(producer, firstSequence, records);
-    return replica.appends().append(producer, registration, firstSequence, records);
+    return replica.appends().tryAppend(producer, registration, firstSequence, records, caller);
+  }
+
+  private CompletableFuture<AppendResult> appendUnregistered(
+      String id, long firstSequence, RecordBodies records) {
+    ProducerId producer = producerId(id);
+    checkLimits(producer, firstSequence, records);
+    return replica.appends().append(producer, 0, firstSequence, records);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.raftlog.internal.node;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.loop.NonBlockingThread;
+import io.raftlog.internal.port.ReadPauses;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -9,6 +10,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 
 /** Makes a node's executors. They start their threads when they are first used. */
@@ -204,5 +206,22 @@ final class NodeThreads {
   private static ThreadFactory numbered(String name, BiFunction<Runnable, String, Thread> make) {
     AtomicInteger number = new AtomicInteger();
     return task -> make.apply(task, name + "-" + number.incrementAndGet());
+  }
+
+  /** Pauses a thread of a pool, unless tasks wait for it: many readers would never catch up. */
+  static ReadPauses pauses(ThreadPoolExecutor reads) {
+    return new ReadPauses() {
+      @Override
+      public long nowNanos() {
+        return System.nanoTime();
+      }
+
+      @Override
+      public void pause(long nanos) {
+        if (reads.getQueue().isEmpty()) {
+          LockSupport.parkNanos(nanos);
+        }
+      }
+    };
   }
 }

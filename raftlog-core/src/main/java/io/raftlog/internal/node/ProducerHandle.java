@@ -11,6 +11,7 @@ import io.raftlog.Producer;
 import io.raftlog.RaftLogException;
 import io.raftlog.SequenceGapException;
 import io.raftlog.SequenceReusedException;
+import io.raftlog.internal.append.AppendCaller;
 import io.raftlog.internal.entry.ControlRun;
 import io.raftlog.internal.entry.EntryDraft;
 import io.raftlog.internal.entry.ProducerId;
@@ -19,7 +20,9 @@ import io.raftlog.internal.log.ControlOutcome;
 import io.raftlog.internal.port.Futures;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -59,12 +62,15 @@ final class ProducerHandle implements Producer {
   private volatile @Nullable RaftLogException ended;
 
   /** One append without an outcome. */
-  private static final class Unsettled {
+  private final class Unsettled implements AppendCaller {
     final long sequence;
-    final RecordBodies records;
+    final int count;
     final long bytes;
     final CompletableFuture<AppendResult> future = new CompletableFuture<>();
     boolean underWay;
+
+    /** Null while it is under way: then the log's batch has the only copy of the records. */
+    @Nullable Supplier<RecordBodies> records;
 
     /** The last sequence that was known to be in the log when this append was sent. */
     long provenWhenSent;
@@ -72,18 +78,26 @@ final class ProducerHandle implements Producer {
     /** Whether an earlier attempt may have got it into the log. */
     boolean doubtful;
 
-    Unsettled(long sequence, RecordBodies records, long bytes) {
+    Unsettled(long sequence, int count, long bytes) {
       this.sequence = sequence;
-      this.records = records;
+      this.count = count;
       this.bytes = bytes;
     }
 
     long lastSequence() {
-      return sequence + records.count() - 1;
+      return sequence + count - 1;
+    }
+
+    @Override
+    public void succeeded(AppendResult result) {
+      onSuccess(this, result);
+    }
+
+    @Override
+    public void failed(RaftLogException cause, Supplier<RecordBodies> sent) {
+      onFailure(this, cause, sent);
     }
   }
-
-  private record Attempt(Unsettled append, CompletableFuture<AppendResult> outcome) {}
 
   private ProducerHandle(ProducerLog log, ProducerId producer, ControlOutcome registered) {
     this.log = log;
@@ -124,12 +138,12 @@ final class ProducerHandle implements Producer {
 
   @Override
   public CompletableFuture<AppendResult> append(byte[] payload) {
-    return append(RecordBodies.copyOf(Objects.requireNonNull(payload, "payload must not be null")));
+    return append(List.of(Objects.requireNonNull(payload, "payload must not be null")));
   }
 
   @Override
   public CompletableFuture<AppendResult> append(List<byte[]> payloads) {
-    return append(RecordBodies.copyOf(payloads));
+    return append(RecordBodies.of(payloads));
   }
 
   @Override
@@ -142,41 +156,42 @@ final class ProducerHandle implements Producer {
     return append(RecordBodies.ofMessages(messages));
   }
 
-  /** Appends records that only this producer holds: they may have to be sent again, unchanged. */
-  private CompletableFuture<AppendResult> append(RecordBodies own) {
-    Attempt attempt;
+  /** Appends records whose arrays the caller may change after the call. */
+  private CompletableFuture<AppendResult> append(RecordBodies records) {
+    Unsettled append;
+    RaftLogException refusal = null;
     lock.lock();
     try {
       if (ended != null) {
         return refuse(ended);
       }
-      long bytes = EntryDraft.bytesFor(producer, own);
+      long bytes = EntryDraft.bytesFor(producer, records);
       long mostBytes = waiting > 0 ? log.maxWaitingBytes() : log.maxInFlightBytes();
       if (window.size() >= MAX_WINDOW || (!window.isEmpty() && windowBytes + bytes > mostBytes)) {
         return refuse(windowIsFull());
       }
-      Unsettled append = new Unsettled(nextSequence, own, bytes);
+      append = new Unsettled(nextSequence, records.count(), bytes);
       if (waiting > 0) {
-        log.checkLimits(producer, nextSequence, own);
+        log.checkLimits(producer, nextSequence, records);
+        RecordBodies own = records.copy();
+        append.records = () -> own;
         waiting++;
-        attempt = null;
       } else {
-        attempt = send(append);
-        if (Futures.isRefused(attempt.outcome())) {
-          return attempt.outcome();
+        refusal = send(append, records);
+        if (refusal instanceof BackpressureException) {
+          return CompletableFuture.failedFuture(refusal);
         }
       }
       nextSequence = append.lastSequence() + 1;
-      window.add(append);
       windowBytes += bytes;
-      if (attempt == null) {
-        return append.future;
-      }
+      window.add(append);
     } finally {
       lock.unlock();
     }
-    follow(attempt);
-    return attempt.append().future;
+    if (refusal != null) {
+      failLater(append, refusal);
+    }
+    return append.future;
   }
 
   @Override
@@ -201,66 +216,59 @@ final class ProducerHandle implements Producer {
             + " bytes have no outcome yet; nothing was appended, retry when some have completed");
   }
 
-  private Attempt send(Unsettled append) {
-    append.underWay = true;
-    append.provenWhenSent = lastSequence;
-    return new Attempt(append, log.append(producer, registration, append.sequence, append.records));
+  /** Hands an append to the log. Returns the refusal, if the log has no room or has stopped. */
+  private @Nullable RaftLogException send(Unsettled append, RecordBodies records) {
+    RaftLogException refusal =
+        log.tryAppend(producer, registration, append.sequence, records, append);
+    if (!(refusal instanceof BackpressureException)) {
+      append.underWay = true;
+      append.provenWhenSent = lastSequence;
+      append.records = null;
+    }
+    return refusal;
   }
 
-  private @Nullable Attempt sendIfThereIsMemory(Unsettled append) {
+  /** Sends a waiting append, unless room or memory is lacking. Returns the log's refusal. */
+  private @Nullable RaftLogException sendIfThereIsMemory(Unsettled append) {
     try {
-      return send(append);
+      return send(append, Objects.requireNonNull(append.records).get());
     } catch (OutOfMemoryError e) {
       return null;
     }
   }
 
-  private void follow(Attempt attempt) {
-    if (attempt.outcome().isDone()) {
-      // Not on this caller's thread, which would also run the callbacks of other appends.
-      log.complete(() -> settle(attempt));
-    } else {
-      settle(attempt);
-    }
+  /** Not on this caller's thread, which would also run the callbacks of other appends. */
+  private void failLater(Unsettled append, RaftLogException refusal) {
+    log.complete(() -> onFailure(append, refusal, null));
   }
 
-  /** Handles the outcome of an attempt when it comes. */
-  private void settle(Attempt attempt) {
-    var unused =
-        attempt
-            .outcome()
-            .whenComplete(
-                (result, thrown) -> {
-                  if (thrown == null) {
-                    succeeded(attempt.append(), result);
-                  } else {
-                    failed(attempt.append(), Futures.cause(thrown));
-                  }
-                });
-  }
-
-  private void succeeded(Unsettled append, AppendResult result) {
+  private void onSuccess(Unsettled append, AppendResult result) {
+    boolean othersWait;
     lock.lock();
     try {
       remove(append);
+      othersWait = waiting > 0;
       if (append.lastSequence() > lastSequence) {
         lastSequence = append.lastSequence();
         boolean known = result.offset() >= 0;
-        lastOffset = known ? result.offset() + append.records.count() - 1 : -1;
+        lastOffset = known ? result.offset() + append.count - 1 : -1;
       }
     } finally {
       lock.unlock();
     }
     log.room().freed();
     try {
-      sendWaiting(); // a callback of this append may wait for those
+      if (othersWait) {
+        sendWaiting(); // a callback of this append may wait for those
+      }
     } finally {
       append.future.complete(result);
     }
   }
 
   /** Sends an append again if its failure allows that. Any other failure ends this producer. */
-  private void failed(Unsettled append, Throwable thrown) {
+  private void onFailure(
+      Unsettled append, Throwable thrown, @Nullable Supplier<RecordBodies> records) {
     boolean again = false;
     Throwable told = thrown;
     lock.lock();
@@ -272,6 +280,7 @@ final class ProducerHandle implements Producer {
               || thrown instanceof AppendOutcomeUnknownException
               || (thrown instanceof SequenceGapException && wasBehindAnother(append));
       if (repeatable && ended == null) {
+        append.records = records;
         waiting++;
         again = true;
       } else {
@@ -320,7 +329,7 @@ final class ProducerHandle implements Producer {
    * memory, it and those behind it are sent later.
    */
   void sendWaiting() {
-    List<Attempt> attempts = new ArrayList<>();
+    Map<Unsettled, RaftLogException> refusals = new LinkedHashMap<>();
     lock.lock();
     try {
       if (waiting == 0 || ended != null) {
@@ -328,20 +337,21 @@ final class ProducerHandle implements Producer {
       }
       for (Unsettled append : window) {
         if (!append.underWay) {
-          Attempt attempt = sendIfThereIsMemory(append);
-          if (attempt == null || Futures.isRefused(attempt.outcome())) {
-            append.underWay = false;
+          RaftLogException refusal = sendIfThereIsMemory(append);
+          if (!append.underWay) {
             log.sendLater(this);
             break;
           }
           waiting--;
-          attempts.add(attempt);
+          if (refusal != null) {
+            refusals.put(append, refusal);
+          }
         }
       }
     } finally {
       lock.unlock();
     }
-    attempts.forEach(this::follow);
+    refusals.forEach(this::failLater);
   }
 
   /**

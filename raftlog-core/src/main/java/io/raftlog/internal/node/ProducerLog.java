@@ -1,23 +1,28 @@
 package io.raftlog.internal.node;
 
-import io.raftlog.AppendResult;
 import io.raftlog.RaftLogException;
 import io.raftlog.internal.append.AppendAccumulator;
+import io.raftlog.internal.append.AppendCaller;
 import io.raftlog.internal.entry.ControlRun;
 import io.raftlog.internal.entry.ProducerId;
 import io.raftlog.internal.entry.RecordBodies;
 import io.raftlog.internal.log.ControlOutcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The log as a {@link ProducerHandle} uses it. Any thread. */
 interface ProducerLog {
   /** Appends a control run; see {@link AppendAccumulator#append(ControlRun)}. */
   CompletableFuture<ControlOutcome> append(ControlRun run);
 
-  /** Checks and appends, under a registration if that is not 0. */
-  CompletableFuture<AppendResult> append(
-      ProducerId producer, long registration, long firstSequence, RecordBodies records);
+  /** Checks and appends; see {@link AppendAccumulator#tryAppend}. */
+  @Nullable RaftLogException tryAppend(
+      ProducerId producer,
+      long registration,
+      long firstSequence,
+      RecordBodies records,
+      AppendCaller caller);
 
   /** Throws if records exceed a limit, so that they can never be appended. */
   void checkLimits(ProducerId producer, long firstSequence, RecordBodies records);

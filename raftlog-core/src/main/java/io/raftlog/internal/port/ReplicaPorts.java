@@ -27,6 +27,7 @@ import java.util.random.RandomGenerator;
  * @param connections reports the state of the connections to the other members; called from any
  *     thread
  * @param memory limits the memory of all replicas of the node together
+ * @param readPauses slows readers that catch up from the storage
  */
 public record ReplicaPorts(
     BiConsumer<NodeId, Frame> send,
@@ -38,7 +39,8 @@ public record ReplicaPorts(
     RandomGenerator random,
     Runnable wakeUp,
     Supplier<Map<NodeId, PeerConnection>> connections,
-    MemoryBudget memory) {
+    MemoryBudget memory,
+    ReadPauses readPauses) {
   /**
    * Ports of a replica that shares its memory with no other, on a transport that does not report
    * the state of its connections.
@@ -62,7 +64,8 @@ public record ReplicaPorts(
         random,
         wakeUp,
         Map::of,
-        MemoryBudget.unlimited());
+        MemoryBudget.unlimited(),
+        ReadPauses.NONE);
   }
 
   /** The same ports with another storage. */
@@ -77,6 +80,7 @@ public record ReplicaPorts(
         random,
         wakeUp,
         connections,
-        memory);
+        memory,
+        readPauses);
   }
 }

@@ -54,6 +54,7 @@ final class CommittedRecords {
   private final ReplicaPorts ports;
   private final LoopTasks loop;
   private final StoredEntryCache cold;
+  private final CatchUpPacer pacer;
 
   /**
    * Reads that the reading executor has not finished. A disk that hangs may block its threads for
@@ -92,6 +93,7 @@ final class CommittedRecords {
     this.applier = applier;
     this.ports = ports;
     this.loop = loop;
+    this.pacer = new CatchUpPacer(cache.room(), ports.readPauses());
     this.cold = new StoredEntryCache(ports.memory().cold());
   }
 
@@ -150,7 +152,7 @@ final class CommittedRecords {
   CompletableFuture<LogEntry> entry(long offset) {
     LogEntry known = inMemory(offset);
     return known == null
-        ? onReadingThread("offset " + offset, () -> loaded(offset))
+        ? onReadingThread("offset " + offset, () -> loaded(offset, false))
         : CompletableFuture.completedFuture(known);
   }
 
@@ -189,7 +191,7 @@ final class CommittedRecords {
           ReadResult found = result(offset, List.of(), view);
           do {
             checkOpen();
-            found = collect(loaded(found.nextOffset()), found.nextOffset(), maxRecords, view);
+            found = collect(loaded(found.nextOffset(), true), found.nextOffset(), maxRecords, view);
           } while (needsStorage(found));
           return found;
         });
@@ -202,12 +204,13 @@ final class CommittedRecords {
     }
   }
 
-  private LogEntry loaded(long offset) {
+  private LogEntry loaded(long offset, boolean isPaced) {
     LogEntry known = inMemory(offset); // a read before this one may have loaded it
     if (known != null) {
       return known;
     }
-    List<LogEntry> stored = stored(offset, READ_AHEAD_BYTES);
+    Supplier<List<LogEntry>> load = () -> stored(offset, READ_AHEAD_BYTES);
+    List<LogEntry> stored = isPaced ? pacer.load(offset, load) : load.get();
     stored.forEach(cold::add);
     return stored.get(0);
   }

@@ -293,7 +293,8 @@ public final class Replica {
     if (isClosed()) {
       tail.cache().evict(tail.cache().toIndex());
     } else {
-      tail.cache().evict(Math.min(applier.appliedIndex(), core.durableIndex()));
+      long settled = Math.min(applier.appliedIndex(), core.durableIndex());
+      tail.cache().evict(settled, core.role().replicatedIndex());
       core.tailStartsAt(tail.cache().fromIndex());
     }
   }

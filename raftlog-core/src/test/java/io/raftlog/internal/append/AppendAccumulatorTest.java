@@ -104,7 +104,13 @@ class AppendAccumulatorTest {
     Arrays.fill(payload, (byte) 'a');
     // when
     PendingAppend.Records unused =
-        longer.add(P, 0, 0, RecordBodies.of(List.of(payload)), payload.length);
+        longer.add(
+            P,
+            0,
+            0,
+            RecordBodies.of(List.of(payload)),
+            payload.length,
+            AppendCaller.completing(new CompletableFuture<>()));
     // then
     assertThat(bodyOf(longer.encoded())).isEqualTo(payload);
     assertThat(kept).isEmpty();

@@ -8,7 +8,9 @@ import io.raftlog.AppendResult;
 import io.raftlog.AppendResult.Outcome;
 import io.raftlog.BackpressureException;
 import io.raftlog.Producer;
+import io.raftlog.RaftLogException;
 import io.raftlog.SequenceGapException;
+import io.raftlog.internal.append.AppendCaller;
 import io.raftlog.internal.entry.ControlRun;
 import io.raftlog.internal.entry.ProducerId;
 import io.raftlog.internal.entry.RecordBodies;
@@ -17,6 +19,7 @@ import io.raftlog.internal.position.PositionTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** What a producer makes of the outcomes of its appends. */
@@ -117,9 +120,28 @@ class ProducerHandleTest {
     assertThat(producer.append(PAYLOAD)).isNotDone();
   }
 
+  @Test
+  void shouldCopyAPayloadThatHasToWait() {
+    var unused = producer.append(PAYLOAD);
+    log.isFull = true;
+    log.failUnknown(0);
+    byte[] reused = PAYLOAD.clone();
+
+    unused = producer.append(reused);
+    reused[0]++;
+    log.isFull = false;
+    ((ProducerHandle) producer).sendWaiting();
+
+    assertThat(log.sent.get(2).records().crcs()).isEqualTo(log.sent.get(0).records().crcs());
+  }
+
   /** Takes everything, and has the outcomes that the test wants. */
   private static final class FakeLog implements ProducerLog {
-    private record Sent(long sequence, CompletableFuture<AppendResult> outcome) {}
+    private record Sent(long sequence, RecordBodies records, AppendCaller caller) {
+      void fail(RaftLogException cause) {
+        caller.failed(cause, () -> records);
+      }
+    }
 
     private final Room room = new Room();
     private final List<Sent> sent = new ArrayList<>();
@@ -132,20 +154,15 @@ class ProducerHandleTest {
     void succeed(int i) {
       long sequence = sent.get(i).sequence();
       AppendResult result = new AppendResult(sequence, 7, Outcome.APPENDED);
-      sent.get(i).outcome().complete(result);
+      sent.get(i).caller().succeeded(result);
     }
 
     void failUnknown(int i) {
-      sent.get(i)
-          .outcome()
-          .completeExceptionally(new AppendOutcomeUnknownException("as the test wants it"));
+      sent.get(i).fail(new AppendOutcomeUnknownException("as the test wants it"));
     }
 
     void refuse(int i, long expected) {
-      sent.get(i)
-          .outcome()
-          .completeExceptionally(
-              new SequenceGapException("p", sent.get(i).sequence(), 1, expected));
+      sent.get(i).fail(new SequenceGapException("p", sent.get(i).sequence(), 1, expected));
     }
 
     @Override
@@ -160,13 +177,17 @@ class ProducerHandleTest {
     }
 
     @Override
-    public CompletableFuture<AppendResult> append(
-        ProducerId producer, long registration, long firstSequence, RecordBodies records) {
+    public @Nullable RaftLogException tryAppend(
+        ProducerId producer,
+        long registration,
+        long firstSequence,
+        RecordBodies records,
+        AppendCaller caller) {
       if (isFull) {
-        return CompletableFuture.failedFuture(new BackpressureException("as the test wants it"));
+        return new BackpressureException("as the test wants it");
       }
-      sent.add(new Sent(firstSequence, new CompletableFuture<>()));
-      return sent.get(sent.size() - 1).outcome();
+      sent.add(new Sent(firstSequence, records.copy(), caller));
+      return null;
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.raftlog.internal.message.Envelope;
 import io.raftlog.internal.port.Callbacks;
 import io.raftlog.internal.port.FeatureLevels;
 import io.raftlog.internal.port.MemoryBudget;
+import io.raftlog.internal.port.ReadPauses;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.port.ReplicaPorts;
 import io.raftlog.internal.replica.Replica;
@@ -103,7 +104,8 @@ final class VirtualCluster {
                 random.split(),
                 slot::wakeUp,
                 Map::of,
-                memory);
+                memory,
+                ReadPauses.NONE);
         ReplicaConfig config =
             new ReplicaConfig(
                 name,

@@ -11,6 +11,7 @@ import io.raftlog.internal.message.Envelope;
 import io.raftlog.internal.message.SnapshotRequest;
 import io.raftlog.internal.port.Callbacks;
 import io.raftlog.internal.port.MemoryBudget;
+import io.raftlog.internal.port.ReadPauses;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.port.ReplicaPorts;
 import io.raftlog.internal.replica.Replica;
@@ -141,7 +142,8 @@ public final class Life {
             world.newReplicaRandom(),
             this::wakeUp,
             Map::of,
-            memory);
+            memory,
+            ReadPauses.NONE);
     Replica replica = new Replica(config(logId), codec, ports, journal, clock.steadyNanos());
     replicas.put(logId, replica);
     ObservedReplica seen = new ObservedReplica(node, logId, replica, storage);
