@@ -34,6 +34,7 @@
     <module>verification/jepsen</module>
     <module>verification/benchmarks/dledger</module>
     <module>verification/benchmarks/jraft</module>
+    <module>verification/benchmarks/kafka</module>
     <module>verification/benchmarks</module>
     <module>examples/quickstart</module>
     <module>examples/outbox</module>
@@ -114,6 +115,7 @@
     <dledger.version>0.4.3</dledger.version>
     <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
     <jraft.version>1.4.1</jraft.version>
+    <kafka.version>4.1.1</kafka.version>
     <ratis.version>3.3.0</ratis.version>
 
     <!-- What we check with. Error Prone and google-java-format: the last that run on JDK 17. -->
@@ -330,6 +332,11 @@
         <groupId>io.openmessaging.storage</groupId>
         <artifactId>dledger</artifactId>
         <version>${dledger.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka-clients</artifactId>
+        <version>${kafka.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jgroups</groupId>

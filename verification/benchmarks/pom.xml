@@ -105,6 +105,16 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-clients</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.jgroups</groupId>
       <artifactId>jgroups-raft</artifactId>
     </dependency>
@@ -201,6 +211,18 @@
         <dependency>
           <groupId>io.raftlog</groupId>
           <artifactId>raftlog-benchmarks-jraft</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.raftlog</groupId>
+          <artifactId>raftlog-benchmarks-kafka</artifactId>
           <version>${project.version}</version>
           <type>pom</type>
           <exclusions>

@@ -45,9 +45,20 @@ public final class BenchMain {
     Files.createDirectories(target);
     Files.createDirectories(options.data());
     Path results = target.resolve(RESULTS);
-    Files.deleteIfExists(results);
-    Results.append(results, List.of(Results.line(Machine.here(options.data()))));
-    new Rounds(options, new ChildJvm(module), target, results).run();
+    Machine machine = Machine.here(options.data());
+    Machine earlier =
+        options.adds() && Files.exists(results) ? Results.read(results).machine() : null;
+    if (earlier == null) {
+      Files.deleteIfExists(results);
+    } else {
+      machine = earlier;
+    }
+    Results.append(
+        results,
+        List.of(
+            Results.line(
+                machine.withRun(String.join(" ", options.arguments()), options.rounds()))));
+    new Rounds(options, new ChildJvm(module), target, results).run(machine.rounds() + 1);
     System.out.print(Files.readString(results));
     return results;
   }

@@ -1,6 +1,7 @@
 package io.raftlog.benchmarks;
 
 import io.raftlog.benchmarks.contender.ContenderKind;
+import io.raftlog.benchmarks.load.Flags;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -20,12 +21,10 @@ import java.util.function.Consumer;
  * @param module the folder of this Maven module
  */
 record ChildJvm(Path module) {
-  /** Memory of each JVM. The heap size is fixed, so that it does not grow during a measurement. */
-  private static final List<String> MEMORY =
-      List.of("-Xms2g", "-Xmx2g", "-XX:+AlwaysPreTouch", "-XX:MaxDirectMemorySize=2g");
 
   /** Memory of a JVM that runs only one replica. */
-  private static final List<String> SMALL_MEMORY = List.of("-Xms512m", "-Xmx512m");
+  private static final List<String> SMALL_MEMORY =
+      List.of("-Xms512m", "-Xmx512m", "-XX:+AlwaysPreTouch");
 
   /** Access to native code and Unsafe, which RocksDB, Netty and Agrona use. */
   private static final List<String> ACCESS =
@@ -55,6 +54,7 @@ record ChildJvm(Path module) {
    * Runs {@link WorkerMain} and waits until it has ended.
    *
    * @param kind the contender whose class path is used; empty for this process' class path
+   * @param flags its memory flags
    * @param arguments the worker's arguments
    * @param output the file for the process' output
    * @param limit the time after which the process is killed
@@ -63,13 +63,14 @@ record ChildJvm(Path module) {
    */
   Optional<String> run(
       Optional<ContenderKind> kind,
+      Flags flags,
       List<String> arguments,
       Path output,
       Duration limit,
       Consumer<String> progress)
       throws IOException, InterruptedException {
     Process process =
-        builder(kind, MEMORY, WorkerMain.class, arguments)
+        builder(kind, flags.arguments(), WorkerMain.class, arguments)
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();

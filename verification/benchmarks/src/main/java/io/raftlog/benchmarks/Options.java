@@ -1,11 +1,15 @@
 package io.raftlog.benchmarks;
 
 import io.raftlog.benchmarks.contender.ContenderKind;
+import io.raftlog.benchmarks.load.AppendWorkload;
+import io.raftlog.benchmarks.load.Flags;
+import io.raftlog.benchmarks.load.Load;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +21,11 @@ import org.jspecify.annotations.Nullable;
  *     all
  * @param payloadBytes {@code --payload}: payload sizes in bytes; default: 100, 1024, 16384
  * @param inFlight {@code --inflight}: numbers of appends in flight; default: 1, 64, 1024, 4096
+ * @param loads {@code --loads}: how appends are kept in flight; default: all
+ * @param flags {@code --flags}: the flags of the JVMs that append; default: both
  * @param rounds {@code --rounds}: how many times everything is run; default: 3
- * @param warmUp {@code --warmup}: seconds of load before each measurement; default: 20, because two
- *     cores need over 15 to compile the hot code
+ * @param warmUp {@code --warmup}: seconds of load before each measurement; default: 40, which two
+ *     slow cores need to compile the hot code
  * @param duration {@code --seconds}: seconds of each measurement; default: 10
  * @param kills {@code --kills}: how many times a leader is killed; default: 20
  * @param records {@code --records}: numbers of records in the log for restarts; the first is also
@@ -34,12 +40,16 @@ import org.jspecify.annotations.Nullable;
  *     if there are no arguments, otherwise {@code target/benchmarks}
  * @param from {@code --from}: the results file of an earlier run, to write only the report; nothing
  *     is measured then
+ * @param adds {@code --add}: whether to keep the results of the last run, and add to them
+ * @param arguments the command line
  */
 record Options(
     List<Workload> workloads,
     List<ContenderKind> contenders,
     List<Integer> payloadBytes,
     List<Integer> inFlight,
+    List<Load> loads,
+    List<Flags> flags,
     int rounds,
     Duration warmUp,
     Duration duration,
@@ -50,7 +60,13 @@ record Options(
     boolean limits,
     Path data,
     Path report,
-    @Nullable Path from) {
+    @Nullable Path from,
+    boolean adds,
+    List<String> arguments) {
+
+  private static final int WAITING_THREADS = 64;
+  private static final int BULK_IN_FLIGHT = 1024;
+
   static final List<Integer> DEFAULT_PAYLOAD_BYTES = List.of(100, 1024, 16_384);
   static final List<Integer> DEFAULT_IN_FLIGHT = List.of(1, 64, 1024, 4096);
   static final List<Integer> DEFAULT_RECORDS = List.of(1_000_000, 10_000_000);
@@ -63,7 +79,7 @@ record Options(
   private static final int MAX_KILLS = 200;
 
   static final int DEFAULT_ROUNDS = 3;
-  static final Duration DEFAULT_WARM_UP = Duration.ofSeconds(20);
+  static final Duration DEFAULT_WARM_UP = Duration.ofSeconds(40);
   static final Duration DEFAULT_DURATION = Duration.ofSeconds(10);
   static final Duration DEFAULT_SUSTAINED = Duration.ofMinutes(10);
   static final int DEFAULT_PER_SECOND = 20_000;
@@ -87,6 +103,37 @@ record Options(
     require(!warmUp.isNegative(), "--warmup must not be negative, is " + warmUp.toSeconds());
   }
 
+  /**
+   * The loads of the append workload. {@code --inflight} applies to the one with single permits.
+   */
+  List<AppendWorkload.Step> steps() {
+    List<AppendWorkload.Step> steps = new ArrayList<>();
+    for (Load load : loads) {
+      List<Integer> counts =
+          switch (load) {
+            case PERMIT -> inFlight;
+            case BULK -> List.of(BULK_IN_FLIGHT);
+            case THREADS -> List.of(WAITING_THREADS);
+          };
+      counts.forEach(count -> steps.add(new AppendWorkload.Step(load, count)));
+    }
+    return steps;
+  }
+
+  private static <E extends Enum<E>> E constant(String option, E[] all, String value) {
+    return Arrays.stream(all)
+        .filter(constant -> constant.name().equalsIgnoreCase(value))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    option
+                        + " takes "
+                        + Arrays.toString(all).toLowerCase(Locale.ROOT)
+                        + ", not "
+                        + value));
+  }
+
   private static void require(boolean holds, String fault) {
     if (!holds) {
       throw new IllegalArgumentException(fault);
@@ -108,7 +155,7 @@ record Options(
       require(i + 1 < arguments.size(), option + " needs a value");
       given.take(option, arguments.get(i + 1));
     }
-    return given.options();
+    return given.options(arguments);
   }
 
   private static <T> List<T> list(String value, Function<String, T> element) {
@@ -141,6 +188,9 @@ record Options(
     private List<ContenderKind> contenders = List.of(ContenderKind.values());
     private List<Integer> payloadBytes = DEFAULT_PAYLOAD_BYTES;
     private List<Integer> inFlight = DEFAULT_IN_FLIGHT;
+    private List<Load> loads = List.of(Load.values());
+    private List<Flags> flags = List.of(Flags.values());
+    private boolean adds;
     private int rounds = DEFAULT_ROUNDS;
     private Duration warmUp = DEFAULT_WARM_UP;
     private Duration duration = DEFAULT_DURATION;
@@ -164,6 +214,9 @@ record Options(
         case "--contenders" -> contenders = list(value, ContenderKind::of);
         case "--payload" -> payloadBytes = list(value, text -> number(option, text));
         case "--inflight" -> inFlight = list(value, text -> number(option, text));
+        case "--loads" -> loads = list(value, text -> constant(option, Load.values(), text));
+        case "--flags" -> flags = list(value, text -> constant(option, Flags.values(), text));
+        case "--add" -> adds = yesOrNo(option, value);
         case "--rounds" -> rounds = number(option, value);
         case "--warmup" -> warmUp = Duration.ofSeconds(number(option, value));
         case "--seconds" -> duration = Duration.ofSeconds(number(option, value));
@@ -179,12 +232,14 @@ record Options(
       }
     }
 
-    Options options() {
+    Options options(List<String> arguments) {
       return new Options(
           workloads,
           contenders,
           payloadBytes,
           inFlight,
+          loads,
+          flags,
           rounds,
           warmUp,
           duration,
@@ -195,7 +250,9 @@ record Options(
           limits,
           data,
           report,
-          from);
+          from,
+          adds,
+          arguments);
     }
   }
 }

@@ -5,6 +5,9 @@ import io.raftlog.benchmarks.contender.Directories;
 import io.raftlog.benchmarks.failover.Failover;
 import io.raftlog.benchmarks.failover.FailoverRun;
 import io.raftlog.benchmarks.failover.ReplicaMain;
+import io.raftlog.benchmarks.footprint.Footprint;
+import io.raftlog.benchmarks.footprint.FootprintMain;
+import io.raftlog.benchmarks.load.Flags;
 import io.raftlog.benchmarks.load.Measurement;
 import io.raftlog.benchmarks.report.Results;
 import io.raftlog.benchmarks.scenario.Observation;
@@ -15,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
@@ -28,7 +32,7 @@ final class Rounds {
   /** Time limit for everything except the load: starting, filling, closing and reading back. */
   private static final Duration BESIDE_LOAD = Duration.ofMinutes(30);
 
-  /** The largest number of warm-ups and measurements in one run. */
+  /** The largest number of warm-ups and measurements in one scenario. */
   private static final int MOST_MEASUREMENTS = 5;
 
   /** The sustained loads: one at a fixed rate, and one as fast as possible. */
@@ -48,8 +52,8 @@ final class Rounds {
     this.results = results;
   }
 
-  void run() throws IOException, InterruptedException {
-    for (int round = 1; round <= options.rounds(); round++) {
+  void run(int firstRound) throws IOException, InterruptedException {
+    for (int round = firstRound; round < firstRound + options.rounds(); round++) {
       if (options.limits()) {
         runLimits(round);
       }
@@ -57,6 +61,7 @@ final class Rounds {
         switch (workload) {
           case APPEND -> runAppends(round);
           case FAILOVER -> runFailovers(round);
+          case FOOTPRINT -> runFootprints(round);
           case READ,
               RESTART,
               IDLE,
@@ -77,11 +82,38 @@ final class Rounds {
   }
 
   private void runAppends(int round) throws IOException, InterruptedException {
-    for (int payloadBytes : options.payloadBytes()) {
-      for (int inFlight : options.inFlight()) {
-        for (ContenderKind kind : options.contenders()) {
-          runContender(kind, round, payloadBytes, inFlight);
-        }
+    for (Flags flags : options.flags()) {
+      for (ContenderKind kind : options.contenders()) {
+        runContender(kind, round, flags);
+      }
+    }
+  }
+
+  private void runFootprints(int round) throws IOException, InterruptedException {
+    for (ContenderKind kind :
+        options.contenders().stream().filter(Footprint.KINDS::contains).toList()) {
+      say("round %d: %s in three processes".formatted(round, kind.label()));
+      String name = "footprint-" + kind.label() + "-" + round;
+      Path data = fresh(name);
+      try {
+        Map<String, Double> figures =
+            Footprint.measure(
+                kind,
+                data,
+                options.warmUp(),
+                arguments ->
+                    jvm.start(kind, FootprintMain.class, arguments, folder.resolve(name + ".log")));
+        Results.append(
+            results,
+            List.of(
+                Results.line(
+                    new Observation(Workload.FOOTPRINT.label(), round, kind.label(), figures))));
+        say("  " + figures);
+      } catch (IOException e) {
+        fail(
+            new Results.Failure(Workload.FOOTPRINT.label(), kind.label(), round, "", e.toString()));
+      } finally {
+        Directories.delete(data);
       }
     }
   }
@@ -130,7 +162,7 @@ final class Rounds {
     int before = Results.read(results).observations().size();
     String name = workload.label() + "-" + round;
     Optional<String> failure =
-        runWorker(Optional.empty(), WorkerMain.SCENARIO, name, round, arguments);
+        runWorker(Optional.empty(), Flags.TUNED, WorkerMain.SCENARIO, name, round, arguments);
     if (failure.isPresent()) {
       fail(new Results.Failure(workload.label(), "raftlog", round, "", failure.get()));
     }
@@ -147,47 +179,43 @@ final class Rounds {
     say("round %d: limits of the machine".formatted(round));
     List<String> none = List.of();
     Optional<String> failure =
-        runWorker(Optional.empty(), WorkerMain.LIMITS, "limits-" + round, round, none);
+        runWorker(Optional.empty(), Flags.TUNED, WorkerMain.LIMITS, "limits-" + round, round, none);
     if (failure.isPresent()) {
       throw new IOException("the limits could not be measured: " + failure.get());
     }
   }
 
-  private void runContender(ContenderKind kind, int round, int payloadBytes, int inFlight)
+  private void runContender(ContenderKind kind, int round, Flags flags)
       throws IOException, InterruptedException {
     done++;
-    String cell = "%d B, %d in flight".formatted(payloadBytes, inFlight);
+    String cell = flags.title();
     say("%d of %d, round %d: %s, %s".formatted(done, runs(), round, kind.label(), cell));
-    List<String> arguments =
-        List.of(
-            kind.label(),
-            String.valueOf(payloadBytes),
-            String.valueOf(inFlight),
-            String.valueOf(options.warmUp().toSeconds()),
-            String.valueOf(options.duration().toSeconds()));
-    String name = String.join("-", kind.label(), "" + payloadBytes, "" + inFlight, "" + round);
+    List<String> arguments = new ArrayList<>(List.of(kind.label(), flags.name()));
+    arguments.addAll(options.arguments());
+    int before = Results.read(results).measurements().size();
+    String name = String.join("-", kind.label(), flags.name().toLowerCase(Locale.ROOT), "" + round);
     Optional<String> failure =
-        runWorker(Optional.of(kind), WorkerMain.APPEND, name, round, arguments);
+        runWorker(Optional.of(kind), flags, WorkerMain.APPEND, name, round, arguments);
     if (failure.isPresent()) {
       fail(new Results.Failure(Workload.APPEND.label(), kind.label(), round, cell, failure.get()));
       return;
     }
     List<Measurement> all = Results.read(results).measurements();
-    say(summary(all.get(all.size() - 1)));
+    all.subList(before, all.size()).forEach(m -> say(summary(m)));
   }
 
   private int runs() {
-    return options.rounds()
-        * options.payloadBytes().size()
-        * options.inFlight().size()
-        * options.contenders().size();
+    return options.rounds() * options.flags().size() * options.contenders().size();
   }
 
   private static String summary(Measurement m) {
     return String.format(
         Locale.ROOT,
-        "  %,.0f/s, %.1f MB/s, p50 %.2f ms, p99 %.2f ms, %.1f us CPU, %,.0f B allocated, lost %d,"
+        "  %d B x %d, %s: %,.0f/s, %.1f MB/s, p50 %.2f ms, p99 %.2f ms, %.1f us CPU, %,.0f B allocated, lost %d,"
             + " failed %d",
+        m.payloadBytes(),
+        m.inFlight(),
+        m.client().load().title(),
         m.appendsPerSecond(),
         m.megabytesPerSecond(),
         m.p50Micros() / 1e3,
@@ -199,7 +227,12 @@ final class Rounds {
   }
 
   private Optional<String> runWorker(
-      Optional<ContenderKind> kind, String what, String name, int round, List<String> arguments)
+      Optional<ContenderKind> kind,
+      Flags flags,
+      String what,
+      String name,
+      int round,
+      List<String> arguments)
       throws IOException, InterruptedException {
     Path data = fresh(name);
     List<String> all = new ArrayList<>();
@@ -207,7 +240,7 @@ final class Rounds {
     all.addAll(arguments);
     Path output = folder.resolve(name + ".log");
     try {
-      return jvm.run(kind, all, output, limit(options), text -> say("  " + text));
+      return jvm.run(kind, flags, all, output, limit(options), text -> say("  " + text));
     } finally {
       Directories.delete(data);
     }
@@ -218,7 +251,8 @@ final class Rounds {
     return options
         .warmUp()
         .plus(options.duration())
-        .multipliedBy(MOST_MEASUREMENTS)
+        .multipliedBy(
+            MOST_MEASUREMENTS + (long) options.steps().size() * options.payloadBytes().size())
         .plus(options.sustained().multipliedBy(SUSTAINED_LOADS))
         .plus(BESIDE_LOAD);
   }

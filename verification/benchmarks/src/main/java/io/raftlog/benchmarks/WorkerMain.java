@@ -1,12 +1,16 @@
 package io.raftlog.benchmarks;
 
 import io.raftlog.benchmarks.contender.ContenderKind;
+import io.raftlog.benchmarks.contender.Directories;
 import io.raftlog.benchmarks.limits.Limits;
 import io.raftlog.benchmarks.load.AppendWorkload;
+import io.raftlog.benchmarks.load.Flags;
 import io.raftlog.benchmarks.report.Results;
 import io.raftlog.benchmarks.scenario.Scenario;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -37,7 +41,7 @@ public final class WorkerMain {
             case LIMITS ->
                 new Limits(directory, round)
                     .measure().stream().map(Results::line).collect(Collectors.toList());
-            case APPEND -> List.of(Results.line(append(arguments, round).run(directory)));
+            case APPEND -> append(arguments, round, directory);
             case SCENARIO -> scenario(arguments, round, directory);
             default -> throw new IllegalArgumentException("cannot run " + arguments[0]);
           };
@@ -50,14 +54,28 @@ public final class WorkerMain {
     System.exit(code);
   }
 
-  private static AppendWorkload append(String[] arguments, int round) {
-    return new AppendWorkload(
-        ContenderKind.of(arguments[4]),
-        round,
-        Integer.parseInt(arguments[5]),
-        Integer.parseInt(arguments[6]),
-        Duration.ofSeconds(Long.parseLong(arguments[7])),
-        Duration.ofSeconds(Long.parseLong(arguments[8])));
+  /** Measures each payload size on a new cluster. The code is compiled during the first. */
+  private static List<String> append(String[] arguments, int round, Path directory)
+      throws Exception {
+    Options options =
+        Options.parse(List.of(arguments).subList(6, arguments.length), directory, directory);
+    List<String> lines = new ArrayList<>();
+    for (int payloadBytes : options.payloadBytes()) {
+      Duration warmUp = options.warmUp().dividedBy(lines.isEmpty() ? 1 : 4);
+      Path data = Files.createDirectories(directory.resolve("of-" + payloadBytes));
+      new AppendWorkload(
+              ContenderKind.of(arguments[4]),
+              round,
+              Flags.valueOf(arguments[5]),
+              payloadBytes,
+              options.steps(),
+              warmUp,
+              options.duration())
+          .run(data)
+          .forEach(measurement -> lines.add(Results.line(measurement)));
+      Directories.delete(data);
+    }
+    return lines;
   }
 
   private static List<String> scenario(String[] arguments, int round, Path directory)

@@ -27,6 +27,10 @@ enum Workload {
    * The leader's process is killed. For contenders whose replicas can run in separate processes.
    */
   FAILOVER,
+
+  /** Start, memory and idle processor time of three processes, for raftlog and Kafka. */
+  FOOTPRINT,
+
   /**
    * Reading back, and following the end of the log. This and all further workloads are for raftlog
    * only.
@@ -63,7 +67,7 @@ enum Workload {
   /** The scenario to run, if the workload is for raftlog only. */
   Optional<Scenario> scenario() {
     return switch (this) {
-      case APPEND, FAILOVER -> Optional.empty();
+      case APPEND, FAILOVER, FOOTPRINT -> Optional.empty();
       case READ -> Optional.of(new ReadScenario());
       case RESTART -> Optional.of(new RestartScenario());
       case IDLE -> Optional.of(new IdleScenario());

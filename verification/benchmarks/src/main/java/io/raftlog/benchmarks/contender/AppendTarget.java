@@ -13,8 +13,8 @@ public interface AppendTarget {
   void awaitLeader() throws Exception;
 
   /**
-   * Appends a record through the leader. Called by one thread. May block while the contender does
-   * not accept more appends.
+   * Appends a record through the leader. A {@link Contender} takes calls from any thread. May block
+   * while the contender does not accept more appends.
    *
    * @param payload belongs to the contender from now on; the caller does not change it
    * @return completes when the record is acknowledged: for a durable contender, when a majority has

@@ -24,6 +24,11 @@ public interface Contender extends AppendTarget, AutoCloseable {
    */
   void start(Path directory) throws Exception;
 
+  /** Starts only one replica; other processes have the others. The seat has two ports for each. */
+  default void startOne(Seat seat) throws Exception {
+    throw new UnsupportedOperationException(description().name() + " runs in one JVM only");
+  }
+
   /**
    * Returns which records a replica has. Called after the load. Blocks.
    *

@@ -18,7 +18,15 @@ public enum ContenderKind {
   /** Aeron Cluster. */
   AERON,
   /** DLedger, which is not durable. */
-  DLEDGER;
+  DLEDGER,
+  /** Kafka as it comes, which is not durable. */
+  KAFKA,
+  /** Kafka with a flush for each write. */
+  KAFKA_FLUSH,
+  /** Kafka with large batches and no lingering, not durable. */
+  KAFKA_TUNED,
+  /** The same with a flush for each write. */
+  KAFKA_TUNED_FLUSH;
 
   /** Creates a contender, which is not started. */
   public Contender create() {
@@ -29,6 +37,10 @@ public enum ContenderKind {
       case RATIS -> new RatisContender();
       case AERON -> new AeronContender();
       case DLEDGER -> new DLedgerContender();
+      case KAFKA, KAFKA_FLUSH, KAFKA_TUNED, KAFKA_TUNED_FLUSH ->
+          new KafkaContender(
+              this == KAFKA_TUNED || this == KAFKA_TUNED_FLUSH,
+              this == KAFKA_FLUSH || this == KAFKA_TUNED_FLUSH);
     };
   }
 
@@ -38,7 +50,8 @@ public enum ContenderKind {
       case RAFTLOG -> Optional.of((seat, applied) -> RaftLogReplica.start(seat));
       case JGROUPS -> Optional.of(JGroupsReplica::start);
       case JRAFT -> Optional.of(JRaftReplica::start);
-      case RATIS, AERON, DLEDGER -> Optional.empty();
+      case RATIS, AERON, DLEDGER, KAFKA, KAFKA_FLUSH, KAFKA_TUNED, KAFKA_TUNED_FLUSH ->
+          Optional.empty();
     };
   }
 
@@ -51,12 +64,13 @@ public enum ContenderKind {
       case RAFTLOG, JGROUPS, RATIS, AERON -> Optional.empty();
       case JRAFT -> Optional.of("jraft");
       case DLEDGER -> Optional.of("dledger");
+      case KAFKA, KAFKA_FLUSH, KAFKA_TUNED, KAFKA_TUNED_FLUSH -> Optional.of("kafka");
     };
   }
 
   /** The name on the command line. */
   public String label() {
-    return name().toLowerCase(Locale.ROOT);
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   /**

@@ -42,6 +42,13 @@ final class RaftLogContender implements Contender {
   }
 
   @Override
+  public void startOne(Seat seat) {
+    replicas.add(
+        RaftLogReplica.start(
+            new Seat(seat.replica(), seat.ports().subList(0, REPLICAS), seat.cluster(), false)));
+  }
+
+  @Override
   public void awaitLeader() throws TimeoutException, InterruptedException {
     if (leader != null) {
       // The producer finds a new leader by itself, and keeps its appends in flight.
@@ -51,7 +58,10 @@ final class RaftLogContender implements Contender {
         Waiting.forValue(
             "leader",
             Waiting.LEADER_LIMIT,
-            () -> replicas.stream().filter(RaftLogReplica::leads).findFirst());
+            () ->
+                replicas.stream()
+                    .filter(replica -> replicas.size() == 1 || replica.leads())
+                    .findFirst());
     leader.register().join();
   }
 

@@ -12,6 +12,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.ClientId;
@@ -68,7 +69,7 @@ final class RatisContender implements Contender {
   private final List<RaftServer> servers = new ArrayList<>();
   private final ClientId client = ClientId.randomId();
   private RaftServer.@Nullable Division leader;
-  private long callId;
+  private final AtomicLong callId = new AtomicLong();
 
   @Override
   public Description description() {
@@ -153,7 +154,7 @@ final class RatisContender implements Contender {
             .setClientId(client)
             .setServerId(division.getId())
             .setGroupId(GROUP)
-            .setCallId(callId++)
+            .setCallId(callId.getAndIncrement())
             .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(payload)))
             .setType(RaftClientRequest.writeRequestType())
             .build();

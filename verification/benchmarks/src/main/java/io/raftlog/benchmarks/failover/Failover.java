@@ -19,7 +19,7 @@ import java.util.concurrent.TimeoutException;
 public final class Failover {
   /** Starts JVMs that run {@link ReplicaMain}. Only the caller may read their standard output. */
   public interface Launcher {
-    /** Starts a JVM with arguments for {@link ReplicaMain}. */
+    /** Starts a JVM of one replica with these arguments. */
     Process launch(List<String> arguments) throws IOException;
   }
 

@@ -3,10 +3,14 @@ package io.raftlog.benchmarks.load;
 import io.raftlog.benchmarks.contender.AppendTarget;
 import io.raftlog.benchmarks.contender.Payloads;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
@@ -45,11 +49,12 @@ public final class AppendRun implements AutoCloseable {
   private final Recorder latencies = new Recorder(HIGHEST_NANOS, DIGITS);
   private final LongAdder acknowledged = new LongAdder();
   private final Set<Long> failed = ConcurrentHashMap.newKeySet();
-  private final Thread thread = new Thread(this::appendUntilStopped, "load");
+  private final Load load;
+  private final List<Thread> threads = new ArrayList<>();
   private volatile boolean stopped;
   private volatile boolean failedSinceLeader;
   private volatile @Nullable Throwable firstFailure;
-  private long appended;
+  private final AtomicLong nextNumber;
 
   /**
    * Prepares a load.
@@ -59,6 +64,13 @@ public final class AppendRun implements AutoCloseable {
    * @param inFlight the largest number of appends in flight, at least 1
    */
   public AppendRun(AppendTarget target, Payloads payloads, int inFlight) {
+    this(target, payloads, inFlight, Load.PERMIT, 0);
+  }
+
+  /** Prepares a load that continues the numbers of earlier ones. */
+  AppendRun(AppendTarget target, Payloads payloads, int inFlight, Load load, long firstNumber) {
+    this.load = load;
+    this.nextNumber = new AtomicLong(firstNumber);
     this.target = target;
     this.payloads = payloads;
     this.inFlight = inFlight;
@@ -67,8 +79,12 @@ public final class AppendRun implements AutoCloseable {
 
   /** Starts to append. */
   public void start() {
-    thread.setDaemon(true);
-    thread.start();
+    for (int i = 0; i < (load == Load.THREADS ? inFlight : 1); i++) {
+      Thread thread = new Thread(this::appendUntilStopped, "load");
+      threads.add(thread);
+      thread.setDaemon(true);
+      thread.start();
+    }
   }
 
   /**
@@ -127,16 +143,19 @@ public final class AppendRun implements AutoCloseable {
   public Totals stop() throws InterruptedException {
     stopped = true;
     // The thread may be waiting for an outcome, to have space for the next append.
-    thread.join(DRAIN_LIMIT.toMillis());
+    long deadline = System.nanoTime() + DRAIN_LIMIT.toNanos();
+    for (Thread thread : threads) {
+      TimeUnit.NANOSECONDS.timedJoin(thread, deadline - System.nanoTime());
+    }
     boolean drained = room.tryAcquire(inFlight, DRAIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     long unresolved = drained ? 0 : inFlight - room.availablePermits();
-    return new Totals(appended, Set.copyOf(failed), unresolved, firstFailure);
+    return new Totals(nextNumber.get(), Set.copyOf(failed), unresolved, firstFailure);
   }
 
   @Override
   public void close() {
     stopped = true;
-    thread.interrupt();
+    threads.forEach(Thread::interrupt);
   }
 
   private void appendUntilStopped() {
@@ -145,7 +164,7 @@ public final class AppendRun implements AutoCloseable {
       while (!stopped) {
         if (taken == 0) {
           room.acquire();
-          taken = 1 + room.drainPermits();
+          taken = load == Load.BULK ? 1 + room.drainPermits() : 1;
         }
         if (failedSinceLeader) {
           failedSinceLeader = false;
@@ -153,7 +172,7 @@ public final class AppendRun implements AutoCloseable {
           target.awaitLeader();
         }
         if (!stopped) {
-          append(appended++);
+          append(nextNumber.getAndIncrement());
           taken--;
         }
       }
@@ -170,10 +189,14 @@ public final class AppendRun implements AutoCloseable {
     byte[] payload = payloads.create(number);
     long startNanos = System.nanoTime();
     try {
-      var unused =
-          target
-              .append(payload)
-              .whenComplete((result, failure) -> complete(number, startNanos, failure));
+      CompletableFuture<?> outcome = target.append(payload);
+      if (load == Load.THREADS) {
+        outcome.join();
+        complete(number, startNanos, null);
+      } else {
+        var unused =
+            outcome.whenComplete((result, failure) -> complete(number, startNanos, failure));
+      }
     } catch (RuntimeException e) {
       complete(number, startNanos, e);
     }

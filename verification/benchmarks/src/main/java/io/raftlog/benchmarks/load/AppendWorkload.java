@@ -6,7 +6,13 @@ import io.raftlog.benchmarks.contender.Payloads;
 import io.raftlog.benchmarks.contender.SeenNumbers;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
@@ -16,18 +22,27 @@ import org.jspecify.annotations.Nullable;
  *
  * @param kind the contender
  * @param round the number of the round, from 1
+ * @param flags the flags of this JVM
  * @param payloadBytes size of each payload
- * @param inFlight the largest number of appends in flight
- * @param warmUp time of load before the measurement
- * @param duration time of the measurement
+ * @param steps the loads, which run one after the other on one cluster
+ * @param warmUp time of load before the first measurement, divided among all steps
+ * @param duration time of each measurement
  */
 public record AppendWorkload(
     ContenderKind kind,
     int round,
+    Flags flags,
     int payloadBytes,
-    int inFlight,
+    List<Step> steps,
     Duration warmUp,
     Duration duration) {
+
+  /** A load, and its largest number of appends in flight. */
+  public record Step(Load load, int inFlight) {}
+
+  /** Each measurement begins after this part of its duration. */
+  private static final int SETTLING_PARTS = 5;
+
   private static final double NANOS_PER_MICRO = 1e3;
   private static final double NANOS_PER_SECOND = 1e9;
   private static final double BYTES_PER_MEGABYTE = 1e6;
@@ -44,24 +59,45 @@ public record AppendWorkload(
    * @return the results
    * @throws Exception if the contender fails
    */
-  public Measurement run(Path directory) throws Exception {
+  public List<Measurement> run(Path directory) throws Exception {
     Payloads payloads = new Payloads(payloadBytes);
     try (Contender contender = kind.create()) {
       contender.start(directory);
       contender.awaitLeader();
-      try (AppendRun load = new AppendRun(contender, payloads, inFlight)) {
-        load.start();
-        load.warmUp(warmUp);
-        AppendRun.Window window = load.measure(duration);
-        AppendRun.Totals totals = load.stop();
-        say(totals.firstFailure());
-        if (totals.unresolved() > 0) {
-          throw new IllegalStateException(
-              totals.unresolved() + " appends without an outcome a minute after the load");
+      AppendRun.Totals totals = new AppendRun.Totals(0, Set.of(), 0, null);
+      Map<Step, AppendRun.Window> windows = new LinkedHashMap<>();
+      for (boolean isWarm : List.of(false, true)) {
+        for (Step step : steps) {
+          try (AppendRun load =
+              new AppendRun(contender, payloads, step.inFlight(), step.load(), totals.appended())) {
+            load.start();
+            load.warmUp(
+                isWarm ? duration.dividedBy(SETTLING_PARTS) : warmUp.dividedBy(steps.size()));
+            if (isWarm) {
+              windows.put(step, load.measure(duration));
+            }
+            totals = sum(totals, load.stop());
+          }
         }
-        return measurement(contender, window, totals, audit(contender, payloads, totals));
       }
+      Findings findings = audit(contender, payloads, totals);
+      List<Measurement> measurements = new ArrayList<>();
+      for (var step : windows.entrySet()) {
+        measurements.add(measurement(contender, step.getKey(), step.getValue(), totals, findings));
+      }
+      return measurements;
     }
+  }
+
+  private static AppendRun.Totals sum(AppendRun.Totals before, AppendRun.Totals step) {
+    say(step.firstFailure());
+    if (step.unresolved() > 0) {
+      throw new IllegalStateException(
+          step.unresolved() + " appends without an outcome a minute after the load");
+    }
+    Set<Long> failed = new HashSet<>(before.failed());
+    failed.addAll(step.failed());
+    return new AppendRun.Totals(step.appended(), failed, 0, null);
   }
 
   private static void say(@Nullable Throwable firstFailure) {
@@ -91,7 +127,11 @@ public record AppendWorkload(
   }
 
   private Measurement measurement(
-      Contender contender, AppendRun.Window window, AppendRun.Totals totals, Findings findings) {
+      Contender contender,
+      Step step,
+      AppendRun.Window window,
+      AppendRun.Totals totals,
+      Findings findings) {
     ProcessCounters used = window.used();
     Histogram latencies = window.latencies();
     double seconds = used.nanos() / NANOS_PER_SECOND;
@@ -101,7 +141,8 @@ public record AppendWorkload(
         kind.label(),
         round,
         payloadBytes,
-        inFlight,
+        step.inFlight(),
+        new Client(step.load(), flags),
         contender.description(),
         seconds,
         window.acknowledged(),

@@ -1,6 +1,7 @@
 package io.raftlog.benchmarks.load;
 
 import io.raftlog.benchmarks.contender.Contender.Description;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param round the number of the round, from 1
  * @param payloadBytes size of each payload
  * @param inFlight the largest number of appends in flight
+ * @param client the load and the flags
  * @param description the contender's name, version and settings
  * @param seconds duration of the measurement, without the warm-up
  * @param acknowledged appends acknowledged in that time
@@ -37,6 +39,7 @@ public record Measurement(
     int round,
     int payloadBytes,
     int inFlight,
+    Client client,
     Description description,
     double seconds,
     long acknowledged,
@@ -56,6 +59,12 @@ public record Measurement(
     long lost,
     long duplicates,
     long foreign) {
+
+  /** Older files of results do not name the client. */
+  public Measurement {
+    client = Objects.requireNonNullElse(client, new Client(Load.BULK, Flags.TUNED));
+  }
+
   /** The number of records that a replica did not have exactly once and unchanged. */
   public long unsound() {
     return lost + duplicates + foreign;

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * Resources that this process has used, since its start or between two moments, and the activity of
@@ -110,6 +111,25 @@ public record ProcessCounters(
       }
     }
     return OptionalLong.empty();
+  }
+
+  /**
+   * The processor time of this process, less that of the JIT compiler's threads where Linux reports
+   * it.
+   */
+  public static long cpuNanosWithoutCompiler() {
+    long nanos = SYSTEM.getProcessCpuTime();
+    try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
+      return nanos
+          - threads
+              .filter(
+                  thread -> String.join("", lines(thread.resolve("comm"))).contains("CompilerThre"))
+              .flatMap(thread -> lines(thread.resolve("schedstat")).stream())
+              .mapToLong(line -> Long.parseLong(line.substring(0, line.indexOf(' '))))
+              .sum();
+    } catch (IOException e) {
+      return nanos;
+    }
   }
 
   private static OptionalLong processIo(String key) {

@@ -45,6 +45,11 @@ final class Bounds {
     return interpolated(Limit.Name.ROCKSDB_QUORUM, 1, cell.payloadBytes(), Limit::p50Micros);
   }
 
+  /** The same if they write to preallocated files. */
+  Optional<Double> fileQuorumMicros(Cell cell) {
+    return interpolated(Limit.Name.FILE_QUORUM, 1, cell.payloadBytes(), Limit::p50Micros);
+  }
+
   private Optional<Double> median(Limit.Name name, int writers, ToDoubleFunction<Limit> figure) {
     List<Double> values =
         limits.stream()

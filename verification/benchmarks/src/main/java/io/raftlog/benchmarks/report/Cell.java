@@ -1,16 +1,20 @@
 package io.raftlog.benchmarks.report;
 
+import io.raftlog.benchmarks.load.Client;
 import io.raftlog.benchmarks.load.Measurement;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The measurements of all contenders and rounds with one payload size and one number of appends in
- * flight.
+ * The measurements of all contenders and rounds with one client, one payload size and one number of
+ * appends in flight.
  *
  * @param payloadBytes size of each payload
  * @param inFlight number of appends in flight
@@ -22,24 +26,28 @@ record Cell(int payloadBytes, int inFlight, List<Measurement> measurements) {
 
   /** Groups the measurements of a run into cells, in ascending order. */
   static List<Cell> of(List<Measurement> measurements) {
-    List<Cell> cells = new ArrayList<>();
-    for (int payloadBytes : distinct(measurements, Measurement::payloadBytes)) {
-      for (int inFlight : distinct(measurements, Measurement::inFlight)) {
-        List<Measurement> inCell =
-            measurements.stream()
-                .filter(m -> m.payloadBytes() == payloadBytes && m.inFlight() == inFlight)
-                .toList();
-        if (!inCell.isEmpty()) {
-          cells.add(new Cell(payloadBytes, inFlight, inCell));
-        }
-      }
-    }
-    return cells;
+    Map<Measurement, List<Measurement>> groups =
+        new TreeMap<>(
+            Comparator.comparingInt(Measurement::payloadBytes)
+                .thenComparing(m -> m.client().flags())
+                .thenComparing(m -> m.client().load())
+                .thenComparingInt(Measurement::inFlight));
+    measurements.forEach(m -> groups.computeIfAbsent(m, first -> new ArrayList<>()).add(m));
+    return groups.values().stream()
+        .map(all -> new Cell(all.get(0).payloadBytes(), all.get(0).inFlight(), all))
+        .toList();
   }
 
-  private static List<Integer> distinct(
-      List<Measurement> measurements, Function<Measurement, Integer> key) {
-    return measurements.stream().map(key).distinct().sorted().toList();
+  Client client() {
+    return measurements.get(0).client();
+  }
+
+  String title() {
+    return Figures.bytes(payloadBytes)
+        + ", "
+        + inFlight
+        + " in flight"
+        + (client().equals(Client.NATURAL) ? "" : ", " + client().title());
   }
 
   /** The measured contenders, in the order in which they ran. */

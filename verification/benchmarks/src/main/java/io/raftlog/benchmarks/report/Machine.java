@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Describes the machine and the time of a run.
@@ -20,6 +22,8 @@ import java.util.List;
  * @param jvm version and vendor of the JVM
  * @param loadAverage load average of the last minute before the run; above 0.5 the machine was not
  *     quiet
+ * @param runs the arguments of each run whose results are joined
+ * @param rounds the rounds of all these runs
  */
 public record Machine(
     String date,
@@ -29,7 +33,29 @@ public record Machine(
     String system,
     String fileSystem,
     String jvm,
-    double loadAverage) {
+    double loadAverage,
+    List<String> runs,
+    int rounds) {
+
+  /** Older files of results do not name the runs. */
+  public Machine {
+    runs = List.copyOf(Objects.requireNonNullElse(runs, List.of()));
+  }
+
+  public Machine withRun(String arguments, int moreRounds) {
+    return new Machine(
+        date,
+        processor,
+        cores,
+        memoryGigabytes,
+        system,
+        fileSystem,
+        jvm,
+        loadAverage,
+        Stream.concat(runs.stream(), Stream.of(arguments)).toList(),
+        rounds + moreRounds);
+  }
+
   private static final double KIB_PER_GIGABYTE = 1e9 / 1024;
 
   /**
@@ -47,7 +73,9 @@ public record Machine(
         System.getProperty("os.name") + " " + System.getProperty("os.version"),
         Files.getFileStore(data).type(),
         System.getProperty("java.vm.name") + " " + System.getProperty("java.runtime.version"),
-        ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
+        ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage(),
+        List.of(),
+        0);
   }
 
   private static double memory() {

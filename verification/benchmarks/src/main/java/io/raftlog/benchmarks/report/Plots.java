@@ -47,7 +47,15 @@ final class Plots {
           "aeron",
           new Color(0x762a83),
           "dledger",
-          new Color(0x8c8c8c));
+          new Color(0x8c8c8c),
+          "kafka",
+          new Color(0x66c2a5),
+          "kafka-flush",
+          new Color(0x8c510a),
+          "kafka-tuned",
+          new Color(0xf781bf),
+          "kafka-tuned-flush",
+          Color.BLACK);
 
   private final List<Cell> cells;
 
@@ -132,9 +140,13 @@ final class Plots {
                 y.add(spread.median());
               });
     }
-    XYSeries series = chart.addSeries(contender, x, y);
+    boolean isDurable =
+        cells.stream()
+            .flatMap(cell -> cell.of(contender).stream())
+            .allMatch(m -> m.description().durable());
+    XYSeries series = chart.addSeries(isDurable ? contender : contender + " (no sync)", x, y);
     color(series, contender);
     series.setMarker(SeriesMarkers.CIRCLE);
-    series.setLineStyle(SOLID);
+    series.setLineStyle(isDurable ? SOLID : DASHED);
   }
 }

@@ -51,8 +51,10 @@ public final class Report {
    */
   public Path write(Path folder) throws IOException {
     Files.createDirectories(folder);
-    lines.addAll(method());
+    lines.add("# Benchmarks");
+    section(new SummarySection(cells, results.observations()).lines());
     machine();
+    section(method());
     contenders();
     limits();
     fractions();
@@ -79,7 +81,7 @@ public final class Report {
     if (machine == null) {
       return;
     }
-    title("## Machine");
+    title("## Machine and commands");
     lines.add(
         "%s, %d cores, %s GB, %s, %s; %s; %s, load average before it %s."
             .formatted(
@@ -91,6 +93,13 @@ public final class Report {
                 machine.jvm(),
                 machine.date(),
                 Figures.number(machine.loadAverage())));
+    section(List.of("This page and its plots are written by:", ""));
+    machine
+        .runs()
+        .forEach(
+            run ->
+                lines.add(
+                    "    mvn -q -Pbench" + (run.isEmpty() ? "" : " -Dbench.args=\"" + run + "\"")));
   }
 
   private void contenders() {
@@ -159,25 +168,25 @@ public final class Report {
     title("## raftlog as a fraction of the limits");
     Table table =
         new Table(
-            "payload",
-            "in flight",
+            "",
             "appends/s",
             "of three RocksDB writers",
             "of three preallocated files",
             "p50 ÷ (RocksDB synced write + round trip)",
-            "p50 ÷ bare RocksDB quorum");
+            "p50 ÷ bare RocksDB quorum",
+            "p50 ÷ bare file quorum");
     for (Cell cell : ours) {
       Optional<Spread> appends = cell.spread(Cell.OURS, Measurement::appendsPerSecond);
       boolean alone = cell.inFlight() == 1;
       table.row(
           List.of(
-              Figures.bytes(cell.payloadBytes()),
-              String.valueOf(cell.inFlight()),
+              cell.title(),
               text(appends, Figures::number),
               percent(appends, bounds.appendsPerSecond(Limit.Name.ROCKSDB_BATCH, cell)),
               percent(appends, bounds.appendsPerSecond(Limit.Name.PREALLOCATED_FILE, cell)),
               alone ? multiple(cell, bounds.singleAppendMicros(cell)) : NONE,
-              alone ? multiple(cell, bounds.quorumMicros(cell)) : NONE));
+              alone ? multiple(cell, bounds.quorumMicros(cell)) : NONE,
+              alone ? multiple(cell, bounds.fileQuorumMicros(cell)) : NONE));
     }
     lines.addAll(table.lines());
   }
@@ -201,7 +210,9 @@ public final class Report {
       List<Cell> ofSize = cells.stream().filter(c -> c.payloadBytes() == payloadBytes).toList();
       String throughput = "benchmarks-" + payloadBytes + "-throughput.png";
       String latency = "benchmarks-" + payloadBytes + "-latency.png";
-      Plots plots = new Plots(ofSize);
+      Plots plots =
+          new Plots(
+              ofSize.stream().filter(c -> c.client().equals(ofSize.get(0).client())).toList());
       plots.throughput(folder.resolve(throughput));
       plots.latency(folder.resolve(latency));
       title("## Payloads of " + Figures.bytes(payloadBytes));
@@ -214,7 +225,7 @@ public final class Report {
   }
 
   private void cell(Cell cell) {
-    title("### " + Figures.bytes(cell.payloadBytes()) + ", " + cell.inFlight() + " in flight");
+    title("### " + cell.title());
     Table rates =
         new Table(
             "", "appends/s", "raftlog ÷ it", "MB/s", "p50 ms", "p99 ms", "p99.9 ms", "max ms");

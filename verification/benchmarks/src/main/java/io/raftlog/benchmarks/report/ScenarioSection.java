@@ -58,7 +58,7 @@ final class ScenarioSection {
     return lines;
   }
 
-  private static List<String> table(List<Observation> of) {
+  static List<String> table(List<Observation> of) {
     Set<String> names = new LinkedHashSet<>();
     of.forEach(o -> names.addAll(o.figures().keySet()));
     List<String> titles = new ArrayList<>(List.of(""));

@@ -2,12 +2,10 @@ package io.raftlog.benchmarks.scenario;
 
 import io.raftlog.benchmarks.contender.AppendTarget;
 import io.raftlog.benchmarks.contender.Contender;
-import io.raftlog.benchmarks.contender.Directories;
 import io.raftlog.benchmarks.contender.Payloads;
 import io.raftlog.benchmarks.load.AppendRun;
 import io.raftlog.benchmarks.load.MemoryUse;
 import io.raftlog.benchmarks.load.ProcessCounters;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,36 +22,20 @@ public final class ManyLogsScenario implements Scenario {
   private static final int PAYLOAD_BYTES = 1_024;
   private static final int IN_FLIGHT = 1_024;
 
-  /** Time for the leaders to spread, so that each producer stays on its leader's node. */
-  private static final Duration SPREADING = Duration.ofSeconds(4);
+  private static final int BUSY_LOGS = 256;
+
+  /** A sleeping replica runs once in this time. */
+  private static final Duration IDLE = Duration.ofMinutes(1);
 
   private static final double PERCENT = 100;
 
   @Override
   public List<Observation> run(Setting setting) throws Exception {
-    List<Observation> observations = new ArrayList<>(List.of(idle(setting)));
-    double ofOne = 0;
-    for (int logs : List.of(1, 16, 256)) {
-      AppendRun.Window window = underLoad(setting, logs);
-      double rate = FigureMap.perSecond(window.acknowledged(), window.used().nanos());
-      ofOne = logs == 1 ? rate : ofOne;
-      FigureMap figures =
-          new FigureMap()
-              .put("appends/s", rate)
-              .put("% of one log", PERCENT * rate / ofOne)
-              .put("% of one core", percentOfCore(window.used()));
-      window
-          .used()
-          .deviceFlushes()
-          .ifPresent(
-              flushes ->
-                  figures.put("flushes/s", FigureMap.perSecond(flushes, window.used().nanos())));
-      observations.add(
-          setting.observed(
-              "%d %s, 1 KiB, %d in flight together"
-                  .formatted(logs, logs == 1 ? "log" : "logs", IN_FLIGHT),
-              figures));
-    }
+    List<Observation> observations = new ArrayList<>();
+    underLoad(setting)
+        .figures()
+        .forEach((what, figures) -> observations.add(setting.observed(what, figures)));
+    observations.add(idle(setting));
     return observations;
   }
 
@@ -66,10 +48,13 @@ public final class ManyLogsScenario implements Scenario {
       figures.put("then formed s", secondsUntilElected(cluster, IDLE_LOGS));
       cluster.reopen();
       figures.put("elected after restarts s", secondsUntilElected(cluster, IDLE_LOGS));
-      Thread.sleep(setting.warmUp().plus(SPREADING).toMillis());
+      Thread.sleep(setting.warmUp().toMillis());
       ProcessCounters before = ProcessCounters.now();
-      Thread.sleep(setting.duration().multipliedBy(2).toMillis());
+      long ownBefore = ProcessCounters.cpuNanosWithoutCompiler();
+      Thread.sleep(IDLE.toMillis());
+      long own = ProcessCounters.cpuNanosWithoutCompiler() - ownBefore;
       figures.put("% of one core", percentOfCore(ProcessCounters.now().minus(before)));
+      figures.put("without the JIT compiler", PERCENT * own / IDLE.toNanos());
       long heap = MemoryUse.afterCollection().heapBytes() - heapBefore;
       figures.put("heap KiB per log and node", heap / 1024.0 / IDLE_LOGS / Contender.REPLICAS);
       int[] led = new int[Contender.REPLICAS];
@@ -97,33 +82,49 @@ public final class ManyLogsScenario implements Scenario {
    * One thread appends to the logs in turn, so the load itself costs the same for any number of
    * logs.
    */
-  private static AppendRun.Window underLoad(Setting setting, int logs) throws Exception {
-    Path directory = setting.directory().resolve("of-" + logs);
-    try (LocalCluster cluster = new LocalCluster(directory, logs)) {
-      Thread.sleep(SPREADING.toMillis());
-      Queue<AppendTarget> turns = new ArrayDeque<>();
-      for (int log = 0; log < logs; log++) {
-        turns.add(cluster.producer("log-" + log));
-      }
-      AppendTarget all =
-          LocalCluster.target(
-              payload -> {
-                AppendTarget next = turns.remove();
-                turns.add(next);
-                return next.append(payload);
-              });
-      try (AppendRun load = new AppendRun(all, new Payloads(PAYLOAD_BYTES), IN_FLIGHT)) {
-        load.start();
-        load.warmUp(setting.warmUp());
-        AppendRun.Window window = load.measure(setting.duration());
-        Throwable failure = load.stop().firstFailure();
-        if (failure != null) {
-          throw new IllegalStateException("an append has failed", failure);
-        }
-        return window;
-      }
-    } finally {
-      Directories.delete(directory);
+  private static AppendRun.Window turn(LocalCluster cluster, int logs, Duration duration)
+      throws Exception {
+    Queue<AppendTarget> turns = new ArrayDeque<>();
+    for (int log = 0; log < logs; log++) {
+      turns.add(cluster.producer("log-" + log));
     }
+    AppendTarget all =
+        LocalCluster.target(
+            payload -> {
+              AppendTarget next = turns.remove();
+              turns.add(next);
+              return next.append(payload);
+            });
+    try (AppendRun load = new AppendRun(all, new Payloads(PAYLOAD_BYTES), IN_FLIGHT)) {
+      load.start();
+      load.warmUp(duration.dividedBy(4));
+      AppendRun.Window window = load.measure(duration);
+      Throwable failure = load.stop().firstFailure();
+      if (failure != null) {
+        throw new IllegalStateException("an append has failed", failure);
+      }
+      return window;
+    }
+  }
+
+  /** The first half of the turns is the warm-up, which takes twice the usual time. */
+  private static Turns underLoad(Setting setting) throws Exception {
+    Turns turns = new Turns();
+    List<Integer> counts = List.of(1, 16, BUSY_LOGS);
+    Duration warmUp =
+        setting.warmUp().multipliedBy(2).dividedBy((long) Turns.COUNT * counts.size());
+    try (LocalCluster cluster = new LocalCluster(setting.directory().resolve("busy"), BUSY_LOGS)) {
+      for (int turn = -Turns.COUNT; turn < Turns.COUNT; turn++) {
+        for (int logs : counts) {
+          AppendRun.Window window =
+              turn(cluster, logs, turn < 0 ? warmUp : setting.duration().dividedBy(2));
+          if (turn >= 0) {
+            turns.add(
+                "%d of %d logs share 1 KiB × %d".formatted(logs, BUSY_LOGS, IN_FLIGHT), window);
+          }
+        }
+      }
+    }
+    return turns;
   }
 }

@@ -7,8 +7,6 @@ import io.raftlog.ReadResult;
 import io.raftlog.StartAt;
 import io.raftlog.benchmarks.contender.Payloads;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongConsumer;
 
 /** Reads a log from its start on one node, and checks every record. */
 final class Reading {
@@ -28,27 +26,24 @@ final class Reading {
 
   /** Reads up to the end that the node knows, with consecutive reads. Blocks. */
   static Pass readAll(RaftLog log, Payloads payloads) {
-    return readWhile(log, payloads, () -> true, count -> {});
-  }
 
-  /**
-   * Like {@link #readAll}, but stops early if {@code goOn} returns false. Passes the number of
-   * records of each read to {@code counts}.
-   */
-  static Pass readWhile(RaftLog log, Payloads payloads, BooleanSupplier goOn, LongConsumer counts) {
     long startNanos = System.nanoTime();
     long wrong = 0;
     long offset = 0;
     ReadResult result;
     do {
       result = log.read(offset, MANY).join();
-      for (LogRecord record : result.records()) {
-        wrong += payloads.verify(record.payloadBytes()) == record.offset() ? 0 : 1;
-      }
-      counts.accept(result.records().size());
+      wrong += wrong(result, payloads);
       offset = result.nextOffset();
-    } while (!result.records().isEmpty() && goOn.getAsBoolean());
+    } while (!result.records().isEmpty());
     return new Pass(offset, wrong, System.nanoTime() - startNanos);
+  }
+
+  /** Counts the records with another payload than was appended there. */
+  static long wrong(ReadResult result, Payloads payloads) {
+    return result.records().stream()
+        .filter(record -> payloads.verify(record.payloadBytes()) != record.offset())
+        .count();
   }
 
   /** Subscribes from the start of the log until {@code records} records were delivered. Blocks. */

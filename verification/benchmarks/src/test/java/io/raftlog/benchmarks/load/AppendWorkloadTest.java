@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlog.benchmarks.contender.ContenderKind;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,9 +18,19 @@ class AppendWorkloadTest {
   @Test
   void shouldMeasureRaftlogAndFindNothingLost() throws Exception {
     AppendWorkload workload =
-        new AppendWorkload(ContenderKind.RAFTLOG, 1, 100, 16, Duration.ZERO, Duration.ofSeconds(1));
+        new AppendWorkload(
+            ContenderKind.RAFTLOG,
+            1,
+            Flags.DEFAULT,
+            100,
+            Stream.of(Load.values()).map(load -> new AppendWorkload.Step(load, 16)).toList(),
+            Duration.ZERO,
+            Duration.ofSeconds(1));
 
-    Measurement measurement = workload.run(directory);
+    List<Measurement> all = workload.run(directory);
+
+    assertThat(all).map(m -> m.client().load()).containsExactly(Load.values());
+    Measurement measurement = Collections.max(all, Comparator.comparing(Measurement::acknowledged));
 
     assertThat(measurement.acknowledged()).isPositive();
     assertThat(measurement.appendsPerSecond()).isPositive();

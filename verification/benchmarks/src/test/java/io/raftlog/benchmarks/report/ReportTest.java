@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlog.benchmarks.contender.Contender.Description;
 import io.raftlog.benchmarks.failover.FailoverRun;
 import io.raftlog.benchmarks.limits.Limit;
+import io.raftlog.benchmarks.load.Client;
 import io.raftlog.benchmarks.load.Measurement;
 import io.raftlog.benchmarks.scenario.Observation;
 import java.io.IOException;
@@ -72,6 +73,19 @@ class ReportTest {
     assertThat(results().unsound()).isZero();
   }
 
+  @Test
+  void shouldSayFirstWhereAnotherContenderIsFaster() {
+    List<Cell> cells =
+        Cell.of(
+            List.of(
+                measurement("raftlog", 1, 100),
+                measurement("quick", 1, 150),
+                measurement("slow", 1, 50)));
+
+    assertThat(new SummarySection(cells, List.of()).lines())
+        .endsWith("- 1 KiB, 64 in flight: quick 1.50 ×");
+  }
+
   private static Results results() {
     return new Results(
         null,
@@ -99,6 +113,7 @@ class ReportTest {
         round,
         1024,
         64,
+        Client.NATURAL,
         description,
         10,
         1_000,

@@ -1,0 +1,43 @@
+package io.raftlog.benchmarks.scenario;
+
+import io.raftlog.benchmarks.load.AppendRun;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+
+/** Sums up loads that take turns, so that a drift of the machine affects all alike. */
+final class Turns {
+  static final int COUNT = 4;
+
+  private final Map<String, List<AppendRun.Window>> windows = new LinkedHashMap<>();
+
+  void add(String what, AppendRun.Window window) {
+    windows.computeIfAbsent(what, unused -> new ArrayList<>()).add(window);
+  }
+
+  /** The figures of each load, with its rate as a share of the first load's. */
+  Map<String, FigureMap> figures() {
+    Map<String, FigureMap> figures = new LinkedHashMap<>();
+    double first = perSecond(windows.values().iterator().next(), AppendRun.Window::acknowledged);
+    windows.forEach(
+        (what, all) -> {
+          double rate = perSecond(all, AppendRun.Window::acknowledged);
+          figures.put(
+              what,
+              new FigureMap()
+                  .put("appends/s", rate)
+                  .put("% of the first row", 100 * rate / first)
+                  .put("% of one core", perSecond(all, window -> window.used().cpuNanos()) / 1e7));
+        });
+    return figures;
+  }
+
+  private static double perSecond(
+      List<AppendRun.Window> all, ToLongFunction<AppendRun.Window> count) {
+    return FigureMap.perSecond(
+        all.stream().mapToLong(count).sum(),
+        all.stream().mapToLong(window -> window.used().nanos()).sum());
+  }
+}
