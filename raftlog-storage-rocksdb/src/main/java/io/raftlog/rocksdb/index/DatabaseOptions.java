@@ -45,6 +45,14 @@ public final class DatabaseOptions implements AutoCloseable {
    */
   private static final int RANGE_TOMBSTONES = 1000;
 
+  /**
+   * With several logs, each new table overlaps all older ones, and a compaction rewrites the level
+   * below it. RocksDB's defaults, 256 and 64 MiB, would make that level the whole index.
+   */
+  private static final long FIRST_LEVEL_BYTES = 4L << 20;
+
+  private static final long TABLE_BYTES = 2L << 20;
+
   /** Larger than RocksDB's default, because places are read in order. */
   private static final long BLOCK_BYTES = 16L << 10;
 
@@ -77,8 +85,8 @@ public final class DatabaseOptions implements AutoCloseable {
     this.families =
         List.of(
             descriptor(0, metadata(cache)),
-            descriptor(1, family(cache)),
-            descriptor(2, family(cache)));
+            descriptor(1, index(cache)),
+            descriptor(2, index(cache)));
     this.database = own(database(settings));
   }
 
@@ -129,6 +137,12 @@ public final class DatabaseOptions implements AutoCloseable {
         .setMinBlobSize(BLOB_BYTES)
         .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
         .setLevel0FileNumCompactionTrigger(2);
+  }
+
+  private ColumnFamilyOptions index(Cache cache) {
+    return family(cache)
+        .setMaxBytesForLevelBase(FIRST_LEVEL_BYTES)
+        .setTargetFileSizeBase(TABLE_BYTES);
   }
 
   private ColumnFamilyOptions family(Cache cache) {
