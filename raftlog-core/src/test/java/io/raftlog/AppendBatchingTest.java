@@ -1,8 +1,10 @@
 package io.raftlog;
 
+import static io.raftlog.TestCluster.SOON;
 import static io.raftlog.TestCluster.bytes;
 import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -47,12 +49,12 @@ class AppendBatchingTest {
 
   @AfterEach
   void resume() {
-    cluster.stored(leader).resume();
+    cluster.members().forEach(id -> cluster.stored(id).resume());
   }
 
   /**
-   * Seen: a leader on which followers appended all the time let its own callers wait for 100 ms,
-   * since there was always something on its way to its disk.
+   * Regression: a leader on which followers appended all the time let its own callers wait for 100
+   * ms, since there was always something on its way to its disk.
    */
   @Test
   void shouldNotWaitOnALeaderForWhatOthersAppend() {
@@ -63,6 +65,23 @@ class AppendBatchingTest {
     CompletableFuture<AppendResult> own = cluster.log(leader).append("one", 0, bytes("x"));
     // then
     assertThat(own).succeedsWithin(AT_ONCE);
+  }
+
+  @Test
+  void shouldSendALargeBatchWhileTheOneBeforeIsUnderWay() {
+    // given: an entry waits for all disks
+    cluster.members().forEach(id -> cluster.stored(id).hang());
+    ChaosLog follower = cluster.stored(cluster.other(leader));
+    CompletableFuture<AppendResult> first = cluster.log(leader).append("two", 0, new byte[1024]);
+    await().atMost(SOON).until(() -> follower.unsyncedBytes() > 1024);
+
+    // when
+    CompletableFuture<AppendResult> large = cluster.log(leader).append("two", 1, new byte[1 << 17]);
+
+    // then
+    await().atMost(AT_ONCE).until(() -> follower.unsyncedBytes() > 1 << 17);
+    resume();
+    assertThat(get(large).offset()).isEqualTo(get(first).offset() + 1);
   }
 
   /** Then a majority has the one before, and nothing is gained by waiting for this disk too. */

@@ -37,6 +37,12 @@ import org.jspecify.annotations.Nullable;
  * wherever they are: their number and bytes for this log, and their bytes for all logs of the node.
  */
 public final class AppendAccumulator {
+  /**
+   * A batch of this many bytes does not wait for the one before it. It would hardly get cheaper by
+   * growing, and the network, the disks and the callers can then work on different batches.
+   */
+  private static final int LARGE_BATCH_BYTES = 128 << 10;
+
   private final ReplicaConfig config;
   private final Runnable wakeUp;
   private final ReentrantLock lock = new ReentrantLock();
@@ -180,8 +186,7 @@ public final class AppendAccumulator {
       isAdded = true;
       long before = openBytes;
       openBytes = before + bytes;
-      worthWaking =
-          before == 0 || (before < config.maxBatchBytes() && openBytes >= config.maxBatchBytes());
+      worthWaking = before == 0 || (!isLarge(before) && isLarge(before + bytes));
     } finally {
       lock.unlock();
       if (!isAdded) {
@@ -192,6 +197,11 @@ public final class AppendAccumulator {
       wakeUp.run();
     }
     return null;
+  }
+
+  /** Whether waiting appends of this many bytes are sent without growing further. */
+  boolean isLarge(long bytes) {
+    return bytes >= Math.min(LARGE_BATCH_BYTES, config.maxBatchBytes());
   }
 
   private AppendBatch openBatch(long bytes) {

@@ -88,14 +88,14 @@ public final class AppendDispatcher {
   }
 
   /**
-   * Whether the waiting appends should wait longer and become a larger batch. They do while the
-   * last batch is under way, but for a heartbeat interval at most: a disk may hang, and appends
-   * have deadlines.
+   * Whether the waiting appends should wait longer and become a larger batch. A small batch does
+   * while the last one is under way, but for a heartbeat interval at most: a disk may hang, and
+   * appends have deadlines.
    */
   private boolean mayGrow(long nowNanos) {
     boolean busy = route != null && route.isBusy();
     long waiting = accumulator.waitingBytes();
-    boolean worthWhile = waiting > 0 && waiting < config.maxBatchBytes() && busy;
+    boolean worthWhile = waiting > 0 && !accumulator.isLarge(waiting) && busy;
     if (worthWhile && !growing) {
       growingSinceNanos = nowNanos;
     }
