@@ -27,6 +27,9 @@ final class TestAuthority {
   private static final Instant LONG_AGO = Instant.parse("2000-01-01T00:00:00Z");
   private static final Instant NEVER = Instant.parse("9999-12-31T23:59:59Z");
 
+  /** PKCS12 derives a key from the password for each context, which takes a tenth of a second. */
+  private static final String KEY_STORE_TYPE = "JKS";
+
   private final X509Bundle root;
 
   private TestAuthority(X509Bundle root) {
@@ -129,7 +132,7 @@ final class TestAuthority {
 
   private static SslContext build(SslContextBuilder builder) {
     try {
-      return builder.build();
+      return builder.keyStoreType(KEY_STORE_TYPE).build();
     } catch (SSLException e) {
       throw new IllegalStateException(e);
     }
@@ -148,7 +151,7 @@ final class TestAuthority {
 
   private SSLContext rawContext(@Nullable X509Bundle certificate) {
     try {
-      KeyStore keys = KeyStore.getInstance("PKCS12");
+      KeyStore keys = KeyStore.getInstance(KEY_STORE_TYPE);
       keys.load(null, null);
       char[] password = new char[0];
       if (certificate != null) {

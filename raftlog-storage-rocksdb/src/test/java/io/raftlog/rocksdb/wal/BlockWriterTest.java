@@ -60,13 +60,14 @@ class BlockWriterTest {
   /** What a file has is what was there up to the position, what was appended, and zeros. */
   private static void appendToFilesIn(Path directory) throws IOException {
     Random random = new Random(1);
+    byte[] expected = new byte[14_000_000];
     try (BlockWriter writer = new BlockWriter()) {
       for (int round = 0; round < 100; round++) {
         Path file = directory.resolve("file" + round % 3);
         byte[] old = random(random, random.nextInt(10_000));
         Files.write(file, old);
         int end = random.nextBoolean() ? 0 : random.nextInt(old.length + 1);
-        byte[] expected = Arrays.copyOf(old, 14_000_000);
+        System.arraycopy(old, 0, expected, 0, end);
         writer.open(file, end);
         for (int write = 0; write < 4; write++) {
           int pieces = random.nextInt(4);
@@ -81,12 +82,11 @@ class BlockWriterTest {
 
           byte[] bytes = Files.readAllBytes(file);
           assertThat(written).as("round %s", round).isBetween((long) end, (long) bytes.length);
-          assertThat(Arrays.mismatch(Arrays.copyOf(bytes, end), Arrays.copyOf(expected, end)))
+          assertThat(Arrays.mismatch(bytes, 0, end, expected, 0, end))
               .as("round %s", round)
               .isEqualTo(-1);
-          for (int at = end; at < written; at++) {
-            assertThat(bytes[at]).isZero();
-          }
+          byte[] padding = Arrays.copyOfRange(bytes, end, (int) written);
+          assertThat(Arrays.mismatch(padding, new byte[padding.length])).isEqualTo(-1);
         }
       }
     }

@@ -103,10 +103,8 @@ public final class TestLog {
   /** Makes the entry that follows the model's last entry and then those in {@code before}. */
   StoredEntry nextEntry(List<StoredEntry> before, long term, int records, byte[] bytes) {
     long index = model.lastIndex() + before.size() + 1;
-    long offset = model.nextOffset();
-    for (StoredEntry entry : before) {
-      offset += entry.recordCount();
-    }
+    StoredEntry last = before.isEmpty() ? null : before.get(before.size() - 1);
+    long offset = last == null ? model.nextOffset() : last.firstOffset() + last.recordCount();
     return new StoredEntry(index, term, offset, records, ByteBuffer.wrap(bytes));
   }
 
