@@ -7,7 +7,7 @@
 
   <!--
     For applications to import, so nothing is managed here but raftlog's own jars. It is the parent of raftlog-parent, not a
-    child: what a child inherits, Netty's version for one, would be forced upon whoever imports it.
+    child: what a child inherits, Netty's version for one, would be forced upon each project that imports it.
   -->
   <groupId>io.raftlog</groupId>
   <artifactId>raftlog-bom</artifactId>

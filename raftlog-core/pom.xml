@@ -31,7 +31,7 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- Relocated into the jar; nobody who depends on us sees it. -->
+    <!-- Relocated into the jar; applications do not see it. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>

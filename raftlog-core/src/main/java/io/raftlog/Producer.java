@@ -94,7 +94,7 @@ public interface Producer extends AutoCloseable {
   /**
    * Appends as soon as there is capacity. Blocks while the append fails with {@link
    * BackpressureException}, and retries it when an append in flight completes. Does not wait for
-   * the outcome of the accepted append, so many can be in flight at once.
+   * the outcome of the accepted append, so several appends can be in flight at once.
    *
    * <pre>{@code
    * for (byte[] item : items) {

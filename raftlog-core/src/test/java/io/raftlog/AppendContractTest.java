@@ -93,7 +93,7 @@ class AppendContractTest {
 
   @Test
   void shouldAnswerAnOldDuplicateWhoseOffsetIsNoLongerRememberedAsASuccess() {
-    // given: so many records behind it that neither its offset nor its checksum is remembered
+    // given: enough records behind it that neither its offset nor its checksum is remembered
     get(log("n1").append(p, 0, bytes("old")));
     AppendResult last = get(log("n1").append(p, 1, bytes("last")));
     List<byte[]> list = Collections.nCopies(1_000, new byte[0]);
@@ -151,7 +151,7 @@ class AppendContractTest {
     assertThat(countOf(p)).isEqualTo(50);
   }
 
-  /** Seen: it was encoded in another way, so it was not the same record. */
+  /** Regression: it was encoded in another way, so it was not the same record. */
   @Test
   void shouldTakeAMessageWithoutKeyAndHeadersForItsPayload() {
     // given

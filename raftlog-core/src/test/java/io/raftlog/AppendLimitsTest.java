@@ -158,7 +158,7 @@ class AppendLimitsTest {
         log().append("p", 0, bytes("x")).thenAccept(result -> awaitQuietly(gate));
     cluster.stored("n1").resume();
     await().atMost(TestCluster.SOON).until(() -> log().status().endOffset() == 1);
-    // when: somebody appends and appends
+    // when: a caller appends without a pause
     int taken = 1;
     CompletableFuture<AppendResult> last = log().append("p", taken, bytes("x"));
     while (!last.isCompletedExceptionally() && taken < 3 * MAX_APPENDS) {

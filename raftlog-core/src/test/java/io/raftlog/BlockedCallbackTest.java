@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a callback that waits for another future does to the node that calls it. */
 class BlockedCallbackTest {
-  /** Seen: it waited for itself, and so did every other future of the node, for ever. */
+  /** Regression: it waited for itself, and so did every other future of the node, for ever. */
   @Test
   void shouldCompleteWhatACallbackJoins() {
     try (TestCluster cluster = TestCluster.started(1, TestCluster.CALM)) {
@@ -29,7 +29,7 @@ class BlockedCallbackTest {
     }
   }
 
-  /** Seen: close returned, and they were never told. */
+  /** Regression: close returned, and they were never told. */
   @Test
   void shouldSettleEveryFutureWhenClosedThoughACallbackJoinsOne() {
     TestCluster cluster = TestCluster.started(1, TestCluster.CALM);

@@ -134,7 +134,7 @@ class BlockingContractTest {
 
   @Test
   void shouldNotUndoAnAppendThatIsInterrupted() throws Exception {
-    // given: nobody to commit it
+    // given: no majority can commit it
     cluster = TestCluster.started(3);
     String leader = cluster.awaitLeader();
     cluster.others(leader).forEach(cluster.network::isolate);
@@ -165,7 +165,7 @@ class BlockingContractTest {
     assertThat(producer.lastSequence()).isEqualTo(1);
   }
 
-  /** Seen: nothing was appended, and the promise that it goes on was broken. */
+  /** Regression: nothing was appended, and the promise that it goes on was broken. */
   @Test
   void shouldGoOnWithAProducersAppendThoughItsThreadWasInterruptedBefore() throws Exception {
     // given
@@ -246,7 +246,7 @@ class BlockingContractTest {
                   try {
                     return log.blocking().append("p", 1, bytes("1"));
                   } catch (InterruptedException e) {
-                    throw new AssertionError("nobody interrupts", e);
+                    throw new AssertionError("unexpected interrupt", e);
                   }
                 });
     assertAppended(0, get(log.append("p", 0, bytes("0"))));
@@ -274,7 +274,7 @@ class BlockingContractTest {
               }
               super.onNext(record);
             } catch (InterruptedException e) {
-              throw new AssertionError("nobody interrupts", e);
+              throw new AssertionError("unexpected interrupt", e);
             }
           }
         };

@@ -40,7 +40,10 @@ class CallbackExecutorContractTest {
     return cluster.log("n1");
   }
 
-  /** Seen: the outcomes of one round of the loop were one task, and the first waited for itself. */
+  /**
+   * Regression: the outcomes of one round of the loop were one task, and the first waited for
+   * itself.
+   */
   @Test
   void shouldTellOfAnAppendThatAnotherOnesCallbackWaitsFor() {
     // given: both get their outcome at the same time
@@ -70,7 +73,9 @@ class CallbackExecutorContractTest {
     assertThat(get(third).records()).hasSize(1);
   }
 
-  /** Seen: the next commit was sent only when the callbacks of the one before it were done. */
+  /**
+   * Regression: the next commit was sent only when the callbacks of the one before it were done.
+   */
   @Test
   void shouldTellOfACommitThatAnotherOnesCallbackWaitsFor() {
     // given
@@ -91,7 +96,7 @@ class CallbackExecutorContractTest {
     assertThat(subscription.position()).isEqualTo(3);
   }
 
-  /** Seen: two reads that waited for the same went behind one that waited for more. */
+  /** Regression: two reads that waited for the same went behind one that waited for more. */
   @Test
   void shouldTellReadsInTheOrderOfWhatTheyWaitFor() {
     // given

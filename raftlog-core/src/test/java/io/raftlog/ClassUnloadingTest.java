@@ -21,7 +21,9 @@ import org.slf4j.Logger;
 @Tag("jdk")
 class ClassUnloadingTest {
 
-  /** Seen: a thread that the JDK starts once for all had the first deployment's class loader. */
+  /**
+   * Regression: a thread that the JDK starts once for all had the first deployment's class loader.
+   */
   @Test
   void shouldBeUnloadedWithTheApplicationWhenItsNodeIsClosed() throws Exception {
     WeakReference<ClassLoader> application = deployAndStop();

@@ -115,7 +115,7 @@ class ColdReadTest {
   }
 
   /**
-   * Starts three nodes, stops a follower, and appends what it will lack and nobody has in memory.
+   * Starts three nodes, stops a follower, and appends what it will lack and no node has in memory.
    */
   private String stopOneThenAppend(int count) {
     cluster = TestCluster.started(3, NO_CACHE);
@@ -128,7 +128,7 @@ class ColdReadTest {
     return behind;
   }
 
-  /** Seen: a follower that needed the disk waited behind all users' reads. */
+  /** Regression: a follower that needed the disk waited behind all users' reads. */
   @Test
   void shouldBringAFollowerUpToDateThoughUsersKeepTheReadingThreadsBusy() {
     // given
@@ -201,7 +201,8 @@ class ColdReadTest {
   }
 
   /**
-   * Seen: what waited for the disk was told nothing when the replica stopped, or the node closed.
+   * Regression: what waited for the disk was told nothing when the replica stopped, or the node
+   * closed.
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Flow;
 
-/** A subscriber that keeps everything, and requests so many records at once. */
+/** A subscriber that keeps everything, and requests a given number of records at once. */
 class Collector implements Flow.Subscriber<LogRecord> {
   private final List<LogRecord> records = new CopyOnWriteArrayList<>();
   private final List<Throwable> errors = new CopyOnWriteArrayList<>();

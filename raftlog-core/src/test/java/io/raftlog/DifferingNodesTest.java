@@ -22,8 +22,8 @@ class DifferingNodesTest {
   }
 
   /**
-   * Seen: it was re-admitted and voted, but could not reach everybody, so one node less and nobody
-   * led; its next start said MEMBERS_DIFFER.
+   * Regression: it was re-admitted and voted, but could not reach all members, so one node less and
+   * no node led; its next start said MEMBERS_DIFFER.
    */
   @Test
   void shouldStopAnEmptiedNodeThatIsConfiguredWithOtherMembers() {
@@ -64,10 +64,12 @@ class DifferingNodesTest {
     await().atMost(SOON).until(() -> cluster.log("n3").status().voting());
   }
 
-  /** Seen: it was sent again until its time was over, and kept all others of its node waiting. */
+  /**
+   * Regression: it was sent again until its time was over, and kept all others of its node waiting.
+   */
   @Test
   void shouldRefuseWhatIsLargerThanAllThatTheLeaderMayHaveInFlight() {
-    // given: whoever leads but n3 has room for less than one such append
+    // given: each leader but n3 has room for less than one such append
     LogOptions small =
         TestCluster.calm()
             .maxPayloadBytes(1_024)

@@ -37,7 +37,10 @@ class DiskFailureContractTest {
     cluster = TestCluster.started(3, options);
   }
 
-  /** Seen: what was thrown when the failure was to be told ended the thread of all of its logs. */
+  /**
+   * Regression: what was thrown when the failure was to be told ended the thread of all of its
+   * logs.
+   */
   @Test
   void shouldStopThoughTheFailureCannotSayWhy() {
     // given
@@ -59,7 +62,7 @@ class DiskFailureContractTest {
     cluster.stop(failed);
   }
 
-  /** Seen: it ended the thread of all of the node's logs, and nobody was told anything. */
+  /** Regression: it ended the thread of all of the node's logs, and no future was completed. */
   @Test
   @DisplayName("a storage written in another language may throw what its methods do not declare")
   @Timeout(60)
@@ -275,7 +278,7 @@ class DiskFailureContractTest {
             new StorageException("Input/output error", null),
             StorageException.corrupted("block checksum mismatch", null))) {
       cluster.stored("n2").failReads(failed);
-      // when, then: nobody is told to throw away what a healthy disk may still hold
+      // when, then: the message does not advise to discard what a healthy disk may still hold
       assertThatThrownBy(() -> cluster.start("n2"))
           .isInstanceOfSatisfying(
               NodeStartException.class,

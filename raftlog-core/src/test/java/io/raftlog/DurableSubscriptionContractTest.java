@@ -479,8 +479,8 @@ class DurableSubscriptionContractTest {
   }
 
   /**
-   * Seen: claims that the leader had left out, since others had taken the last room just before,
-   * heard nothing until their time was up.
+   * Regression: claims that the leader had left out, since others had taken the last room just
+   * before, heard nothing until their time was up.
    */
   @Test
   @Timeout(60)
@@ -521,7 +521,9 @@ class DurableSubscriptionContractTest {
     assertThat(subscription("n1", "s").position()).isEqualTo(3);
   }
 
-  /** Seen: records in memory were delivered to the last although the subscription was over. */
+  /**
+   * Regression: records in memory were delivered to the last although the subscription was over.
+   */
   @Test
   void shouldDeliverNothingMoreWhenClosedFromTheSubscriber() {
     // given

@@ -194,7 +194,7 @@ class FailureContractTest {
     String leader = cluster.awaitLeader();
     String cutOff = cluster.other(leader);
     cluster.network.cutBoth(leader, cutOff);
-    // when, then: somebody serves, on every node that can reach the leader of the day
+    // when, then: each node serves that can reach the present leader
     String bridge =
         cluster.others(leader).stream().filter(id -> !id.equals(cutOff)).toList().get(0);
     for (int i = 0; i < 20; i++) {
@@ -210,7 +210,7 @@ class FailureContractTest {
     // given
     String deaf = cluster.awaitLeader();
     cluster.others(deaf).forEach(id -> cluster.network.cut(id, deaf));
-    // when: it notices that nobody answers, and others lead
+    // when: it notices that no follower answers, and others lead
     String now = cluster.awaitLeader(cluster.others(deaf));
     // then
     assertAppended(0, get(cluster.log(now).append("p", 0, bytes("x"))));

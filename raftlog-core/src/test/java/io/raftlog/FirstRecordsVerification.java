@@ -4,7 +4,7 @@ import java.util.concurrent.Flow;
 
 /**
  * A log's publisher for the tests of Reactive Streams that need an end: the test completes, and
- * cancels, after so many records. {@link PublisherTckTest} runs it.
+ * cancels, after a given number of records. {@link PublisherTckTest} runs it.
  */
 public final class FirstRecordsVerification extends PublisherVerification {
   @Override
@@ -18,7 +18,7 @@ public final class FirstRecordsVerification extends PublisherVerification {
     return Long.MAX_VALUE - 1;
   }
 
-  /** Passes so many records on. */
+  /** Passes on a given number of records. */
   private static final class First implements Flow.Subscriber<LogRecord> {
     private final Flow.Subscriber<? super LogRecord> subscriber;
     private Flow.Subscription subscription;

@@ -290,7 +290,7 @@ class ForgottenProducerContractTest {
     await().atMost(SOON).until(() -> cluster.stored(leader).lastIndex() > before);
   }
 
-  /** From anybody, since another may lead meanwhile. */
+  /** From any node, since another may lead meanwhile. */
   private static Rule holdingEntriesTo(String node) {
     return (from, to, frame) ->
         to.value().equals(node) && frame.bodyBytes() > 0 ? Fate.HOLD : Fate.DELIVER;

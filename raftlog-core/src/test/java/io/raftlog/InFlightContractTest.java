@@ -27,7 +27,7 @@ import org.junit.jupiter.api.TestInfo;
 
 /**
  * The rows of the contract's Appending table about appends in flight, when frames are lost, late or
- * doubled. The elections are slow, so that nobody loses the leader meanwhile.
+ * doubled. The elections are slow, so that no node loses the leader meanwhile.
  */
 class InFlightContractTest {
   private static TestCluster cluster;
@@ -68,7 +68,7 @@ class InFlightContractTest {
 
   @Test
   void shouldJoinWhatIsInFlightAndAcknowledgeOnlyWhenItIsCommitted() {
-    // given: nobody but the leader can make it durable
+    // given: only the leader can make it durable
     cluster.stored(follower).hang();
     cluster.stored(third).hang();
     CompletableFuture<AppendResult> original = appendedButNotCommitted(bytes("x"));
@@ -205,7 +205,7 @@ class InFlightContractTest {
     await().atMost(SOON).until(() -> cluster.network.heldCount() >= 6);
     cluster.network.forgetHeld();
     cluster.network.heal();
-    // then: it is asked for again; nobody waits for the deadline of 30 s
+    // then: it is asked for again; no append waits for the deadline of 30 s
     Throwable told = gap.handle((result, thrown) -> thrown).get(15, TimeUnit.SECONDS);
     assertThat(told).isInstanceOf(SequenceGapException.class);
   }

@@ -47,7 +47,7 @@ class LaggingNodeContractTest {
     cluster.close();
   }
 
-  /** Seen: the owner was fenced at once, and the new one of no use until it had caught up. */
+  /** Regression: the owner was fenced at once, and the new one of no use until it had caught up. */
   @Test
   void shouldTakeNoSubscriptionOverBeforeItCanUseIt() {
     // given

@@ -7,7 +7,9 @@ import org.junit.jupiter.api.Test;
 class LogOptionsTest {
   private static final long MIB = 1 << 20;
 
-  /** Seen: with 256 MiB of heap and callers who took all that was allowed, replicas stopped. */
+  /**
+   * Regression: with 256 MiB of heap and callers who took all that was allowed, replicas stopped.
+   */
   @Test
   void shouldHaveDefaultsThatASmallHeapCanHold() {
     assertThat(LogOptions.fitting(64 * MIB, 4096 * MIB / 8)).isEqualTo(64 * MIB);

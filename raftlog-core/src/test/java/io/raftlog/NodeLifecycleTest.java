@@ -113,7 +113,7 @@ class NodeLifecycleTest {
         .hasMessageContaining("heartbeat interval");
   }
 
-  /** Seen: from 2^61 on four times as much was negative, and no append was taken. */
+  /** Regression: from 2^61 on four times as much was negative, and no append was taken. */
   @Test
   void shouldWorkWithTheMostBytesInFlightAndRefuseMore() {
     long most = 1L << 40;
@@ -201,7 +201,7 @@ class NodeLifecycleTest {
 
   @Test
   void shouldGiveEveryPendingFutureOneOutcomeWhenClosed() {
-    // given: nobody to commit what is appended
+    // given: no majority can commit an append
     cluster.startAll();
     String leader = cluster.awaitLeader();
     cluster.others(leader).forEach(id -> cluster.network.isolate(id));
@@ -229,10 +229,10 @@ class NodeLifecycleTest {
     assertThat(log.status().role()).isEqualTo(LogStatus.Role.CLOSED);
   }
 
-  /** Seen: close returned while they waited for the one before them to be told. */
+  /** Regression: close returned while they waited for the one before them to be told. */
   @Test
   void shouldHaveToldEverybodyWhenItIsClosedThoughACallbackIsSlow() {
-    // given: nobody to commit what is appended, and a callback that takes its time
+    // given: no majority can commit an append, and a callback that takes its time
     cluster.startAll();
     String leader = cluster.awaitLeader();
     cluster.others(leader).forEach(id -> cluster.network.isolate(id));
@@ -251,8 +251,8 @@ class NodeLifecycleTest {
   }
 
   /**
-   * Seen: reads that waited for a thread went on after close, found the executor shut down, and
-   * completed elsewhere.
+   * Regression: reads that waited for a thread went on after close, found the executor shut down,
+   * and completed elsewhere.
    */
   @Test
   void shouldHaveEndedReadsOfTheStorageWhenClosed() {
@@ -427,7 +427,9 @@ class NodeLifecycleTest {
     assertAppended(0, get(cluster.log("n1").append("p", 0, bytes("x"))));
   }
 
-  /** Seen: the second one closed what it could not open, and with it what the first one used. */
+  /**
+   * Regression: the second one closed what it could not open, and with it what the first one used.
+   */
   @Test
   void shouldLeaveANodeItsStorageAndTransportWhenAnotherIsGivenThemToo() {
     // given

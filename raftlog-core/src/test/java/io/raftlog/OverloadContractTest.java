@@ -48,7 +48,7 @@ class OverloadContractTest {
     return taken;
   }
 
-  /** Seen: with busy callers on the leader's node, others' appends had 3 % of theirs. */
+  /** Regression: with busy callers on the leader's node, others' appends had 3 % of theirs. */
   @Test
   void shouldLeaveRoomOnALeaderForWhatOthersForward() {
     String leader = cluster.awaitLeader();

@@ -67,7 +67,7 @@ class ProducerRetryTest {
     return producer;
   }
 
-  /** Seen: each refusal scheduled one more retry, which was refused and scheduled another. */
+  /** Regression: each refusal scheduled one more retry, which was refused and scheduled another. */
   @Test
   void shouldHaveOneRetryAtATimeHoweverManyAppendsWait() {
     // given
@@ -88,7 +88,7 @@ class ProducerRetryTest {
     appends.forEach(TestCluster::get);
   }
 
-  /** Seen: they failed on the thread that closed the producer. */
+  /** Regression: they failed on the thread that closed the producer. */
   @Test
   void shouldEndWhatWaitsWhereFuturesComplete() {
     // given
@@ -108,7 +108,7 @@ class ProducerRetryTest {
     assertThat(threads).allMatch(name -> name.startsWith("raftlog-" + home + "-callbacks"));
   }
 
-  /** Seen: they failed up to 50 ms after close had returned. */
+  /** Regression: they failed up to 50 ms after close had returned. */
   @Test
   void shouldHaveEndedWhatWaitsWhenTheNodeIsClosed() {
     // given
@@ -125,8 +125,8 @@ class ProducerRetryTest {
   }
 
   /**
-   * Seen: it was told of the other one's SequenceReusedException, which says that it is not in the
-   * log, although it was.
+   * Regression: it was told of the other one's SequenceReusedException, which says that it is not
+   * in the log, although it was.
    */
   @Test
   void shouldNotTellADoubtfulAppendThatAnothersSequenceWasReused() throws Exception {
@@ -154,7 +154,7 @@ class ProducerRetryTest {
     failure(producer.append(bytes("2")), SequenceReusedException.class);
   }
 
-  /** Seen: it was told what the one before it was told, which may be in the log. */
+  /** Regression: it was told what the one before it was told, which may be in the log. */
   @Test
   void shouldTellThatWhatWasNeverSentIsNotInTheLog() {
     // given
@@ -175,7 +175,7 @@ class ProducerRetryTest {
     try {
       gate.await();
     } catch (InterruptedException e) {
-      throw new AssertionError("nobody interrupts", e);
+      throw new AssertionError("unexpected interrupt", e);
     }
   }
 

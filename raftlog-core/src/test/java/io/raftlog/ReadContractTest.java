@@ -292,7 +292,7 @@ class ReadContractTest {
 
   @Test
   void shouldRefuseLinearizableReadsAtOnceWhenTooManyWait() {
-    // given: nobody can confirm the leader
+    // given: no follower can confirm the leader
     appendAll(1);
     String leader = cluster.awaitLeader();
     cluster.network.isolate(leader);

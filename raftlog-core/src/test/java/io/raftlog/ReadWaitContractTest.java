@@ -127,7 +127,7 @@ class ReadWaitContractTest {
 
   @Test
   void shouldNotWaitForAHeartbeatWhenTheRecordIsThereAlreadyButNotKnownToBeCommitted() {
-    // given: a follower has acknowledged a record, and nobody waited on it
+    // given: a follower has acknowledged a record, and no read waited on it
     cluster = TestCluster.started(3, RARE_HEARTBEATS);
     String leader = cluster.awaitLeader();
     String follower = cluster.other(leader);
@@ -206,7 +206,7 @@ class ReadWaitContractTest {
     failure(log("n1").read(0, PATIENT), BackpressureException.class);
     failure(log("n1").read(0, LINEARIZABLE), BackpressureException.class);
     assertThat(log("n1").read(0)).isCompleted();
-    // and whoever goes away makes room
+    // and a read that ends makes room
     reads.remove(0).cancel(false);
     CompletableFuture<ReadResult> another = log("n1").read(0, PATIENT);
     assertThat(another).isNotDone();
@@ -216,7 +216,9 @@ class ReadWaitContractTest {
     await().atMost(SOON).until(() -> log("n1").read(1, PATIENT).cancel(false));
   }
 
-  /** Seen: a poll gave its place back only after its callbacks, and the next one was refused. */
+  /**
+   * Regression: a poll gave its place back only after its callbacks, and the next one was refused.
+   */
   @Test
   void shouldHaveRoomForAReadThatGoesOnInItsOwnCallback() {
     // given

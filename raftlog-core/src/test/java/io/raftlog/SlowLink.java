@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * One direction between two nodes that carries only so many bytes a second, as an SPI transport
- * should: control frames go between the pieces of a bulk frame, and when too much waits, bulk
- * frames are dropped. Nothing else is lost. One thread of its own.
+ * One direction between two nodes that carries a limited number of bytes a second, as an SPI
+ * transport should: control frames go between the pieces of a bulk frame, and when too much waits,
+ * bulk frames are dropped. Nothing else is lost. One thread of its own.
  */
 final class SlowLink implements AutoCloseable {
   private static final int PIECE_BYTES = 64 << 10;

@@ -198,7 +198,7 @@ class SubscriptionContractTest {
       try {
         gate.await();
       } catch (InterruptedException e) {
-        throw new AssertionError("nobody interrupts a subscriber", e);
+        throw new AssertionError("a subscriber was interrupted", e);
       }
       super.onNext(record);
     }
@@ -221,7 +221,7 @@ class SubscriptionContractTest {
             });
     // when
     idle.subscription.cancel();
-    // then: as soon as whoever was about to call the subscriber has seen that it is over
+    // then: as soon as the thread that was about to call the subscriber has seen that it is over
     List<CompletableFuture<ReadResult>> others = new ArrayList<>();
     await()
         .atMost(SOON)
@@ -264,7 +264,7 @@ class SubscriptionContractTest {
 
   @Test
   void shouldWaitForANodeThatHasNotYetSeenTheStart() {
-    // given: somebody read up to 5 elsewhere, and goes on where it is not known
+    // given: a reader got up to 5 elsewhere, and goes on where it is not known
     cluster = TestCluster.started(3);
     String behind = cluster.other(cluster.awaitLeader());
     cluster.awaitLevel();

@@ -34,7 +34,7 @@ final class Appender {
     sharedId = "raftlog-admin-" + node;
   }
 
-  Appends.Outcome append(RaftLog log, Appends appends, Request request) throws IOException {
+  Appends.Outcome append(RaftLog log, Appends appends, AdminRequest request) throws IOException {
     // Without a majority this fails while it is still certain that nothing is appended.
     request.await(log.endOffset(Consistency.LINEARIZABLE));
     String id = appends.producer();
@@ -50,19 +50,19 @@ final class Appender {
     }
   }
 
-  private void lock(Request request) throws InterruptedIOException {
+  private void lock(AdminRequest request) throws InterruptedIOException {
     try {
       if (!sharing.tryLock(request.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
         throw new ProblemException(
             Problem.Kind.UNAVAILABLE, "another append without a producer is still waiting");
       }
     } catch (InterruptedException e) {
-      throw Request.interrupted();
+      throw AdminRequest.interrupted();
     }
   }
 
   private static Appends.Outcome send(
-      Appends appends, Request request, IntFunction<CompletableFuture<AppendResult>> append)
+      Appends appends, AdminRequest request, IntFunction<CompletableFuture<AppendResult>> append)
       throws IOException {
     List<Appends.Stored> stored = new ArrayList<>();
     int count = appends.payloads().size();
@@ -81,7 +81,7 @@ final class Appender {
       }
       return new Appends.Outcome(stored, null);
     } catch (RuntimeException e) {
-      return new Appends.Outcome(stored, Request.problemOf(e));
+      return new Appends.Outcome(stored, AdminRequest.problemOf(e));
     }
   }
 

@@ -47,13 +47,13 @@ final class Gate implements HttpHandler {
   public void handle(HttpExchange exchange) throws IOException {
     try {
       authenticate(exchange);
-      run(new Request(exchange, workers));
+      run(new AdminRequest(exchange, workers));
     } catch (RuntimeException e) {
-      Problem problem = Request.problemOf(e);
+      Problem problem = AdminRequest.problemOf(e);
       if (problem.error() == Problem.Kind.INTERNAL) {
         LOG.error("node={} admin request failed", node, e);
       }
-      Request.send(exchange, problem.error().httpStatus, problem);
+      AdminRequest.send(exchange, problem.error().httpStatus, problem);
     }
     exchange.close();
   }
@@ -76,7 +76,7 @@ final class Gate implements HttpHandler {
     throw new ProblemException(Problem.Kind.UNAUTHORIZED, "the token is wrong or missing");
   }
 
-  private void run(Request request) throws IOException {
+  private void run(AdminRequest request) throws IOException {
     if (readOnly && request.isChange()) {
       request.discardBody();
       throw new ProblemException(

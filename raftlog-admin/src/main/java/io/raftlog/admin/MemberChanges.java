@@ -33,7 +33,7 @@ final class MemberChanges {
     this.members = members;
   }
 
-  MembersView.Progress start(Request request) throws IOException {
+  MembersView.Progress start(AdminRequest request) throws IOException {
     CompletableFuture<Void> outcome =
         switch (request.required("action")) {
           case "add" -> members.add(request.required("id"), request.required("address"));
@@ -56,7 +56,7 @@ final class MemberChanges {
     return poll(ticket.id(), request);
   }
 
-  MembersView.Progress poll(String id, Request request) throws IOException {
+  MembersView.Progress poll(String id, AdminRequest request) throws IOException {
     Ticket ticket =
         tickets.stream()
             .filter(known -> known.id().equals(id))
@@ -76,7 +76,7 @@ final class MemberChanges {
       }
       request.awaitChange(ticket.outcome()); // throws the cause
     } catch (InterruptedException e) {
-      throw Request.interrupted();
+      throw AdminRequest.interrupted();
     }
     return new MembersView.Progress(id, true);
   }

@@ -38,7 +38,7 @@ final class Operations {
     this.changes = new MemberChanges(node.members());
   }
 
-  void run(Request request) throws IOException {
+  void run(AdminRequest request) throws IOException {
     switch (request.route()) {
       case "GET /v1/status" -> request.answer(status(request));
       case "GET /v1/records" -> request.answer(read(request));
@@ -58,7 +58,7 @@ final class Operations {
     }
   }
 
-  private RaftLog log(Request request) {
+  private RaftLog log(AdminRequest request) {
     String name = request.required("log");
     return find(name)
         .orElseThrow(
@@ -75,7 +75,7 @@ final class Operations {
     }
   }
 
-  private NodeView status(Request request) {
+  private NodeView status(AdminRequest request) {
     Stream<RaftLog> logs =
         request.optional("log").isPresent()
             ? Stream.of(log(request))
@@ -89,7 +89,7 @@ final class Operations {
         logs.map(log -> NodeView.Log.of(log, ready)).toList());
   }
 
-  private RecordView.Page read(Request request) throws IOException {
+  private RecordView.Page read(AdminRequest request) throws IOException {
     RaftLog log = log(request);
     int limit = request.number("limit", 1, Protocol.MAX_RECORDS).orElse(100L).intValue();
     if (!request.flag("local")) {
@@ -117,7 +117,7 @@ final class Operations {
     }
   }
 
-  private static long firstOffset(RaftLog log, Request request) throws IOException {
+  private static long firstOffset(RaftLog log, AdminRequest request) throws IOException {
     if (Stream.of("from", "last", "sinceMillis")
             .flatMap(name -> request.optional(name).stream())
             .count()
@@ -135,19 +135,19 @@ final class Operations {
     return request.number("from", 0, Long.MAX_VALUE).orElse(0L);
   }
 
-  private void append(Request request) throws IOException {
+  private void append(AdminRequest request) throws IOException {
     Appends appends = request.body(Appends.class);
     request.answer(appender.append(log(request), appends, request));
   }
 
-  private NodeView.Leader transfer(Request request) throws IOException {
+  private NodeView.Leader transfer(AdminRequest request) throws IOException {
     RaftLog log = log(request);
     String[] candidates = request.optional("to").stream().toArray(String[]::new);
     return new NodeView.Leader(
         log.id(), request.awaitChange(log.transferLeadership(candidates)).value());
   }
 
-  private void export(Request request) throws IOException {
+  private void export(AdminRequest request) throws IOException {
     RaftLog log = log(request);
     if (!request.flag("local")) {
       request.await(log.endOffset(Consistency.LINEARIZABLE));
@@ -163,7 +163,7 @@ final class Operations {
     }
   }
 
-  private NodeView.LogChange create(Request request) throws IOException {
+  private NodeView.LogChange create(AdminRequest request) throws IOException {
     String name = request.required("log");
     Optional<Long> millis = request.number("keepMillis", 1, Long.MAX_VALUE);
     Optional<Long> bytes = request.number("keepBytes", 1, Long.MAX_VALUE);
@@ -180,7 +180,7 @@ final class Operations {
     return new NodeView.LogChange(name, existed);
   }
 
-  private NodeView.LogChange delete(Request request) throws IOException {
+  private NodeView.LogChange delete(AdminRequest request) throws IOException {
     String name = request.required("log");
     boolean existed = find(name).isPresent();
     request.awaitChange(node.deleteLog(name));

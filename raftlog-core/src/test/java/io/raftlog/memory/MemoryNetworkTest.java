@@ -49,7 +49,7 @@ class MemoryNetworkTest {
     return transport;
   }
 
-  /** Seen: only links to nodes that had started were cut. */
+  /** Regression: only links to nodes that had started were cut. */
   @Test
   void shouldKeepANodeIsolatedFromThoseThatStartLater() throws Exception {
     // given

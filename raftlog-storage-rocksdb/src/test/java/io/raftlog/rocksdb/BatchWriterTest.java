@@ -230,7 +230,7 @@ class BatchWriterTest {
         .hasMessageContainingAll("data/n1", "input/output error", "check the disk");
   }
 
-  /** Seen: the file alone was told, as that is all that the exception's message is. */
+  /** Regression: the file alone was told, as that is all that the exception's message is. */
   @Test
   void shouldSayWhatIsWrongWithAFile() throws Exception {
     disk.failure = new NoSuchFileException("000003.wal.new");

@@ -224,7 +224,7 @@ class CrashRecoveryTest {
     }
   }
 
-  /** Appends until the log has so many files; returns the last index. */
+  /** Appends until the log has the given number of files; returns the last index. */
   private long appendUntilThereAre(int files, TestLog log, long from) throws IOException {
     long next = from;
     while (new WalDirectory(live().resolve("wal")).files().size() < files) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A small service with a log for each kind of its events. */
 class ManyLogsTest {
-  /** Seen: what each log may keep in memory by default added up to more than the heap. */
+  /** Regression: what each log may keep in memory by default added up to more than the heap. */
   @Test
   @Timeout(120)
   void shouldFitIntoASmallHeapWithDefaultOptions(@TempDir Path directory) throws Exception {

@@ -59,7 +59,7 @@ final class InboundHandshake extends HandshakeHandler {
       ctx.pipeline().addLast("note", new NoteReader(node(), hello.from())).remove(this);
       return null;
     }
-    PeerLink link = node().links().get(hello.from());
+    PeerChannels link = node().links().get(hello.from());
     if (link == null) {
       refuseStranger(ctx, hello.from());
       return null;
@@ -80,10 +80,10 @@ final class InboundHandshake extends HandshakeHandler {
   }
 
   private @Nullable Refusal claim(
-      ChannelHandlerContext ctx, HandshakeMessage hello, PeerLink link) {
+      ChannelHandlerContext ctx, HandshakeMessage hello, PeerChannels link) {
     Liveness liveness = new Liveness(node().log(), hello.from(), node().settings().timing());
     if (!link.tryClaim(
-        new PeerLink.Inbound(hello.incarnation(), hello.session(), ctx.channel(), liveness))) {
+        new PeerChannels.Inbound(hello.incarnation(), hello.session(), ctx.channel(), liveness))) {
       return new Refusal(
           Kind.NODE_ID_IN_USE,
           "another process is connected as node "

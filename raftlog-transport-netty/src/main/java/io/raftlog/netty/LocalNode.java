@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 record LocalNode(
     PeerIdentity identity,
-    Map<NodeId, PeerLink> links,
+    Map<NodeId, PeerChannels> links,
     TransportSettings settings,
     Delivery delivery,
     NodeLogger log) {

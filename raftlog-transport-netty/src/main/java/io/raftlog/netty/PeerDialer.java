@@ -58,7 +58,7 @@ final class PeerDialer {
   }
 
   private final LocalNode node;
-  private final PeerLink link;
+  private final PeerChannels link;
   private final NodeId peer;
   private final Address address;
   private final HostResolver resolver;
@@ -107,7 +107,7 @@ final class PeerDialer {
    */
   PeerDialer(
       LocalNode node,
-      PeerLink link,
+      PeerChannels link,
       Address address,
       HostResolver resolver,
       EventLoop loop,

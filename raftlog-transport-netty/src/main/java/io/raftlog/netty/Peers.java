@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Peers {
   private final LocalNode node;
-  private final BiFunction<PeerLink, Address, PeerDialer> newDialer;
+  private final BiFunction<PeerChannels, Address, PeerDialer> newDialer;
   private final Map<NodeId, PeerDialer> dialers = new ConcurrentHashMap<>();
 
   /** The members without a dialer, because their addresses cannot be parsed. */
@@ -29,7 +29,7 @@ final class Peers {
 
   private boolean stopped;
 
-  Peers(LocalNode node, BiFunction<PeerLink, Address, PeerDialer> newDialer) {
+  Peers(LocalNode node, BiFunction<PeerChannels, Address, PeerDialer> newDialer) {
     this.node = node;
     this.newDialer = newDialer;
   }
@@ -41,7 +41,7 @@ final class Peers {
       if (stopped) {
         return;
       }
-      for (PeerLink link : List.copyOf(node.links().values())) {
+      for (PeerChannels link : List.copyOf(node.links().values())) {
         if (!addresses.containsKey(link.peer())) {
           node.links().remove(link.peer());
           link.close();
@@ -59,8 +59,8 @@ final class Peers {
     if (peer.equals(node.identity().node())) {
       return;
     }
-    PeerLink link =
-        node.links().computeIfAbsent(peer, id -> new PeerLink(id, node.delivery(), node.log()));
+    PeerChannels link =
+        node.links().computeIfAbsent(peer, id -> new PeerChannels(id, node.delivery(), node.log()));
     Address address;
     try {
       address = Address.parse(text);

@@ -179,9 +179,9 @@ final class RunningTransport {
     }
     NodeLogger log = new NodeLogger(context.self(), System::nanoTime);
     Delivery delivery = new Delivery(listener, log);
-    Map<NodeId, PeerLink> links = new HashMap<>();
+    Map<NodeId, PeerChannels> links = new HashMap<>();
     for (NodeId peer : addresses.keySet()) {
-      links.put(peer, new PeerLink(peer, delivery, log));
+      links.put(peer, new PeerChannels(peer, delivery, log));
     }
     LocalNode node = new LocalNode(identity, links, settings, delivery, log);
     RunningTransport transport = new RunningTransport(settings, context, node);

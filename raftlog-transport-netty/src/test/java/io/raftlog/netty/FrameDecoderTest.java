@@ -42,7 +42,7 @@ final class FrameDecoderTest {
     delivery.stop();
     channel.writeInbound(Unpooled.wrappedBuffer(new byte[100]));
 
-    // then: it is no packet, but nobody has noticed
+    // then: it is no packet, but the decoder has not noticed
     assertThat(channel.isOpen()).isTrue();
   }
 

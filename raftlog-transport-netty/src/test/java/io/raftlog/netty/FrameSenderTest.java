@@ -31,7 +31,9 @@ class FrameSenderTest {
     return bytes;
   }
 
-  /** Seen: closing took seconds on a busy machine, since it came after a megabyte to encrypt. */
+  /**
+   * Regression: closing took seconds on a busy machine, since it came after a megabyte to encrypt.
+   */
   @Test
   void shouldSendNothingMoreWhenTheTransportIsClosing() {
     // given

@@ -246,7 +246,9 @@ final class NettyTransportExchangeTest {
     }
   }
 
-  /** Seen: Netty ran such tasks for up to a second before it looked at its connections again. */
+  /**
+   * Regression: Netty ran such tasks for up to a second before it looked at its connections again.
+   */
   @ParameterizedTest
   @MethodSource("io.raftlog.netty.TestCluster#backends")
   void shouldReceiveBetweenTheTasksOfItsThread(IoBackend backend) {

@@ -109,10 +109,10 @@ final class NettyTransportLifecycleTest {
     assertThat(first.listener().disconnected()).isEmpty();
   }
 
-  /** Seen: an event loop that was told to end in the wrong moment left its sockets open. */
+  /** Regression: an event loop that was told to end in the wrong moment left its sockets open. */
   @Test
   void shouldFreeItsPortWhenClosed() throws Exception {
-    // given: somebody who always connects
+    // given: a client that always connects
     TestCluster cluster = TestCluster.alone(2, builder -> builder.timing(TestCluster.FAST));
     int port = cluster.portOf("n1");
     AtomicBoolean stop = new AtomicBoolean();

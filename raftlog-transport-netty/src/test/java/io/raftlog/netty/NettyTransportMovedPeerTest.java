@@ -68,7 +68,7 @@ final class NettyTransportMovedPeerTest {
   /** Hosts that are gone do not refuse: an attempt to connect to one takes its whole time. */
   @Test
   void shouldNotWaitForTheOldAddressToAnswer() throws IOException {
-    // given: whoever connects gets no answer
+    // given: a client that connects gets no answer
     List<Socket> backlog = new ArrayList<>();
     try (ServerSocket silent = new ServerSocket(port, 1, InetAddress.getByName(OLD))) {
       fill(silent, backlog);

@@ -55,7 +55,7 @@ final class NettyTransportReconnectTest {
   void shouldConnectToAPeerThatStartsLater() {
     // given
     try (TestCluster cluster = TestCluster.alone(2, builder -> builder.timing(TestCluster.CALM))) {
-      cluster.node("n1").send("n2", Frames.control("lost, nobody is there"));
+      cluster.node("n1").send("n2", Frames.control("lost, the peer is down"));
 
       // when
       TestCluster.Member late = cluster.start("n2");

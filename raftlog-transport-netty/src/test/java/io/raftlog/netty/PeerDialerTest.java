@@ -73,7 +73,7 @@ final class PeerDialerTest {
     Map<NodeId, String> addresses = Map.of(SELF, "127.0.0.1:7400", PEER, ADDRESS);
     PeerIdentity identity =
         PeerIdentity.of(new TransportContext(TestCluster.ID, SELF, UUID.randomUUID(), addresses));
-    PeerLink link = new PeerLink(PEER, delivery, log);
+    PeerChannels link = new PeerChannels(PEER, delivery, log);
     LocalNode node = new LocalNode(identity, Map.of(PEER, link), settings, delivery, log);
     return new PeerDialer(
         node,

@@ -129,7 +129,7 @@ final class RawPeer implements AutoCloseable {
     }
   }
 
-  /** Reads so many bytes, or fewer at the end of the stream. */
+  /** Reads the given number of bytes, or fewer at the end of the stream. */
   byte[] read(int bytes) throws IOException {
     return in.readNBytes(bytes);
   }

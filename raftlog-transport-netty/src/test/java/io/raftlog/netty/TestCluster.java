@@ -64,10 +64,10 @@ final class TestCluster implements AutoCloseable {
 
   /**
    * Ports lie below the range out of which operating systems take those of outgoing connections.
-   * With one from that range: 1. Nobody listens at a node's port, because the node has stopped, or
-   * is the test's to play. 2. A peer dials it, and the operating system gives the connection the
+   * With one from that range: 1. No socket listens at a node's port, because the node has stopped,
+   * or is the test's to play. 2. A peer dials it, and the operating system gives the connection the
    * very same port at its own end: it is connected to itself; or it gives the port to a connection
-   * of anybody else. 3. Whoever wants to listen there cannot.
+   * of another process. 3. The node cannot listen there.
    */
   private static final int FIRST_PORT = 20_000;
 
@@ -77,7 +77,7 @@ final class TestCluster implements AutoCloseable {
   private static final AtomicInteger NEXT_PORT =
       new AtomicInteger(ThreadLocalRandom.current().nextInt(PORTS));
 
-  /** Like {@link #CALM}, but whoever does not answer pings is given up. */
+  /** Like {@link #CALM}, but a peer that does not answer pings is given up. */
   static final Timing SILENCE_ENDS =
       new Timing(
           CALM.handshake(),
@@ -89,7 +89,8 @@ final class TestCluster implements AutoCloseable {
 
   /**
    * A host that does not resolve, whatever the machine's name service is: no name has a label of
-   * more than 63 characters, so nobody is asked, and nobody can keep a test waiting for the answer.
+   * more than 63 characters, so no name server is asked, and none can keep a test waiting for the
+   * answer.
    */
   static final String UNRESOLVABLE = "x".repeat(64) + ".invalid";
 
@@ -121,7 +122,7 @@ final class TestCluster implements AutoCloseable {
     this.configuration = configuration;
   }
 
-  /** Starts so many nodes, with default settings, and waits until all are connected. */
+  /** Starts the given number of nodes, with default settings, and waits until all are connected. */
   static TestCluster of(int nodes) {
     return of(nodes, builder -> builder);
   }

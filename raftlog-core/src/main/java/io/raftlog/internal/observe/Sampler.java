@@ -18,7 +18,7 @@ final class Sampler {
 
   private final AtomicLong samples = new AtomicLong();
 
-  /** One in so many appends is timed; a power of two. */
+  /** The number of appends for each one that is timed; a power of two. */
   private volatile int stride = 1;
 
   boolean shouldTime() {

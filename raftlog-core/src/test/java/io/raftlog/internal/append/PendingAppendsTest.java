@@ -118,7 +118,7 @@ class PendingAppendsTest {
     assertThat(zero).isNotDone();
     // when
     boolean decided = pending.decide(List.of(gap(P, 2, 1)), requestId);
-    // then: nobody waits for the deadline
+    // then: no append waits for the deadline
     assertThat(decided).isTrue();
     assertThat(outcomes(zero)).containsExactly(Outcome.APPENDED);
     SequenceGapException gap = (SequenceGapException) failure(two);
@@ -355,7 +355,7 @@ class PendingAppendsTest {
     int taken = 0;
     CompletableFuture<AppendResult> last =
         accumulator.append(P, 0, taken, RecordBodies.of(List.of(payload)));
-    // when: everything gets its outcome at once, but nobody hears of it
+    // when: everything gets its outcome at once, but no callback runs
     while (!last.isCompletedExceptionally() && taken < 1000) {
       var unused = appends.takeIn(Long.MAX_VALUE, Long.MAX_VALUE);
       appends.failClosed(new NodeClosedException("closed"));
@@ -397,7 +397,9 @@ class PendingAppendsTest {
     assertThat(appends).allMatch(append -> append.join().outcome() == Outcome.DUPLICATE);
   }
 
-  /** Seen: each run of an entry was looked for among all calls, and each of those in all runs. */
+  /**
+   * Regression: each run of an entry was looked for among all calls, and each of those in all runs.
+   */
   @Test
   @Timeout(300)
   void shouldNotTakeLongWhenTwoProducersAppendInTurnsAndRepeatThemselves() {

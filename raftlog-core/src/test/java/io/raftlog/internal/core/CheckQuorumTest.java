@@ -52,7 +52,7 @@ final class CheckQuorumTest {
   @DisplayName("design: so a leader that is heard but hears nothing is replaced")
   void shouldElectAnotherWhenLeaderHearsNothing() {
     CoreCluster cluster = ledByN1(3);
-    cluster.everybody().forEach(Server::freeTimer);
+    cluster.allServers().forEach(Server::freeTimer);
 
     cluster.network().cut("n2", "n1");
     cluster.network().cut("n3", "n1");
@@ -109,14 +109,14 @@ final class CheckQuorumTest {
   @DisplayName("a follower with a slow disk still answers heartbeats")
   void shouldKeepLeadingWhenAllDisksHang() {
     CoreCluster cluster = ledByN1(3);
-    cluster.everybody().forEach(s -> s.disk().stall());
+    cluster.allServers().forEach(s -> s.disk().stall());
     long index = cluster.server("n1").append(100);
 
     cluster.run(5_000);
     assertThat(cluster.server("n1").leads()).isTrue();
     assertThat(cluster.server("n1").commitIndex()).isLessThan(index);
 
-    cluster.everybody().forEach(s -> s.disk().resume());
+    cluster.allServers().forEach(s -> s.disk().resume());
     cluster.settle();
   }
 

@@ -209,7 +209,7 @@ final class Checks {
     }
   }
 
-  /** One vote per term, across restarts, and durable before anybody hears of it. */
+  /** One vote per term, across restarts, and durable before a peer hears of it. */
   private void onVote(Server server, long term, Member candidate) {
     Member other = votes.putIfAbsent(new VoteKey(server.member(), term), candidate);
     check(other == null || other.equals(candidate), server, "a second vote in term", term);

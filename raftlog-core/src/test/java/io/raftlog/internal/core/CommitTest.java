@@ -140,7 +140,7 @@ final class CommitTest {
 
   /**
    * Up to (c) of figure 8: S1 leads term 4 and has brought its entry of term 2, the second, to a
-   * majority; its own entry of term 4 has reached nobody. The first entry is the membership.
+   * majority; its own entry of term 4 has reached no follower. The first entry is the membership.
    */
   private static CoreCluster figureEight() {
     CoreCluster cluster = CoreCluster.withLogs("1 2", "1 2", "1", "1", "1 3").holdTimers();
@@ -159,7 +159,7 @@ final class CommitTest {
   @DisplayName("§5.4.2, figure 8 (c), (d): an old entry on a majority may still be replaced")
   void shouldNotCommitOldEntryOfFigureEightWhenItIsOnlyOnAMajority() {
     CoreCluster cluster = figureEight();
-    // (c) n1 is elected in term 4; its entry of that term, the third, reaches nobody.
+    // (c) n1 is elected in term 4; its entry of that term, the third, reaches no follower.
     cluster
         .network()
         .drop(

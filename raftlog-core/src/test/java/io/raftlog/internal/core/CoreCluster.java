@@ -176,7 +176,7 @@ final class CoreCluster {
     maxFlushLagNanos = max * 1000;
   }
 
-  /** The shells keep so many of the newest entries in memory. */
+  /** Sets how many of the newest entries the shells keep in memory. */
   void keepTail(int entries) {
     tailEntries = entries;
   }
@@ -396,7 +396,7 @@ final class CoreCluster {
   }
 
   /** All servers that ever were. */
-  Collection<Server> everybody() {
+  Collection<Server> allServers() {
     return servers.values();
   }
 
@@ -456,8 +456,8 @@ final class CoreCluster {
   }
 
   /**
-   * Lets a node call an election once nobody believes in another leader any more, and runs until it
-   * is won or lost; whether it is won. Timers must be held.
+   * Lets a node call an election once no node believes in another leader any more, and runs until
+   * it is won or lost; whether it is won. Timers must be held.
    */
   boolean elect(String id) {
     run(ELECTION_TIMEOUT_MILLIS);

@@ -15,7 +15,7 @@ final class DeepDivergenceTest {
   private static final int ENTRIES = 100_000;
   private static final int TERMS = 300;
 
-  /** One entry of term 1, then so many entries of even, or of odd, terms. */
+  /** One entry of term 1, then a given number of entries of even, or of odd, terms. */
   private static List<Extent> log(CoreCluster cluster, int parity) {
     StringBuilder terms = new StringBuilder("1");
     for (int i = 0; i < ENTRIES; i++) {

@@ -86,7 +86,7 @@ final class FiveNodesTest {
     two.awaitLeader().crash(0);
     two.run(5_000);
     assertThat(two.leader()).isNull();
-    two.everybody().stream().filter(s -> !s.isUp()).forEach(Server::start);
+    two.allServers().stream().filter(s -> !s.isUp()).forEach(Server::start);
     two.appendAndSettle(1);
   }
 

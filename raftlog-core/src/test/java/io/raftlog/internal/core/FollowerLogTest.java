@@ -271,7 +271,7 @@ final class FollowerLogTest {
   }
 
   @Test
-  @DisplayName("a leader learns with the answer that somebody waits for commits here")
+  @DisplayName("a leader learns with the answer that a call waits for commits here")
   void shouldSayThatSomebodyWaitsWhenItAnswers() {
     LoneCore lone = LoneCore.voter(3, 2, "1");
     lone.server().tell(c -> c.wantCommit(true));

@@ -36,7 +36,7 @@ final class FormationTest {
   }
 
   private static void freeTimers(CoreCluster cluster) {
-    cluster.everybody().forEach(Server::freeTimer);
+    cluster.allServers().forEach(Server::freeTimer);
   }
 
   @Test
@@ -56,7 +56,7 @@ final class FormationTest {
   }
 
   @Test
-  @DisplayName("nobody hears of a formation that its leader might still forget")
+  @DisplayName("no follower hears of a formation that its leader might still forget")
   void shouldSendNothingWhenFormationIsNotDurable() {
     CoreCluster cluster = elected();
     int sent = cluster.network().sent();
@@ -122,7 +122,7 @@ final class FormationTest {
     assertThat(lone.only(PreVoteResponse.class).granted()).isFalse();
   }
 
-  /** Seen: it remembered that formation, and refused every other one for ever. */
+  /** Regression: it remembered that formation, and refused every other one for ever. */
   @Test
   @DisplayName(
       "a request for what stood here before is not followed: its log may be gone everywhere")
@@ -195,7 +195,7 @@ final class FormationTest {
   }
 
   @Test
-  @DisplayName("whoever is wiped, and however many are down, no second cluster is formed")
+  @DisplayName("whichever node is wiped, and however many are down, no second cluster is formed")
   void shouldNotFormASecondClusterWhenNodesAreWiped() {
     for (List<String> wiped :
         List.of(List.of("n3"), List.of("n2", "n3"), List.of("n1", "n2", "n4", "n5"))) {
@@ -232,7 +232,7 @@ final class FormationTest {
   }
 
   @Test
-  @DisplayName("the formation leader crashes when its write is durable, and nobody has heard of it")
+  @DisplayName("the formation leader crashes when its write is durable, and no peer knows of it")
   void shouldFormWhenFormationLeaderCrashesAfterItsWrite() {
     CoreCluster cluster = elected();
     cluster.network().drop(e -> true);
@@ -371,7 +371,7 @@ final class FormationTest {
   }
 
   @Test
-  @DisplayName("whoever starts first and however slowly the others follow, one cluster is formed")
+  @DisplayName("in any order and at any pace of starts, one cluster is formed")
   void shouldFormOnceWhateverTheOrderOfStarts() {
     for (int seed = 1; seed <= 50; seed++) {
       CoreCluster cluster = CoreCluster.of(5, seed);

@@ -56,7 +56,7 @@ final class HeartbeatTest {
   }
 
   @Test
-  @DisplayName("nobody need be woken for the heartbeats of an idle log")
+  @DisplayName("no loop is woken for the heartbeats of an idle log")
   void shouldLetFollowersDeferHeartbeatsThatSayNothingNew() {
     LoneCore lone = idleLeader();
 

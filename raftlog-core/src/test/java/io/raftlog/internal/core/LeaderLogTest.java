@@ -44,7 +44,7 @@ final class LeaderLogTest {
   }
 
   @Test
-  @DisplayName("§5.2, §8: a new leader tells everybody at once, with an entry of its term")
+  @DisplayName("§5.2, §8: a new leader tells all peers at once, with an entry of its term")
   void shouldSendFirstEntryOfItsTermAtOnceWhenElected() {
     LoneCore lone = LoneCore.leader(3, 2, "1");
 
@@ -69,7 +69,9 @@ final class LeaderLogTest {
     assertThat(indexes(entriesTo(lone, "n2").get(0))).containsExactly(3L, 4L);
   }
 
-  /** Seen: 8 times the payload on a slow link, since each of them made the leader begin again. */
+  /**
+   * Regression: 8 times the payload on a slow link, since each of them made the leader begin again.
+   */
   @Test
   @DisplayName("what was sent behind a lost request is rejected, and sent again once")
   void shouldSendOnceMoreWhatWasSentBehindALostRequest() {
@@ -336,7 +338,7 @@ final class LeaderLogTest {
   }
 
   @Test
-  @DisplayName("a follower on which somebody waits is told of the commit at once")
+  @DisplayName("a follower on which a call waits is told of the commit at once")
   void shouldTellCommitAtOnceWhenFollowerWantsIt() {
     CoreCluster cluster = CoreCluster.withLogs("1", "1", "1").holdTimers().start();
     assertThat(cluster.elect("n1")).isTrue();

@@ -28,7 +28,7 @@ final class LoneCore {
     server.start();
   }
 
-  /** A voter among so many, of a cluster formed long ago. */
+  /** One of a given number of voters, in a cluster formed long ago. */
   static LoneCore voter(int nodes, long term, String terms) {
     CoreCluster cluster = CoreCluster.of(nodes);
     cluster.preset("n1", term, terms);
@@ -40,7 +40,7 @@ final class LoneCore {
     return new LoneCore(CoreCluster.of(nodes));
   }
 
-  /** A voter that has just been elected by everybody, its no-op durable at n1 alone. */
+  /** A voter that has just been elected by all voters, its no-op durable at n1 alone. */
   static LoneCore leader(int nodes, long term, String terms) {
     LoneCore lone = voter(nodes, term - 1, terms);
     lone.becomeCandidate();
@@ -51,7 +51,7 @@ final class LoneCore {
     return lone;
   }
 
-  /** Calls an election, and has everybody grant the pre-vote. */
+  /** Calls an election, and has all voters grant the pre-vote. */
   void becomeCandidate() {
     server.expireTimer();
     long term = only(PreVoteRequest.class).term();

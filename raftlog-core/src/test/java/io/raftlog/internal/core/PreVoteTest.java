@@ -76,7 +76,7 @@ final class PreVoteTest {
   }
 
   @Test
-  @DisplayName("§4.2.3: while the leader is heard of, nobody gets a pre-vote")
+  @DisplayName("§4.2.3: while the leader is heard of, no node gets a pre-vote")
   void shouldRefusePreVoteWhenLeaderWasHeardOfLately() {
     LoneCore lone = LoneCore.voter(3, 1, "1");
     lone.receive("n2", lone.append(2, 1, 1, 1, 0, "2"));
@@ -106,7 +106,7 @@ final class PreVoteTest {
   }
 
   @Test
-  @DisplayName("§4.2.3: a leader helps nobody to depose it")
+  @DisplayName("§4.2.3: a leader helps no candidate to depose it")
   void shouldRefuseWhenItLeads() {
     LoneCore lone = LoneCore.leader(3, 2, "1");
     lone.sent();
@@ -194,11 +194,11 @@ final class PreVoteTest {
   }
 
   @Test
-  @DisplayName("§9.6: a follower that cannot hear the leader, but is heard, deposes nobody")
+  @DisplayName("§9.6: a follower that cannot hear the leader, but is heard, deposes no leader")
   void shouldKeepLeaderWhenOneLinkIsCutOneWay() {
     CoreCluster cluster = CoreCluster.withLogs("1", "1", "1").holdTimers().start();
     assertThat(cluster.elect("n1")).isTrue();
-    cluster.everybody().forEach(Server::freeTimer);
+    cluster.allServers().forEach(Server::freeTimer);
     cluster.settle();
     long term = cluster.server("n1").core().term();
 
@@ -241,7 +241,7 @@ final class PreVoteTest {
   }
 
   @Test
-  @DisplayName("a connection that one follower alone has lost deposes nobody")
+  @DisplayName("a connection that one follower alone has lost deposes no leader")
   void shouldKeepLeaderWhenOneFollowerLosesItsConnection() {
     CoreCluster cluster = CoreCluster.withLogs("1", "1", "1").start();
     Server leader = cluster.awaitLeader();

@@ -79,7 +79,7 @@ final class RandomSchedule {
 
   private void act() {
     String id = random.pick(cluster.ids()).value();
-    Server server = random.pick(cluster.everybody().stream().toList());
+    Server server = random.pick(cluster.allServers().stream().toList());
     Server current = cluster.server(id);
     switch (random.nextInt(27)) {
       case 0, 1, 2, 3, 4 -> append();
@@ -220,7 +220,7 @@ final class RandomSchedule {
     }
   }
 
-  /** Somebody starts a copy of the node on its earlier disk, while it runs. */
+  /** Starts a copy of the node on its earlier disk, while it runs. */
   private void runBesides(Server server) {
     if (isAlternative(server) && mayLose(server.id())) {
       cluster.runBesides(server);
@@ -315,7 +315,7 @@ final class RandomSchedule {
     }
   }
 
-  /** One leader, and everybody votes and has everything. */
+  /** One leader, and every node votes and has all entries. */
   private boolean isWell() {
     Server leader = cluster.leader();
     return leader != null

@@ -53,7 +53,7 @@ final class ReadmissionTest {
   @DisplayName("a node that may not stand hears nothing of its leader any more, and says so")
   void shouldForgetASilentLeaderWhileItAwaitsReadmission() {
     CoreCluster cluster = ledByN1();
-    cluster.crash("n2"); // without a majority nobody can be re-admitted
+    cluster.crash("n2"); // without a majority no node can be re-admitted
     Server fresh = cluster.wipe("n3");
     NodeId n1 = new NodeId("n1");
     assertThat(cluster.runUntil(() -> n1.equals(fresh.core().role().leader()), 5_000)).isTrue();
@@ -104,7 +104,7 @@ final class ReadmissionTest {
 
     assertThat(cluster.runUntil(() -> !first.leads(), 1_000)).isTrue();
     assertThat(first.core().standing()).isEqualTo(Standing.AWAITING_READMISSION);
-    cluster.everybody().forEach(Server::freeTimer);
+    cluster.allServers().forEach(Server::freeTimer);
     assertThat(cluster.runUntil(() -> votes(cluster, first), 10_000)).isTrue();
     cluster.settle();
   }
@@ -181,7 +181,7 @@ final class ReadmissionTest {
     cluster.crash("n1");
     cluster.wipe("n3");
     cluster.network().heal();
-    cluster.everybody().forEach(Server::freeTimer);
+    cluster.allServers().forEach(Server::freeTimer);
 
     cluster.run(20_000);
 
@@ -211,7 +211,7 @@ final class ReadmissionTest {
     CoreCluster cluster = ledByN1();
     cluster.crash("n2");
     Server fresh = cluster.wipe("n3");
-    cluster.everybody().forEach(Server::freeTimer);
+    cluster.allServers().forEach(Server::freeTimer);
 
     cluster.run(20_000);
     assertThat(votes(cluster, fresh)).isFalse();
@@ -278,14 +278,14 @@ final class ReadmissionTest {
         .isTrue();
     cluster.crash("n1");
     cluster.restart("n1");
-    cluster.everybody().forEach(Server::freeTimer);
+    cluster.allServers().forEach(Server::freeTimer);
 
     assertThat(cluster.runUntil(() -> votes(cluster, fresh), 10_000)).isTrue();
     cluster.settle();
   }
 
   @Test
-  @DisplayName("a re-admission that reached nobody is forgotten with its leader")
+  @DisplayName("a re-admission that reached no follower is forgotten with its leader")
   void shouldBeginAgainWhenReadmissionIsLostWithItsLeader() {
     CoreCluster cluster = ledByN1();
     Server fresh = cluster.wipe("n3");
@@ -297,7 +297,7 @@ final class ReadmissionTest {
     assertThat(votes(cluster, fresh)).isFalse();
 
     cluster.restart("n1");
-    cluster.everybody().forEach(Server::freeTimer);
+    cluster.allServers().forEach(Server::freeTimer);
 
     assertThat(cluster.runUntil(() -> votes(cluster, fresh), 10_000)).isTrue();
     cluster.settle();
@@ -310,7 +310,7 @@ final class ReadmissionTest {
     Membership joint =
         cluster.firstMembership().readmitting(new NodeId(id), CoreCluster.incarnation(id, 2));
     extents.add(new Extent(2, 2, 100, joint));
-    for (Server server : cluster.everybody()) {
+    for (Server server : cluster.allServers()) {
       server.disk().preset(new HardState(2, null, CoreCluster.FORMATION), extents, committed);
     }
     cluster.checks().preset(cluster.server("n1").disk().log().subList(0, committed));
@@ -340,7 +340,7 @@ final class ReadmissionTest {
   }
 
   @Test
-  @DisplayName("as long as a voter is heard of, nobody takes its place")
+  @DisplayName("as long as a voter is heard of, no other incarnation takes its place")
   void shouldKeepVoterWhenAnotherAnswersUnderItsName() {
     LoneCore lone = LoneCore.leader(3, 2, "1");
     lone.receive("n2", LoneCore.acknowledgement(2, 1, 2));
@@ -398,7 +398,7 @@ final class ReadmissionTest {
     assertThat(cluster.runUntil(() -> stage.isReached(cluster, fresh), 5_000)).isTrue();
 
     cluster.swapIn(old);
-    cluster.everybody().forEach(Server::freeTimer);
+    cluster.allServers().forEach(Server::freeTimer);
 
     // A change that was under way is finished first. Then whichever disk is there votes again.
     cluster.run(5_000);
@@ -409,7 +409,7 @@ final class ReadmissionTest {
 
   @ParameterizedTest
   @EnumSource(Stage.class)
-  @DisplayName("somebody starts the node on its old disk too, at any stage of the re-admission")
+  @DisplayName("the node is started on its old disk too, at any stage of the re-admission")
   void shouldStaySafeWhenOldDiskRunsBesidesTheNew(Stage stage) {
     CoreCluster cluster = ledByN1();
     Server old = cluster.server("n3");
@@ -417,7 +417,7 @@ final class ReadmissionTest {
     assertThat(cluster.runUntil(() -> stage.isReached(cluster, fresh), 5_000)).isTrue();
 
     cluster.runBesides(old);
-    cluster.everybody().forEach(Server::freeTimer);
+    cluster.allServers().forEach(Server::freeTimer);
     for (int i = 0; i < 20; i++) {
       cluster.run(250);
       cluster.running().stream().filter(Server::leads).forEach(s -> s.append(100));
@@ -446,7 +446,7 @@ final class ReadmissionTest {
         .containsExactly(Notice.Kind.AWAITING_READMISSION);
   }
 
-  /** Seen: the leader took no notice of it, for ever, since it belonged to no formation. */
+  /** Regression: the leader took no notice of it, for ever, since it belonged to no formation. */
   @Test
   @DisplayName("it has heard of a later term, in a late message of a log that was lost")
   void shouldVoteAgainWhenItsTermIsLaterThanTheLeaders() {
@@ -465,7 +465,7 @@ final class ReadmissionTest {
             CoreCluster.incarnation("n3", 9),
             late));
     assertThat(fresh.core().term()).isEqualTo(7);
-    cluster.everybody().forEach(Server::freeTimer);
+    cluster.allServers().forEach(Server::freeTimer);
 
     cluster.run(5_000);
     assertThat(cluster.runUntil(() -> votes(cluster, fresh), 20_000)).isTrue();
@@ -473,7 +473,7 @@ final class ReadmissionTest {
   }
 
   @Test
-  @DisplayName("the old disk elects nobody once its node votes under the new one")
+  @DisplayName("the old disk elects no leader once its node votes under the new one")
   void shouldNotElectWithTheOldDiskWhenNewOneVotes() {
     CoreCluster cluster = ledByN1();
     Server old = cluster.server("n3");
@@ -482,7 +482,7 @@ final class ReadmissionTest {
     cluster.settle();
     cluster.crash("n1");
     cluster.swapIn(old);
-    cluster.everybody().forEach(Server::freeTimer);
+    cluster.allServers().forEach(Server::freeTimer);
 
     cluster.run(20_000);
     assertThat(cluster.leader()).isNull();

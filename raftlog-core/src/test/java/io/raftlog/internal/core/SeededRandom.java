@@ -38,7 +38,7 @@ public final class SeededRandom implements RandomGenerator {
     return from + nextLong(to - from + 1);
   }
 
-  /** True in so many of a hundred cases. */
+  /** True in the given percentage of cases. */
   public boolean percent(int percent) {
     return nextLong(100) < percent;
   }

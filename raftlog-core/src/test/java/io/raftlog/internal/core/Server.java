@@ -168,7 +168,7 @@ final class Server {
     changed();
   }
 
-  /** Proposes an entry with records of so many bytes; its index, or why not. */
+  /** Proposes an entry with records of the given size; its index, or why not. */
   long append(int bytes) {
     proposeControls();
     Extent extent = new Extent(core().nextIndex(), core().term(), bytes, null);

@@ -93,7 +93,7 @@ final class SingleNodeTest {
   }
 
   @Test
-  @DisplayName("a wiped single node is a new cluster: there is nobody to know better")
+  @DisplayName("a wiped single node is a new cluster: no peer remembers the old one")
   void shouldFormANewClusterWhenItIsWiped() {
     CoreCluster cluster = CoreCluster.of(1).start();
     cluster.run(10);

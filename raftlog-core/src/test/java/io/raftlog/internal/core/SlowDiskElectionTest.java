@@ -21,8 +21,8 @@ final class SlowDiskElectionTest {
   }
 
   /**
-   * Seen: a candidate with a quick disk asked for the next term before the votes for this one were
-   * durable, was told that it would get them, and so made them worthless, for ever.
+   * Regression: a candidate with a quick disk asked for the next term before the votes for this one
+   * were durable, was told that it would get them, and so made them worthless, for ever.
    */
   @ParameterizedTest
   @ValueSource(longs = {600, 1_100, 3_000, 10_000})
@@ -64,7 +64,9 @@ final class SlowDiskElectionTest {
     }
   }
 
-  /** Seen: the one that could win waited twice as long as its disk had hung, whatever came. */
+  /**
+   * Regression: the one that could win waited twice as long as its disk had hung, whatever came.
+   */
   @Test
   void shouldElectALeaderSoonAfterADiskHasHung() {
     for (int seed = 1; seed <= 10; seed++) {

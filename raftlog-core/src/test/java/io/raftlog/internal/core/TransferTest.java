@@ -170,7 +170,7 @@ final class TransferTest {
     leader.disk().stall();
     assertThat(leader.append(100)).isPositive();
 
-    // when: its followers commit without it, and nobody appends any more
+    // when: its followers commit without it, and no further append comes
     cluster.run(1980);
     assertThat(leader.leads()).isTrue();
 
@@ -202,7 +202,7 @@ final class TransferTest {
   }
 
   @Test
-  @DisplayName("a single node has nobody to hand over to")
+  @DisplayName("a single node has no voter to hand over to")
   void shouldKeepLeadingWhenItIsAlone() {
     CoreCluster cluster = CoreCluster.of(1).start();
     Server alone = cluster.awaitLeader();

@@ -100,7 +100,7 @@ final class VoteTallyTest {
   }
 
   @Test
-  @DisplayName("the first election needs everybody, and can only be waited for")
+  @DisplayName("the first election needs all members, and can only be waited for")
   void shouldNeedEveryConfiguredMemberWhenThereIsNoMembership() {
     grant("n1");
     grant("n2");

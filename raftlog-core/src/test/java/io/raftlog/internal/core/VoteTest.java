@@ -94,7 +94,7 @@ final class VoteTest {
   }
 
   @Test
-  @DisplayName("§5.2: who follows a leader of the term votes for nobody else in it")
+  @DisplayName("§5.2: a follower of the term's leader votes for no other node in it")
   void shouldRefuseVoteWhenItFollowsALeaderOfThatTerm() {
     LoneCore lone = LoneCore.voter(3, 1, "1");
     lone.receive("n2", lone.append(2, 1, 1, 1, 0, "2"));

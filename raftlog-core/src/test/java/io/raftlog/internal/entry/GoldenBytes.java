@@ -23,7 +23,7 @@ public final class GoldenBytes {
    *
    * @param resource the file below golden/, without .hex
    * @param actual the bytes
-   * @param whenChanged what a difference means, for whoever sees the failure
+   * @param whenChanged what a difference means, as part of the failure's message
    */
   public static void assertGolden(String resource, byte[] actual, String whenChanged) {
     if (Boolean.getBoolean("golden.update")) {

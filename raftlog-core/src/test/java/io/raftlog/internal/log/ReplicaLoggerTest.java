@@ -62,7 +62,7 @@ class ReplicaLoggerTest {
         .matches(line -> line.contains("role=FOLLOWER term=1 leader=n2 standing=VOTER"));
   }
 
-  /** Seen: two lines with every heartbeat, for ever. */
+  /** Regression: two lines with every heartbeat, for ever. */
   @Test
   void shouldTellMoreRarelyOfALeaderThatIsLostAndFoundAgainAndAgain() {
     for (int second = 0; second < 600; second++) {
@@ -97,7 +97,7 @@ class ReplicaLoggerTest {
         .matches(line -> line.contains("role=PRE_CANDIDATE term=1 leader=null"));
   }
 
-  /** Seen: those of months were counted together, and the next one was not told. */
+  /** Regression: those of months were counted together, and the next one was not told. */
   @Test
   void shouldTellOfEachThatIsLostNowAndThen() {
     for (int i = 0; i < 100; i++) {

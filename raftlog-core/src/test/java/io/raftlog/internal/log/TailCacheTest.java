@@ -19,7 +19,7 @@ class TailCacheTest {
   private static final int ENTRIES = 2_000_000;
   private static final int KEPT = 40;
 
-  /** An entry that claims ten records; nobody here looks at them. */
+  /** An entry that claims ten records; these tests do not read them. */
   private static LogEntry entry(long index) {
     ByteBuffer body = ByteBuffer.allocate(EntryLayout.HEADER_BYTES);
     return LogEntry.seal(

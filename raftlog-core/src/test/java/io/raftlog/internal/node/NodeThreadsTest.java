@@ -36,7 +36,9 @@ class NodeThreadsTest {
     pool.shutdown();
   }
 
-  /** Seen: a leader stopped for good since no thread could be started to read for a follower. */
+  /**
+   * Regression: a leader stopped for good since no thread could be started to read for a follower.
+   */
   @Test
   void shouldRefuseWhatThereIsNoThreadFor() {
     assertThatThrownBy(() -> NodeThreads.executeOrRefuse(pool, () -> {}))
@@ -44,7 +46,7 @@ class NodeThreadsTest {
         .hasCauseInstanceOf(OutOfMemoryError.class);
   }
 
-  /** Seen: every read was refused as long as a second thread could not be started. */
+  /** Regression: every read was refused as long as a second thread could not be started. */
   @Test
   void shouldMakeDoWithTheThreadsThatThereAre() {
     // given

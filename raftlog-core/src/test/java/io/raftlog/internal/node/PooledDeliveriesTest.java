@@ -67,7 +67,7 @@ class PooledDeliveriesTest {
     assertThat(deliveries.areShort()).isFalse();
   }
 
-  /** Seen: a subscriber was never called again when a thread could not be started once. */
+  /** Regression: a subscriber was never called again when a thread could not be started once. */
   @Test
   void shouldTryAgainWhenNoThreadCanBeStarted() {
     // given: the first three cannot. The pool takes it alike whether its factory throws or a

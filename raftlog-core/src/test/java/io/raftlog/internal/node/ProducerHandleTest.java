@@ -44,7 +44,9 @@ class ProducerHandleTest {
     assertThat(second).isCompletedWithValueMatching(result -> result.offset() == 1);
   }
 
-  /** Seen: it was over, since a leader did not know yet that what came before was committed. */
+  /**
+   * Regression: it was over, since a leader did not know yet that what came before was committed.
+   */
   @Test
   void shouldSendAgainWhatWasBehindAnotherThoughMuchLessWasExpected() {
     CompletableFuture<AppendResult> proven = producer.append(PAYLOAD);

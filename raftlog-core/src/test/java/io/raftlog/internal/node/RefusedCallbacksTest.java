@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class RefusedCallbacksTest {
   private final AtomicInteger ran = new AtomicInteger();
 
-  /** Seen: what an executor has kept it ran later, after it had been run elsewhere. */
+  /** Regression: what an executor has kept it ran later, after it had been run elsewhere. */
   @Test
   void shouldRunOnceWhatAnExecutorKeepsAndThrowsFor() {
     // given
@@ -36,7 +36,7 @@ class RefusedCallbacksTest {
     assertThat(ran).hasValue(1);
   }
 
-  /** Seen: on a small machine 1,500 callbacks that waited had a thread each. */
+  /** Regression: on a small machine 1,500 callbacks that waited had a thread each. */
   @Test
   void shouldNotStartAThreadForEachTaskThatIsRefused() {
     // given

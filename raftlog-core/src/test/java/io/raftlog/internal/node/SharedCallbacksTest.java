@@ -73,7 +73,7 @@ class SharedCallbacksTest {
     await().atMost(SOON).until(() -> done.get() == 1_000);
   }
 
-  /** Seen: they stayed in the queue, were given once more, and made room twice. */
+  /** Regression: they stayed in the queue, were given once more, and made room twice. */
   @Test
   void shouldRunEverythingOnceThoughThereIsNoMemoryToHandItOver() {
     // given
@@ -93,7 +93,7 @@ class SharedCallbacksTest {
     assertThat(ran).containsExactlyInAnyOrderElementsOf(numbers(10));
   }
 
-  /** Seen: each call added a turn that never ended while there was something to do. */
+  /** Regression: each call added a turn that never ended while there was something to do. */
   @Test
   void shouldGiveTheExecutorNoMoreTurnsThanThereAreTasks() {
     // given: there is always something that waits

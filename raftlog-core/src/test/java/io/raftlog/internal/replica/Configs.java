@@ -29,7 +29,7 @@ public final class Configs {
     return of(1, 1, 10, 0);
   }
 
-  /** The settings of one of so many nodes. */
+  /** The settings of one node, in a cluster of the given size. */
   public static ReplicaConfig of(int number, int nodes, int maxProducers, long cacheBytes) {
     return of(number, nodes, new LogSettings(maxProducers, Long.MAX_VALUE), cacheBytes);
   }

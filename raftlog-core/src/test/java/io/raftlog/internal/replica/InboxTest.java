@@ -168,7 +168,8 @@ class InboxTest {
   }
 
   /**
-   * Seen: a leader stepped down, since its followers' answers waited behind what they forwarded.
+   * Regression: a leader stepped down, since its followers' answers waited behind what they
+   * forwarded.
    */
   @Test
   void shouldLetWhatHasNoBodyOvertakeWhatHasOne() {

@@ -27,13 +27,13 @@ class ReplicaCloseTest {
   private long nowNanos;
 
   /**
-   * Seen: a leader that was cut off with appends in flight took up to twice as long to close, since
-   * its loop slept until the next election was due.
+   * Regression: a leader that was cut off with appends in flight took up to twice as long to close,
+   * since its loop slept until the next election was due.
    */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
   void shouldNotSleepPastTheTimeLimitOfClosing(int seed) {
-    // given: nobody else can be reached, and an append waits for a leader
+    // given: no peer can be reached, and an append waits for a leader
     Replica replica = Replicas.lonely(Configs.of(1, 3, 10, 0), new SplittableRandom(seed));
     replica.doWork(0);
     CompletableFuture<AppendResult> append =
@@ -52,7 +52,7 @@ class ReplicaCloseTest {
     assertThatThrownBy(append::join).hasCauseInstanceOf(NodeClosedException.class);
   }
 
-  /** Seen: the read stopped in the middle of a snapshot, and returned no record. */
+  /** Regression: the read stopped in the middle of a snapshot, and returned no record. */
   @Test
   void shouldFailAReadThatSkipsInternalRecordsWhenItCloses() {
     // given: more internal records than one read of the storage returns

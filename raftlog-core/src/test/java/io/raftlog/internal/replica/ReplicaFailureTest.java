@@ -56,7 +56,10 @@ class ReplicaFailureTest {
         .append(ProducerId.of("p"), 0, sequence, RecordBodies.of(List.of(new byte[1])));
   }
 
-  /** Seen: it counted as closed before everybody had been told, and nobody came to it again. */
+  /**
+   * Regression: it counted as closed before all calls had failed, and the loop did not run it
+   * again.
+   */
   @Test
   void shouldTellEverybodyThoughThereIsNoMemoryToClose() {
     // given
@@ -80,7 +83,9 @@ class ReplicaFailureTest {
     assertThat(waiting).isCompletedExceptionally();
   }
 
-  /** Seen: the second OutOfMemoryError ended the loop's thread, and nobody was ever told. */
+  /**
+   * Regression: the second OutOfMemoryError ended the loop's thread, and no future was completed.
+   */
   @Test
   void shouldTellEverybodyThatItHasStoppedAsSoonAsThereIsMemory() {
     // given: one append waits for a leader, one for the loop, and so do two reads

@@ -39,7 +39,9 @@ class ReplicaForgettingTest {
     idle(EXPIRY_NANOS / 2);
   }
 
-  /** Seen: every plain append was asked to come again when an entry was there that never came. */
+  /**
+   * Regression: every plain append was asked to come again when an entry was there that never came.
+   */
   @Test
   void shouldGoOnWithAProducerThatIsKnown() {
     assertThat(outcome(append("active", 1)).offset()).isEqualTo(MANY + 1);
@@ -57,7 +59,7 @@ class ReplicaForgettingTest {
     assertThat(outcome(replica.appends().append(registration)).isDone()).isTrue();
   }
 
-  /** Seen: when all nodes stood still for so long, every producer was forgotten. */
+  /** Regression: when all nodes stood still for so long, every producer was forgotten. */
   @Test
   void shouldNotCountHowLongTheLeaderStoodStill() {
     now += 2 * EXPIRY_NANOS;

@@ -50,8 +50,8 @@ class ReplicaRecoveryTest {
   }
 
   /**
-   * Seen: a node with many logs ran out of memory each time that it was started after a crash,
-   * since each log kept all that it had replayed until the last one was open.
+   * Regression: a node with many logs ran out of memory each time that it was started after a
+   * crash, since each log kept all that it had replayed until the last one was open.
    */
   @Test
   void shouldKeepNoMoreOfWhatItReplaysThanTheCacheTakes() {

@@ -8,8 +8,9 @@ import org.junit.jupiter.api.Test;
 /** What the status says of a node whose storage was emptied. */
 class ReplicaVotingTest {
   /**
-   * Seen: a re-admitted node was shown as voting when the change began. Until its end a majority of
-   * the old voters is needed too, and of those there were two of three, the leader among them.
+   * Regression: a re-admitted node was shown as voting when the change began. Until its end a
+   * majority of the old voters is needed too, and of those there were two of three, the leader
+   * among them.
    */
   @Test
   void shouldBeVotingOnlyWhenTheOthersCanLoseTheLeader() {

@@ -16,14 +16,14 @@ import java.util.function.LongSupplier;
 final class Replicas {
   private Replicas() {}
 
-  /** A new one that can reach nobody, with memory storage, started at time 0. */
+  /** A new one that can reach no peer, with memory storage, started at time 0. */
   static Replica lonely(ReplicaConfig config, SplittableRandom random) {
     MemoryStorage storage = new MemoryStorage();
     storage.open("cluster", config.core().self());
     return lonely(config, random, listener -> storage.openLog(config.logId(), listener));
   }
 
-  /** One that can reach nobody, and has what its storage has. */
+  /** One that can reach no peer, and has what its storage has. */
   static Replica lonely(
       ReplicaConfig config,
       SplittableRandom random,

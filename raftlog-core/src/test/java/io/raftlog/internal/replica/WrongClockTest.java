@@ -81,7 +81,7 @@ class WrongClockTest {
     return replica.reader().offsetAt(millis).join();
   }
 
-  /** Seen: one start with a clock in the future, and all later records had that time. */
+  /** Regression: one start with a clock in the future, and all later records had that time. */
   @Test
   void shouldStampWithTheRightTimeAgainWhenTheClockIsRightAgain() {
     assertThat(appendAt(NOON + TEN_YEARS)).isEqualTo(NOON + TEN_YEARS);
@@ -129,7 +129,7 @@ class WrongClockTest {
     assertThat(offsetAt(NOON + TEN_YEARS)).isEqualTo(5);
   }
 
-  /** Whoever reads from a time on must not miss records for the sake of others' wrong times. */
+  /** A read from a time on must not miss records because other records have wrong times. */
   @Test
   void shouldNotMissRecordsByTimeWhenAClockWasBehindForAWhile() {
     appendAt(NOON); // 0

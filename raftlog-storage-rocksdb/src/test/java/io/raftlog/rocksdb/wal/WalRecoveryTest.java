@@ -458,7 +458,7 @@ class WalRecoveryTest {
     }
     Files.write(file(1), bytes);
 
-    // then there was no room for so many records between
+    // then there was no room for that number of records between
     assertEndsAt(LAST, LAST);
   }
 }

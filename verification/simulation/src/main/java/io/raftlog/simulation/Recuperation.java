@@ -131,7 +131,7 @@ final class Recuperation {
     clients.forEach(LogClients::stop);
     waitFor("agreement", CATCH_UP_NANOS, this::agrees);
     long timeout = 2 * world.settings.replica().appendTimeoutNanos() + 12 * SECOND;
-    waitFor("nobody who waits", timeout, this::nobodyWaits);
+    waitFor("the end of all calls", timeout, this::noCallWaits);
     List<ReadBack> reads = readBack();
     waitFor("the whole log", CATCH_UP_NANOS, () -> reads.stream().allMatch(ReadBack::isDone));
     waitFor("subscribers at the end", CATCH_UP_NANOS, follow());
@@ -317,7 +317,7 @@ final class Recuperation {
     return true;
   }
 
-  private boolean nobodyWaits() {
+  private boolean noCallWaits() {
     for (SimulatedNode node : core) {
       Life life = node.life();
       if (life != null && clients.stream().anyMatch(log -> log.waitsFor(life))) {

@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Test;
  *
  * <p>What a crash leaves behind is, by the contract of storages, some of the writes that were not
  * durable, the oldest first: all of them, none, or any number in between. A write that is torn, at
- * whatever byte, and one that overtook a torn one, is none to whoever opens the log; that a storage
- * keeps this is proved byte by byte where the bytes are, in the suites of the storages. So all that
- * a replica can ever find after a crash at an operation is tried here.
+ * whatever byte, and one that overtook a torn one, is none to the replica that opens the log; that
+ * a storage keeps this is proved byte by byte where the bytes are, in the suites of the storages.
+ * So all that a replica can ever find after a crash at an operation is tried here.
  */
 class ExhaustiveCrashTest {
   private static final long MILLI = 1_000_000;

@@ -35,9 +35,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A storage over plain files, as somebody might write it who has read the SPI only: a file of
- * writes for each log, and one thread that appends to them. What is stored is kept in memory as
- * well. To test the suite with, it can be given one fault. Thread-safe.
+ * A storage over plain files, written from the documentation of the SPI alone: a file of writes for
+ * each log, and one thread that appends to them. What is stored is kept in memory as well. To test
+ * the suite with, it can be given one fault. Thread-safe.
  */
 final class PlainStorage implements NodeStorage {
   /** Places that are open in this JVM. */

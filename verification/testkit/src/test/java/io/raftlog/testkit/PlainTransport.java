@@ -27,8 +27,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transport over plain sockets, as somebody might write it who has read the SPI only: a thread
- * for each connection. To test the suite with, it can be given one fault. Thread-safe.
+ * A transport over plain sockets, written from the documentation of the SPI alone: a thread for
+ * each connection. To test the suite with, it can be given one fault. Thread-safe.
  */
 final class PlainTransport implements Transport {
   /** Stands for the incarnation in the hello of a connection that carries a note. */
@@ -56,7 +56,7 @@ final class PlainTransport implements Transport {
     listener = told;
     server = bind(given);
     if (fault == TransportFault.FAILS_WITHOUT_PEERS && given.addresses().size() == 1) {
-      throw new IllegalArgumentException("nobody to talk to");
+      throw new IllegalArgumentException("no members");
     }
     startThread(this::acceptAll, "accept");
     dialNewPeers(given);
@@ -137,7 +137,7 @@ final class PlainTransport implements Transport {
         deliver(from, PlainFrames.read(in, fault, reused));
       }
     } catch (IOException | IllegalArgumentException broken) {
-      // Whoever dialed tries again.
+      // The peer that dialed tries again.
     } finally {
       accepted.remove(socket);
     }

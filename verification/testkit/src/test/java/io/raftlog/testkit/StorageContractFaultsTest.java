@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each test of the suite is made to fail by a storage that breaks the promise it is about. */
 class StorageContractFaultsTest {
-  /** At first the one that a process has to have, in which nobody sets it. */
+  /** At first the one that a process has to have, in which no test sets it. */
   private static StorageFault fault = StorageFault.REPORTS_BEFORE_IT_WRITES;
 
   @ParameterizedTest

@@ -107,7 +107,7 @@ class ConsumingGuideTest {
     @Override
     public void onSubscribe(Flow.Subscription newSubscription) {
       subscription = newSubscription;
-      subscription.request(100); // so many at most are on their way
+      subscription.request(100); // at most 100 records are on their way
     }
 
     @Override

@@ -12,7 +12,7 @@ final class MemoryNode {
 
   static RaftLogNode start() {
     // snippet memory
-    LogOptions quick = // there is nobody to wait for: an election may begin at once
+    LogOptions quick = // a single node waits for no peer: an election may begin at once
         LogOptions.builder()
             .heartbeatInterval(Duration.ofMillis(10))
             .electionTimeout(Duration.ofMillis(50))

@@ -105,7 +105,7 @@ final class ProcessCluster implements AutoCloseable {
       }
       Thread.sleep(POLL_MILLIS);
     }
-    throw new TimeoutException("nobody leads after " + limitSeconds + " s");
+    throw new TimeoutException("no leader after " + limitSeconds + " s");
   }
 
   /** Restarts a replica that was killed. Blocks until it is running. */

@@ -121,7 +121,7 @@ final class DurableSubscriptions {
       }
       Long called = firstCalled.get(position);
       if (position != 0 && (called == null || called > completed(claim).micros())) {
-        findings.add(Anomaly.PHANTOM_COMMIT, () -> "nobody had committed that: " + claim);
+        findings.add(Anomaly.PHANTOM_COMMIT, () -> "no consumer had committed that: " + claim);
       }
     }
   }

@@ -194,8 +194,7 @@ public final class LogClients {
    */
   public void closed(Life life) {
     if (waitsFor(life) || subscribers.stream().anyMatch(s -> s.waitsFor(life))) {
-      world.report(
-          new Violation("CloseCompletesEverything", "somebody waits on " + life.session()));
+      world.report(new Violation("CloseCompletesEverything", "a call waits on " + life.session()));
     }
   }
 

@@ -38,7 +38,10 @@ class MutantsTest {
   /** Only those whose names match are put to the test on request. */
   private static final Pattern ONLY = Pattern.compile(System.getProperty("mutant.only", ""));
 
-  /** Far more than those take that are not said to be slow, so that nobody's change trips it. */
+  /**
+   * Far more than those take that are not said to be slow, so that an unrelated change does not
+   * exceed it.
+   */
   private static final int MAX_SEEDS_OF_QUICK = 60;
 
   /** Every n-th quick mutant is run. */

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 // Netty's futures may be ignored: a failure closes the connection, and that is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class PeerLink {
+final class PeerChannels {
   private final NodeId peer;
   private final Delivery delivery;
   private final NodeLogger log;
@@ -48,7 +48,7 @@ final class PeerLink {
     }
   }
 
-  PeerLink(NodeId peer, Delivery delivery, NodeLogger log) {
+  PeerChannels(NodeId peer, Delivery delivery, NodeLogger log) {
     this.peer = peer;
     this.delivery = delivery;
     this.log = log;

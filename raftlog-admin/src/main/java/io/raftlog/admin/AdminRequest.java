@@ -37,7 +37,7 @@ import java.util.concurrent.TimeoutException;
 /**
  * An authenticated request: its parameters, body, deadline and answer. Owned by its worker thread.
  */
-final class Request {
+final class AdminRequest {
   private static final int MAX_URI_CHARS = 2_048;
   private static final long DEFAULT_TIMEOUT_MILLIS = 10_000;
 
@@ -50,7 +50,7 @@ final class Request {
   private final Duration timeout;
   private final long startNanos = System.nanoTime();
 
-  Request(HttpExchange exchange, Workers workers) {
+  AdminRequest(HttpExchange exchange, Workers workers) {
     this.exchange = exchange;
     this.workers = workers;
     if (exchange.getRequestURI().toString().length() > MAX_URI_CHARS) {
