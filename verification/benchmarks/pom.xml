@@ -17,6 +17,7 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <forkCount>2</forkCount>
     <!-- Passed on to the program when given to Maven with -D; see the profiles below. -->
     <given.args/>
   </properties>
