@@ -18,8 +18,8 @@
   <properties>
     <generated.sources>${project.build.directory}/generated-sources/protobuf</generated.sources>
     <module.classes>${project.build.directory}/module-classes</module.classes>
-    <!-- Surefire's: most of what the tests of the contract do is wait, for elections and expiries. -->
-    <forkCount>11</forkCount>
+    <!-- Surefire's: most of what the tests of the contract do is wait, for elections and expiries. Each JVM costs 5 s of processor time. -->
+    <forkCount>6</forkCount>
   </properties>
 
   <dependencies>

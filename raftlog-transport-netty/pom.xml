@@ -22,6 +22,8 @@
       (JEP 165) limit it to such methods: for the others it costs more time than the tests gain.
     -->
     <test.jit.flags>-XX:+UnlockDiagnosticVMOptions -XX:-DisplayVMOutput -XX:CompilerDirectivesFile=src/test/jit.json -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.02</test.jit.flags>
+    <!-- Netty puts each private key into a key store in memory. Its password would be hashed 10,000 times. -->
+    <test.module.flags>-Dkeystore.pkcs12.keyPbeIterationCount=1</test.module.flags>
     <forkCount>2</forkCount>
     <!-- The tests of what differs in Netty 4.1: event loops, buffers, TLS. -->
     <netty-4.1.tests>NettyVersionTest,Frame*Test,*ExchangeTest,*LifecycleTest,*TlsTest</netty-4.1.tests>
@@ -188,6 +190,7 @@
               <systemPropertyVariables>
                 <raftlog.test.netty>${netty-4.1.version}</raftlog.test.netty>
               </systemPropertyVariables>
+              <forkCount>1</forkCount>
               <reportsDirectory>${project.build.directory}/surefire-reports-netty-4.1</reportsDirectory>
               <includes>
                 <include>${netty-4.1.tests}</include>

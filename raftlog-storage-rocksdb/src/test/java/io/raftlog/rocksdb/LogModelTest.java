@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,7 +81,7 @@ class LogModelTest {
 
   private static ByteBuffer randomBytes(Random random, int bound) {
     byte[] bytes = new byte[random.nextInt(bound)];
-    random.nextBytes(bytes);
+    new SplittableRandom(random.nextLong()).nextBytes(bytes);
     return ByteBuffer.wrap(bytes);
   }
 

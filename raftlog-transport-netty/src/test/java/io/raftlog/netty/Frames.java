@@ -4,7 +4,7 @@ import io.raftlog.spi.Frame;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Random;
+import java.util.SplittableRandom;
 
 /** Frames to send, and what is in received ones. */
 public final class Frames {
@@ -28,7 +28,7 @@ public final class Frames {
 
   public static ByteBuffer random(int bytes, long seed) {
     byte[] array = new byte[bytes];
-    new Random(seed).nextBytes(array);
+    new SplittableRandom(seed).nextBytes(array);
     return ByteBuffer.wrap(array);
   }
 

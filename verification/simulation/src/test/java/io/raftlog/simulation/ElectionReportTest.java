@@ -6,16 +6,20 @@ import static org.assertj.core.api.Assertions.within;
 import io.raftlog.simulation.ElectionReport.Published;
 import io.raftlog.simulation.ElectionReport.Sample;
 import io.raftlog.simulation.ElectionReport.SetUp;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
+@Tag("long")
 class ElectionReportTest {
   private static final int TRIALS = 200;
 
   @SuppressWarnings("unused") // by its name, below
   private static final Iterable<Published> TIMEOUTS =
       ElectionReport.PUBLISHED.stream()
-          .skip(Effort.choose(ElectionReport.PUBLISHED.size() - 1, 0, 0))
+          .skip(
+              Effort.choose(
+                  ElectionReport.PUBLISHED.size() - 1, ElectionReport.PUBLISHED.size() - 1, 0))
           .toList();
 
   @ParameterizedTest

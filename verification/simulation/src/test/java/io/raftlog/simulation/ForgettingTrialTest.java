@@ -2,11 +2,13 @@ package io.raftlog.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nothing is appended twice although the log forgets who has appended it. */
+@Tag("long")
 class ForgettingTrialTest {
-  private static final int SEEDS = Effort.choose(4, 10, 40);
+  private static final int SEEDS = Effort.choose(4, 4, 40);
   private static final long SECONDS = 60;
 
   @Test

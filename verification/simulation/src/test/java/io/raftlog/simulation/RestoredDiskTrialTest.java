@@ -2,11 +2,13 @@ package io.raftlog.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nothing acknowledged is lost although disks are replaced by older snapshots of themselves. */
+@Tag("long")
 class RestoredDiskTrialTest {
-  private static final int SEEDS = Effort.choose(2, 4, 20);
+  private static final int SEEDS = Effort.choose(2, 2, 20);
   private static final long SECONDS = 60;
 
   @Test

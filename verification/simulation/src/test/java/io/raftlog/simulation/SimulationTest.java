@@ -15,13 +15,17 @@ import org.junit.jupiter.api.Test;
 class SimulationTest {
   private static final long SECONDS = Effort.choose(20, 20, 60);
   private static final int MAX_SEEDS = 300;
-  private static final int SEEDS = Effort.choose(25, 100, MAX_SEEDS);
+  private static final int GATE_SEEDS = 25;
+  private static final int SEEDS = Effort.choose(GATE_SEEDS, 100, MAX_SEEDS);
+
+  /** CI has run the gate's seeds already. */
+  private static final int SKIPPED_SEEDS = Effort.choose(0, GATE_SEEDS, 0);
 
   @Test
   void shouldViolateNothingInAnySeed() {
     List<String> failures = new ArrayList<>();
     Counters total = new Counters();
-    int seed = 0;
+    int seed = SKIPPED_SEEDS;
     // A short run goes on until every kind of fault and of membership change has happened.
     while (seed < SEEDS || (seed < MAX_SEEDS && !missing(total).isEmpty())) {
       SimulationResult result = new Simulation(++seed, SECONDS, null).run();
@@ -33,7 +37,7 @@ class SimulationTest {
     total.all().forEach((what, count) -> System.out.println(count + " " + what));
 
     assertThat(failures).isEmpty();
-    assertThat(total.of(Simulation.CHECKED)).isEqualTo(seed);
+    assertThat(total.of(Simulation.CHECKED)).isEqualTo(seed - SKIPPED_SEEDS);
     assertThat(missing(total)).isEmpty();
   }
 

@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * The simulator kills every mutant. Every build checks that all mutants fit the sources, and runs a
- * share of the quick ones. {@code -Dmutants=true} runs all of them, and writes docs/mutants.md.
+ * The simulator kills every mutant. Every build checks that all mutants fit the sources, and CI
+ * runs a share of the quick ones. {@code -Dmutants=true} runs all of them, and writes
+ * docs/mutants.md.
  */
 @Tag("mutants")
-@Tag("scaled")
 class MutantsTest {
   private static final List<Mutant> ALL =
       Stream.of(Mutants.ALL, MachineMutants.ALL, MemberMutants.ALL).flatMap(List::stream).toList();
@@ -45,7 +45,7 @@ class MutantsTest {
   private static final int MAX_SEEDS_OF_QUICK = 60;
 
   /** Every n-th quick mutant is run. */
-  private static final int STRIDE = Effort.choose(12, 4, 1);
+  private static final int STRIDE = Effort.choose(4, 4, 1);
 
   private record Killed(Mutant mutant, int seeds, String by) {}
 
@@ -71,7 +71,7 @@ class MutantsTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "effort", matches = ".+", disabledReason = "needs -Deffort")
+  @Tag("long")
   void shouldCompileEveryMutant() throws Exception {
     List<String> misfits = each(ALL, MutantsTest::misfit);
 
@@ -81,10 +81,9 @@ class MutantsTest {
   }
 
   @Test
+  @Tag("long")
   void shouldKillQuickMutants() throws Exception {
-    boolean isGate = Effort.choose(1, 0, 0) == 1;
-    List<Mutant> quick =
-        (isGate ? Mutants.ALL : ALL).stream().filter(mutant -> !mutant.slow()).toList();
+    List<Mutant> quick = ALL.stream().filter(mutant -> !mutant.slow()).toList();
     List<Mutant> share =
         quick.stream().filter(mutant -> quick.indexOf(mutant) % STRIDE == 0).toList();
 
@@ -192,7 +191,7 @@ class MutantsTest {
 
             *seeds* is how many runs of %d virtual seconds it took, beginning with seed 1, until a check
             failed; the last column names that check. `mvn verify` checks that every mutant fits the sources,
-            and runs a [share](../CONTRIBUTING.md#long-runs) of them. This page is written by a run of all:
+            and CI runs a [share](../CONTRIBUTING.md#long-runs) of them. This page is written by a run of all:
 
                 mvn -pl verification/simulation -am verify -Deffort=full -Dmutants=true -Dtest=MutantsTest -Dsurefire.failIfNoSpecifiedTests=false
 
