@@ -22,6 +22,12 @@ final class LoggedCommits implements Committer, AutoCloseable {
    */
   private static final long CHECK_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  /**
+   * How long a failed flush or compaction may go unnoticed. The write-ahead log has every batch
+   * meanwhile. Asking RocksDB before each batch takes 2 % of the processor time of single appends.
+   */
+  private static final long ERROR_CHECK_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
   /** The disk is measured after this many bytes, and with each check of the directory. */
   private static final long MEASURE_BYTES = 1 << 20;
 
@@ -37,6 +43,7 @@ final class LoggedCommits implements Committer, AutoCloseable {
   private final DurableMark mark;
   private final DiskGauge gauge;
   private long lastCheckNanos = System.nanoTime();
+  private long lastErrorCheckNanos = lastCheckNanos;
   private long unmeasuredBytes;
   private LongConsumer fileListener = number -> {};
 
@@ -72,8 +79,12 @@ final class LoggedCommits implements Committer, AutoCloseable {
    */
   @Override
   public void begin(Batch batch, boolean inOwnFile) throws IOException, RocksDBException {
-    withDatabase(database::checkBackgroundErrors);
     boolean isFinished = log.isFull() || isFileTaken;
+    long now = System.nanoTime();
+    if (isFinished || now - lastErrorCheckNanos >= ERROR_CHECK_PAUSE_NANOS) {
+      withDatabase(database::checkBackgroundErrors);
+      lastErrorCheckNanos = now;
+    }
     if ((isFinished || inOwnFile) && log.hasRecordInFile()) {
       beginFile();
       if (isFinished) { // otherwise the next batch begins a file too
