@@ -6,6 +6,8 @@ import java.awt.Color;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -93,7 +95,19 @@ final class Plots {
     for (String contender : contenders()) {
       line(chart, contender, figure);
     }
+    spanWholeDecades(chart);
     save(chart, file);
+  }
+
+  /** A logarithmic axis has labels at powers of ten only, so it needs two of them. */
+  private static void spanWholeDecades(XYChart chart) {
+    DoubleSummaryStatistics exponents =
+        chart.getSeriesMap().values().stream()
+            .flatMapToDouble(series -> Arrays.stream(series.getYData()))
+            .map(Math::log10)
+            .summaryStatistics();
+    chart.getStyler().setYAxisMin(Math.pow(10, Math.floor(exponents.getMin())));
+    chart.getStyler().setYAxisMax(Math.pow(10, Math.ceil(exponents.getMax())));
   }
 
   /** Creates an empty chart in the style that all charts share. */
