@@ -29,6 +29,7 @@
     <module>raftlog-spring-boot-starter</module>
     <module>verification/lint</module>
     <module>verification/testkit</module>
+    <module>verification/documents</module>
     <module>verification/packaging</module>
     <module>verification/simulation</module>
     <module>verification/jepsen</module>

@@ -62,6 +62,18 @@
     </dependency>
     <dependency>
       <groupId>io.raftlog</groupId>
+      <artifactId>raftlog-documents</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.raftlog</groupId>
       <artifactId>raftlog-jepsen</artifactId>
       <version>${project.version}</version>
       <type>pom</type>

@@ -26,8 +26,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Export, import, and a new cluster after the loss of a majority. */
+@Execution(ExecutionMode.CONCURRENT)
 class BackupContractTest {
   private static final LogOptions IMPATIENT =
       TestCluster.fast().appendTimeout(Duration.ofMillis(700)).build();

@@ -19,10 +19,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads of what is no longer in memory. */
+@Execution(ExecutionMode.CONCURRENT)
 class ColdReadTest {
   private static final LogOptions NO_CACHE = TestCluster.calm().cacheBytes(0).build();
   private static final ReadOptions LINEARIZABLE =

@@ -16,8 +16,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A commit and its results are in the log together and once, or not at all. */
+@Execution(ExecutionMode.CONCURRENT)
 class CommitResultsContractTest {
   private static final int INPUTS = 100;
 

@@ -11,8 +11,11 @@ import static org.awaitility.Awaitility.await;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Nodes of one cluster that are not configured alike. */
+@Execution(ExecutionMode.CONCURRENT)
 class DifferingNodesTest {
   private final TestCluster cluster = TestCluster.of(3, TestCluster.CALM);
 

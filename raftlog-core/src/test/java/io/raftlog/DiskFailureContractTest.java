@@ -22,8 +22,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What callers are told when disks fail, hang, lose what was not synced, or are replaced. */
+@Execution(ExecutionMode.CONCURRENT)
 class DiskFailureContractTest {
   private TestCluster cluster = TestCluster.started(3);
 

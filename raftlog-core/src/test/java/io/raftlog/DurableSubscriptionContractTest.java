@@ -29,8 +29,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What a durable subscription promises. */
+@Execution(ExecutionMode.CONCURRENT)
 class DurableSubscriptionContractTest {
   private TestCluster cluster = TestCluster.started(3);
   private int appended;

@@ -12,8 +12,11 @@ import io.raftlog.AppendResult.Outcome;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Producers that are idle for longer than the expiry. */
+@Execution(ExecutionMode.CONCURRENT)
 class ExpiryContractTest {
   /**
    * The expiry is so long that nothing that is in use expires while a busy machine stalls. A log's

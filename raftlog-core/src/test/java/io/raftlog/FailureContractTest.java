@@ -18,8 +18,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What callers are told when leaders are lost with appends in flight. */
+@Execution(ExecutionMode.CONCURRENT)
 class FailureContractTest {
   /** More than fits into a few batches, with some in every state when something happens. */
   private static final int COUNT = 2000;

@@ -18,11 +18,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * A log that remembers two producers, and a node that has not come to the entry with which one of
  * them was forgotten.
  */
+@Execution(ExecutionMode.CONCURRENT)
 class ForgottenProducerContractTest {
   private TestCluster cluster;
   private String leader;

@@ -14,8 +14,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What a node may do to others that knows its leader, but has yet to catch up with the log. */
+@Execution(ExecutionMode.CONCURRENT)
 class LaggingNodeContractTest {
   private static final Duration A_WHILE = Duration.ofMillis(300);
 

@@ -10,8 +10,11 @@ import io.raftlog.ChaosNetwork.Fate;
 import io.raftlog.spi.StorageException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The two questions of an orchestrator: is the node alive, is it ready. */
+@Execution(ExecutionMode.CONCURRENT)
 class NodeHealthTest {
   private final TestCluster cluster = TestCluster.of(3, TestCluster.CALM);
 

@@ -275,7 +275,8 @@ class NodeLifecycleTest {
       single.stop("n1");
       // then
       assertThat(reads).allMatch(CompletableFuture::isDone);
-      assertThat(threads).allMatch(name -> !name.contains("Pool") && !name.startsWith("Thread-"));
+      String caller = Thread.currentThread().getName();
+      assertThat(threads).allMatch(name -> name.equals(caller) || name.startsWith("raftlog-"));
     }
   }
 

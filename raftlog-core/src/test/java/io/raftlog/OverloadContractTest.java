@@ -13,8 +13,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Callers who append until they are refused. */
+@Execution(ExecutionMode.CONCURRENT)
 class OverloadContractTest {
   private static final int PAYLOAD = 10_000;
   private static final int MAX_BYTES = 1 << 20;

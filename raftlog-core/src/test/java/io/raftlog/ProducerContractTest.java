@@ -19,8 +19,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What a producer handle promises. */
+@Execution(ExecutionMode.CONCURRENT)
 class ProducerContractTest {
   private TestCluster cluster = TestCluster.started(3);
 

@@ -23,8 +23,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A producer whose appends time out and find no room when they are to be sent again. */
+@Execution(ExecutionMode.CONCURRENT)
 class ProducerRetryTest {
   private static final int MAX_APPENDS = 100;
   private static final LogOptions TIGHT =

@@ -17,8 +17,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The rows of the contract's Reading table that let a read wait. */
+@Execution(ExecutionMode.CONCURRENT)
 class ReadWaitContractTest {
   /** Heartbeats so rare that whatever comes at once did not come with one. */
   private static final LogOptions RARE_HEARTBEATS =

@@ -9,11 +9,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * What takes longer to be sent than an election timeout: it is neither taken for lost, nor does it
  * cost a leader. Bytes are counted where nodes send them, before a link may drop them.
  */
+@Execution(ExecutionMode.CONCURRENT)
 class SlowLinkContractTest {
   /** Three times and more what each of these needs when nothing is sent twice. */
   private static final Duration LONG = Duration.ofSeconds(30);

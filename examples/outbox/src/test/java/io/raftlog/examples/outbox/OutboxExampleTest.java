@@ -8,6 +8,8 @@ import io.raftlog.ProducerFencedException;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.Subscription;
+import io.raftlog.memory.MemoryNetwork;
+import io.raftlog.memory.MemoryStorage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -27,7 +29,14 @@ class OutboxExampleTest {
 
   @BeforeEach
   void startNode() {
-    node = MemoryNode.start();
+    node =
+        RaftLogNode.builder("n1")
+            .cluster("test")
+            .member("n1", "in-memory")
+            .transport(new MemoryNetwork().transport())
+            .storage(new MemoryStorage())
+            .log("orders")
+            .start();
     log = node.log("orders");
   }
 

@@ -1,4 +1,4 @@
-package io.raftlog.examples.outbox;
+package io.raftlog.documents;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

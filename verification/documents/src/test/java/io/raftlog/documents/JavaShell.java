@@ -1,4 +1,4 @@
-package io.raftlog.examples.outbox;
+package io.raftlog.documents;
 
 import java.util.List;
 import java.util.Locale;

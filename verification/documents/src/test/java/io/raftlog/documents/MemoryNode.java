@@ -1,4 +1,4 @@
-package io.raftlog.examples.outbox;
+package io.raftlog.documents;
 
 import io.raftlog.LogOptions;
 import io.raftlog.RaftLogNode;
