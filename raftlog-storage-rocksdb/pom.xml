@@ -17,7 +17,7 @@
 
   <properties>
     <!-- Surefire's: many modules wait for these tests. -->
-    <forkCount>2</forkCount>
+    <forkCount>3</forkCount>
     <module.classes>${project.build.directory}/module-classes</module.classes>
   </properties>
 

@@ -17,7 +17,7 @@
 
   <properties>
     <!-- Surefire's: many modules wait for these tests. -->
-    <forkCount>3</forkCount>
+    <forkCount>2</forkCount>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 

@@ -2,11 +2,13 @@ package io.raftlog.testkit;
 
 import java.time.Duration;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each test of the suite is made to fail by a storage that breaks the promise it is about. */
+@Tag("long")
 class StorageContractFaultsTest {
   /** At first the one that a process has to have, in which no test sets it. */
   private static StorageFault fault = StorageFault.REPORTS_BEFORE_IT_WRITES;

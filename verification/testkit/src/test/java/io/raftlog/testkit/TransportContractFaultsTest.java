@@ -3,11 +3,13 @@ package io.raftlog.testkit;
 import io.raftlog.spi.Transport;
 import java.time.Duration;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each test of the suite is made to fail by a transport that breaks the promise it is about. */
+@Tag("long")
 class TransportContractFaultsTest {
   private static TransportFault fault = TransportFault.LOSES_A_BYTE;
 
