@@ -1,6 +1,7 @@
 package io.raftlog.netty.loop;
 
 import io.netty.channel.EventLoop;
+import io.netty.channel.SingleThreadEventLoop;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
@@ -18,6 +19,7 @@ public final class EventLoopExecutor implements Executor {
 
   private final EventLoop loop;
   private long nanosInARow;
+  private final Runnable endRow = () -> nanosInARow = 0;
 
   public EventLoopExecutor(EventLoop loop) {
     this.loop = loop;
@@ -42,6 +44,11 @@ public final class EventLoopExecutor implements Executor {
   private void run(Runnable task) {
     long begin = System.nanoTime();
     task.run();
+    boolean isFirst = nanosInARow == 0;
     nanosInARow += System.nanoTime() - begin;
+    // A loop that runs out of tasks looks at its connections anyway, and that ends the row.
+    if (isFirst && loop instanceof SingleThreadEventLoop single && !loop.isShuttingDown()) {
+      single.executeAfterEventLoopIteration(endRow);
+    }
   }
 }
