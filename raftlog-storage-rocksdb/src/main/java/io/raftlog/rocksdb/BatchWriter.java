@@ -268,7 +268,7 @@ final class BatchWriter implements Runnable {
   }
 
   private void reportDurable() {
-    IdentityHashMap<Object, Task> last = new IdentityHashMap<>();
+    IdentityHashMap<Object, Task> last = new IdentityHashMap<>(tasks.size());
     for (Task task : tasks) {
       last.put(task.owner(), task);
     }
