@@ -19,7 +19,6 @@ public final class EventLoopExecutor implements Executor {
 
   private final EventLoop loop;
   private long nanosInARow;
-  private final Runnable endRow = () -> nanosInARow = 0;
 
   public EventLoopExecutor(EventLoop loop) {
     this.loop = loop;
@@ -48,7 +47,7 @@ public final class EventLoopExecutor implements Executor {
     nanosInARow += System.nanoTime() - begin;
     // A loop that runs out of tasks looks at its connections anyway, and that ends the row.
     if (isFirst && loop instanceof SingleThreadEventLoop single && !loop.isShuttingDown()) {
-      single.executeAfterEventLoopIteration(endRow);
+      single.executeAfterEventLoopIteration(() -> nanosInARow = 0);
     }
   }
 }
