@@ -273,9 +273,10 @@ class DiskFailureContractTest {
 
   @Test
   void shouldTellADiskThatCannotBeReadFromOneThatIsCorrupted() {
-    // given
+    // given: entries that a start must read. After an orderly stop, a checkpoint may cover all
     get(cluster.log("n1").append("p", 0, bytes("0")));
-    cluster.stop("n2");
+    await().atMost(SOON).until(() -> !cluster.stored("n2").entries().isEmpty());
+    cluster.kill("n2");
     for (StorageException failed :
         List.of(
             new StorageException("Input/output error", null),
