@@ -25,14 +25,6 @@
       <artifactId>raftlog-core</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.raftlog</groupId>
-      <artifactId>raftlog-transport-netty</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.raftlog</groupId>
-      <artifactId>raftlog-storage-rocksdb</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
