@@ -7,9 +7,7 @@ import io.raftlog.NodeStartException;
 import io.raftlog.netty.address.Address;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.TransportContext;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.raftlog.testkit.FreePorts;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -18,8 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
 /** Real transports on loopback, whose nodes are called n1, n2, and so on. */
@@ -61,21 +57,6 @@ final class TestCluster implements AutoCloseable {
           Duration.ofMinutes(10),
           Duration.ofMinutes(10),
           CALM.patience());
-
-  /**
-   * Ports lie below the range out of which operating systems take those of outgoing connections.
-   * With one from that range: 1. No socket listens at a node's port, because the node has stopped,
-   * or is the test's to play. 2. A peer dials it, and the operating system gives the connection the
-   * very same port at its own end: it is connected to itself; or it gives the port to a connection
-   * of another process. 3. The node cannot listen there.
-   */
-  private static final int FIRST_PORT = 20_000;
-
-  private static final int PORTS = 12_000;
-
-  /** Begins anywhere, because another JVM may be doing the same. */
-  private static final AtomicInteger NEXT_PORT =
-      new AtomicInteger(ThreadLocalRandom.current().nextInt(PORTS));
 
   /** Like {@link #CALM}, but a peer that does not answer pings is given up. */
   static final Timing SILENCE_ENDS =
@@ -159,21 +140,9 @@ final class TestCluster implements AutoCloseable {
   static Map<NodeId, String> freeAddresses(int nodes) {
     Map<NodeId, String> addresses = new HashMap<>();
     for (int i = 1; i <= nodes; i++) {
-      addresses.put(new NodeId("n" + i), "127.0.0.1:" + freePort());
+      addresses.put(new NodeId("n" + i), "127.0.0.1:" + FreePorts.next());
     }
     return addresses;
-  }
-
-  private static int freePort() {
-    for (int attempt = 0; attempt < PORTS; attempt++) {
-      int port = FIRST_PORT + Math.floorMod(NEXT_PORT.getAndIncrement(), PORTS);
-      try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        return socket.getLocalPort();
-      } catch (IOException taken) {
-        // The next one, then.
-      }
-    }
-    throw new IllegalStateException("no free port from " + FIRST_PORT + " on");
   }
 
   /** NIO, and epoll where there is one. */
