@@ -65,21 +65,24 @@ public final class EntryReader implements AutoCloseable {
   /** Reads the first entry; if it is small, also the bytes of the next ones, into the window. */
   private ByteBuffer readFirst(List<EntryLocation> places) {
     EntryLocation place = places.get(0);
-    Path path = directory.file(place.file());
     try {
       ByteBuffer entry = ByteBuffer.wrap(bytes(places));
       if (EntryLocation.crcOf(entry) == place.crc()) {
         return entry;
       }
-      throw damaged(path + " is damaged at byte " + place.position(), null);
+      throw damaged(path(place) + " is damaged at byte " + place.position(), null);
     } catch (EOFException e) {
-      throw damaged(path + " ends before byte " + (place.position() + place.length()), e);
+      throw damaged(path(place) + " ends before byte " + (place.position() + place.length()), e);
     } catch (IOException e) {
-      throw isMissing(path)
-          ? damaged(path + " is missing", e)
+      throw isMissing(path(place))
+          ? damaged(path(place) + " is missing", e)
           : new StorageException(
               "cannot read " + what + ": " + directory.readable(e.toString()), e);
     }
+  }
+
+  private Path path(EntryLocation place) {
+    return directory.file(place.file());
   }
 
   private StorageException damaged(String how, @Nullable Exception cause) {
