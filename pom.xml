@@ -72,6 +72,8 @@
     <test.reruns>1</test.reruns>
     <!-- Modules and test classes run in parallel, so each class writes its output to a file beside its report. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <!-- A JVM runs one class at a time, so Surefire need not walk the stack to find the class of each printed line. -->
+    <surefire.stackTraceMaxFrames>0</surefire.stackTraceMaxFrames>
 
     <!--
       The profiles that run a program set these to "none", so that nothing is fetched or compiled for a module which that
@@ -457,7 +459,8 @@
           <version>3.6.1</version>
           <configuration>
             <useModulePath>false</useModulePath>
-            <argLine>${test.jvm.flags}</argLine>
+            <!-- Unit tests run classes straight from javac. Integration tests run the shaded jars, so their bytecode is verified. -->
+            <argLine>${test.jvm.flags} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</argLine>
             <trimStackTrace>false</trimStackTrace>
             <runOrder>alphabetical</runOrder>
             <rerunFailingTestsCount>${test.reruns}</rerunFailingTestsCount>

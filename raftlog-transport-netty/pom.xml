@@ -190,6 +190,8 @@
               <systemPropertyVariables>
                 <raftlog.test.netty>${netty-4.1.version}</raftlog.test.netty>
               </systemPropertyVariables>
+              <!-- With the bytecode verifier, which finds types whose hierarchy differs between the versions. -->
+              <argLine>${test.jvm.flags}</argLine>
               <forkCount>1</forkCount>
               <reportsDirectory>${project.build.directory}/surefire-reports-netty-4.1</reportsDirectory>
               <includes>

@@ -50,7 +50,9 @@ public final class TestLog {
   }
 
   static String text(ByteBuffer bytes) {
-    return StandardCharsets.UTF_8.decode(bytes.duplicate()).toString();
+    byte[] array = new byte[bytes.remaining()];
+    bytes.duplicate().get(array);
+    return new String(array, StandardCharsets.UTF_8);
   }
 
   /** Hands over a write and does not wait. */

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The process has no file descriptor left for some time. */
 @Timeout(120)
-@Tag("jdk")
 class FileDescriptorsTest {
   private static final List<String> FEW_FILES =
       List.of("sh", "-c", "ulimit -n 200 && exec \"$@\"", "sh");
@@ -162,6 +161,7 @@ class FileDescriptorsTest {
   }
 
   @Test
+  @Tag("long")
   void shouldWaitForADescriptorAndGoOn() throws IOException {
     try (TestProcess process = new TestProcess(FEW_FILES, Hoarder.class, temp)) {
       assertThat(process.out.readLine()).isEqualTo("passed");

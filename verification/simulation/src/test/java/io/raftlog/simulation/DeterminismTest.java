@@ -10,7 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -26,6 +28,8 @@ class DeterminismTest {
   /** Older JDKs cannot load these classes. */
   private static final int OLDEST_FEATURE = 17;
 
+  private static final Map<Long, String> FIRST_RUNS = new HashMap<>();
+
   /** The program of another process: prints what tells a run from every other. */
   static final class Child {
     private Child() {}
@@ -38,13 +42,13 @@ class DeterminismTest {
   @Test
   void shouldDoTheSameForTheSameSeed() {
     for (long seed = 70; seed < 70 + Effort.choose(1, 2, 5); seed++) {
-      assertThat(fingerprint(seed)).isEqualTo(fingerprint(seed));
+      assertThat(fingerprint(seed)).isEqualTo(firstFingerprint(seed));
     }
   }
 
   @Test
   void shouldDoSomethingElseForAnotherSeed() {
-    assertThat(fingerprint(70)).isNotEqualTo(fingerprint(71));
+    assertThat(firstFingerprint(70)).isNotEqualTo(firstFingerprint(71));
   }
 
   /**
@@ -61,7 +65,7 @@ class DeterminismTest {
                     jdk.getFileName().toString(),
                     () -> {
                       for (long seed = 70; seed < 70 + Effort.choose(1, 1, 3); seed++) {
-                        assertThat(fingerprintOn(jdk, seed)).isEqualTo(fingerprint(seed));
+                        assertThat(fingerprintOn(jdk, seed)).isEqualTo(firstFingerprint(seed));
                       }
                     }));
   }
@@ -108,6 +112,11 @@ class DeterminismTest {
             .start();
     byte[] said = process.getInputStream().readAllBytes();
     return new String(said, StandardCharsets.UTF_8).strip();
+  }
+
+  /** The fingerprint of the seed's first run in this JVM, with which the tests compare. */
+  private static String firstFingerprint(long seed) {
+    return FIRST_RUNS.computeIfAbsent(seed, DeterminismTest::fingerprint);
   }
 
   /** The hash of the events, and a checksum of every byte of the trace as it is printed. */

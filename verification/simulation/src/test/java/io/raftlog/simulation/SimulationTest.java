@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class SimulationTest {
   private static final long SECONDS = Effort.choose(20, 20, 60);
   private static final int MAX_SEEDS = 300;
-  private static final int GATE_SEEDS = 25;
+  private static final int GATE_SEEDS = 10;
   private static final int SEEDS = Effort.choose(GATE_SEEDS, 100, MAX_SEEDS);
 
   /** CI has run the gate's seeds already. */

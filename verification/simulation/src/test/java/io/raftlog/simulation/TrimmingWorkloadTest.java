@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The runs exercise trims and snapshots. */
@@ -16,6 +17,7 @@ class TrimmingWorkloadTest {
   private static final long SECONDS = 20;
 
   @Test
+  @Tag("long")
   void shouldTrimTransferAndRestartWhileRestoring() {
     runUntilCounted(
         seed -> new Simulation(seed, SECONDS, null),

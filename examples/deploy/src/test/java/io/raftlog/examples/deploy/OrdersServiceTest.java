@@ -19,10 +19,12 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The service in a process of its own, the only member of its cluster. */
+@Tag("long")
 class OrdersServiceTest {
   private static final Pattern PORT = Pattern.compile("serves HTTP at port (\\d+)");
 

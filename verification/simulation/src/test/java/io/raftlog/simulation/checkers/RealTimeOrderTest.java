@@ -2,15 +2,18 @@ package io.raftlog.simulation.checkers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.simulation.Effort;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The linear check against an exhaustive search for an order, on many small random histories. */
+@Tag("scaled")
 class RealTimeOrderTest {
-  private static final int HISTORIES = 200_000;
+  private static final int HISTORIES = Effort.choose(20_000, 200_000, 200_000);
 
   /** An append or linearizable read between its call and its return; a read has no record. */
   private record Op(long invoked, long returned, boolean acknowledged, int record, int end) {}

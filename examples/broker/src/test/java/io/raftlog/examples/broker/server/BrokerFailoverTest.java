@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@Tag("long")
 class BrokerFailoverTest {
   private static final PullRequest PULL =
       PullRequest.newBuilder()
@@ -69,7 +70,6 @@ class BrokerFailoverTest {
   }
 
   @Test
-  @Tag("long")
   void shouldEndStreamOfNodeWithoutMajority() {
     start(0, Map.of());
     BlockingQueue<String> events = brokers.events(0, "/v1/Follow?topic=t");
@@ -82,7 +82,6 @@ class BrokerFailoverTest {
   }
 
   @Test
-  @Tag("long")
   void shouldReportWhatTheRetentionDeleted() {
     start(1, Map.of());
 
@@ -94,7 +93,6 @@ class BrokerFailoverTest {
   }
 
   @Test
-  @Tag("long")
   void shouldTakePublishersWhenSubscribersAreAtTheLimit() {
     start(0, Map.of("BROKER_MAX_SUBSCRIBERS", "1"));
     brokers.events(0, "/v1/Follow?topic=t");
