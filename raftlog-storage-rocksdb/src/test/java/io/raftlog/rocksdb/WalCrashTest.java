@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
@@ -27,6 +28,7 @@ import org.rocksdb.RocksDBException;
  */
 class WalCrashTest {
   private static final UUID INCARNATION = new UUID(1, 2);
+  private static final int GATE_SEEDS = 2;
   private static final int SEEDS = 6;
   private static final int STEPS = 120;
   private static final int PAGE_BYTES = 4096;
@@ -47,7 +49,17 @@ class WalCrashTest {
 
   @Test
   void shouldHoldWhatWasDurableWhicheverPagesOfTheNextStepAreWritten() throws Exception {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    runSeeds(0, GATE_SEEDS);
+  }
+
+  @Test
+  @Tag("long")
+  void shouldHoldWhatWasDurableWithFurtherSeeds() throws Exception {
+    runSeeds(GATE_SEEDS, SEEDS);
+  }
+
+  private void runSeeds(int from, int to) throws Exception {
+    for (int seed = from; seed < to; seed++) {
       directory = temp.resolve("wal" + seed);
       durable.clear();
       persisted = 0;
