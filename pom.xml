@@ -29,6 +29,7 @@
     <module>raftlog-spring-boot-starter</module>
     <module>verification/lint</module>
     <module>verification/testkit</module>
+    <module>verification/faults</module>
     <module>verification/documents</module>
     <module>verification/packaging</module>
     <module>verification/simulation</module>
@@ -138,6 +139,11 @@
       <dependency>
         <groupId>io.raftlog</groupId>
         <artifactId>raftlog-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftlog</groupId>
+        <artifactId>raftlog-faults</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

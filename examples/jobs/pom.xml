@@ -96,13 +96,6 @@
   <!-- All programs that need verification/trials, which depends on this module. -->
   <profiles>
     <profile>
-      <id>bench</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
       <id>failover</id>
       <properties>
         <compile.phase>compile</compile.phase>

@@ -53,13 +53,6 @@
 
   <profiles>
     <profile>
-      <id>bench</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
       <id>failover</id>
       <properties>
         <compile.phase>compile</compile.phase>

@@ -38,13 +38,6 @@
   <!-- All programs that need verification/trials, which depends on this module. -->
   <profiles>
     <profile>
-      <id>bench</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
       <id>broker</id>
       <properties>
         <compile.phase>compile</compile.phase>

@@ -45,7 +45,7 @@
     </dependency>
     <dependency>
       <groupId>io.raftlog</groupId>
-      <artifactId>raftlog-trials</artifactId>
+      <artifactId>raftlog-faults</artifactId>
     </dependency>
     <dependency>
       <groupId>io.raftlog</groupId>

@@ -46,9 +46,13 @@
     </dependency>
     <dependency>
       <groupId>io.raftlog</groupId>
+      <artifactId>raftlog-faults</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.raftlog</groupId>
       <artifactId>raftlog-outbox</artifactId>
     </dependency>
-    <!-- Optional, to keep Jackson off the class path of the benchmarks. -->
+    <!-- Optional, to keep Jackson off the class path of verification/broker. -->
     <dependency>
       <groupId>io.raftlog</groupId>
       <artifactId>raftlog-shop</artifactId>
@@ -98,13 +102,6 @@
   </dependencies>
 
   <profiles>
-    <profile>
-      <id>bench</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
     <profile>
       <!-- MixedBuildsIT takes these jars unless -Dearlier names others. -->
       <id>earlier-build</id>

@@ -1,4 +1,4 @@
-package io.raftlog.trials.cluster;
+package io.raftlog.faults;
 
 import io.raftlog.DiskSpace;
 import io.raftlog.NodeId;
@@ -43,7 +43,8 @@ public final class FaultyStorage implements NodeStorage {
     this(storage, new KillSwitch());
   }
 
-  FaultyStorage(NodeStorage storage, KillSwitch killSwitch) {
+  /** Wraps a storage that the switch cuts off. */
+  public FaultyStorage(NodeStorage storage, KillSwitch killSwitch) {
     this.storage = storage;
     this.killSwitch = killSwitch;
   }

@@ -1,4 +1,4 @@
-package io.raftlog.trials.cluster;
+package io.raftlog.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.raftlog.trials.cluster;
+package io.raftlog.faults;
 
 import io.raftlog.NodeId;
 import io.raftlog.spi.Frame;
@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /** A transport that sends and receives nothing after its switch was flipped. */
-final class FaultyTransport implements Transport {
+public final class FaultyTransport implements Transport {
   private final Transport transport;
   private final KillSwitch killSwitch;
 
-  FaultyTransport(Transport transport, KillSwitch killSwitch) {
+  public FaultyTransport(Transport transport, KillSwitch killSwitch) {
     this.transport = transport;
     this.killSwitch = killSwitch;
   }

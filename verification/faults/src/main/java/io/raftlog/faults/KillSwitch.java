@@ -1,4 +1,4 @@
-package io.raftlog.trials.cluster;
+package io.raftlog.faults;
 
 /**
  * Cuts a node off from its network and its disk, both at the same instant and for good.
@@ -9,14 +9,15 @@ package io.raftlog.trials.cluster;
  * threads and files. The switch cannot interrupt a write half-way; {@code KillNine} kills real
  * processes.
  */
-final class KillSwitch {
+public final class KillSwitch {
   private volatile boolean flipped;
 
-  void flip() {
+  /** Cuts the node off. Any thread. */
+  public void flip() {
     flipped = true;
   }
 
-  boolean isFlipped() {
+  public boolean isFlipped() {
     return flipped;
   }
 }
