@@ -33,7 +33,12 @@ class AppendBatchingTest {
             .electionTimeout(HEARTBEAT.multipliedBy(2).plusMillis(1))
             .heartbeatInterval(HEARTBEAT)
             .build();
-    cluster = TestCluster.started(3, options);
+    cluster = TestCluster.of(3, options);
+    cluster.startAll();
+    // A split vote costs up to two election timeouts; this outlasts three in a row.
+    await()
+        .atMost(options.electionTimeout().multipliedBy(7))
+        .until(() -> cluster.log("n1").status().leader().isPresent());
   }
 
   @AfterAll

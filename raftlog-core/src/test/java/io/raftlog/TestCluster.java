@@ -34,9 +34,6 @@ final class TestCluster implements AutoCloseable {
   /** How long anything may take that should happen at once: long, since machines are busy. */
   static final Duration SOON = Duration.ofSeconds(20);
 
-  /** Election timeouts that three split votes in a row can take: each costs up to two. */
-  private static final int SPLIT_VOTE_TIMEOUTS = 6;
-
   final ChaosNetwork network = new ChaosNetwork();
   private final List<String> members = new ArrayList<>();
   private final Map<String, ChaosDisk> disks = new LinkedHashMap<>();
@@ -151,7 +148,7 @@ final class TestCluster implements AutoCloseable {
   String awaitLeader(List<String> ids) {
     String[] found = new String[1];
     await()
-        .atMost(SOON.plus(options.electionTimeout().multipliedBy(SPLIT_VOTE_TIMEOUTS)))
+        .atMost(SOON)
         .pollInterval(Duration.ofMillis(5))
         .until(
             () -> {
