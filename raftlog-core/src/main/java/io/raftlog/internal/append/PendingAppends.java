@@ -176,9 +176,13 @@ public final class PendingAppends implements CommitListener {
    *     its own are in the log already
    */
   boolean sendAsTheyAre(List<PendingAppend> batch) {
-    boolean isNext = !batch.isEmpty() && order.firstUnsent() == batch.get(0);
-    if (!isNext || batch.stream().anyMatch(append -> !append.isMissing())) {
+    if (batch.isEmpty() || order.firstUnsent() != batch.get(0)) {
       return false;
+    }
+    for (PendingAppend append : batch) {
+      if (!append.isMissing()) {
+        return false;
+      }
     }
     order.sentUpTo(batch.get(batch.size() - 1));
     return true;

@@ -1,5 +1,7 @@
 package io.raftlog.internal.replica;
 
+import static java.util.stream.Collectors.toUnmodifiableList;
+
 import io.raftlog.DiskSpace;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
@@ -182,7 +184,7 @@ final class StatusBoard {
       peers =
           others.stream()
               .map(id -> new PeerStatus(id, true, Optional.empty(), followerLags.of(id)))
-              .toList();
+              .collect(toUnmodifiableList()); // each status would copy the result of toList()
     }
   }
 }
