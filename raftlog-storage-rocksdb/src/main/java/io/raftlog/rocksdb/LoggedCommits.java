@@ -112,9 +112,10 @@ final class LoggedCommits implements Committer, AutoCloseable {
 
   @Override
   public void commit(Batch batch) throws IOException, RocksDBException {
-    long number = log.append(batch.record());
-    mark.advanceTo(number);
-    withDatabase(() -> database.apply(batch.batch(), number));
+    // Cheaper before the sync: the processor's caches are cold after it.
+    database.addRecordNumber(batch.batch(), log.lastRecord() + 1);
+    mark.advanceTo(log.append(batch.record()));
+    withDatabase(() -> database.apply(batch.batch()));
     long now = System.nanoTime();
     boolean isCheckDue = now - lastCheckNanos >= CHECK_PAUSE_NANOS;
     unmeasuredBytes += batch.record().length();

@@ -8,6 +8,7 @@ import io.raftlog.rocksdb.index.NativeLibrary;
 import io.raftlog.rocksdb.wal.WalRecord;
 import io.raftlog.spi.StorageException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -106,7 +107,9 @@ class BatchWriterTest {
 
     @Override
     public void addTo(Batch batch) throws RocksDBException {
-      batch.batch().put(name.getBytes(StandardCharsets.US_ASCII), new byte[1]);
+      byte[] key = name.getBytes(StandardCharsets.US_ASCII);
+      batch.record().add(WalRecord.PUT, (byte) 0, ByteBuffer.wrap(key), ByteBuffer.allocate(1));
+      batch.batch().put(key, new byte[1]);
     }
 
     @Override

@@ -51,7 +51,7 @@ public final class Batch implements AutoCloseable {
   }
 
   public boolean isEmpty() {
-    return batch.count() == 0;
+    return record.length() == 0;
   }
 
   /** Adds an entry: its bytes to the record, and their place to RocksDB's batch. */

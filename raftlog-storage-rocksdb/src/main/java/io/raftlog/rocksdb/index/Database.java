@@ -200,16 +200,28 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Applies a batch to RocksDB, together with the number of its record in the write-ahead log. Both
-   * are in memory until RocksDB writes tables. It writes those of all column families as one
-   * change, so its tables always hold exactly the records up to some number. Called by the thread
-   * that owns the database. Blocks while RocksDB has too much in memory and writes it to the disk.
+   * Adds the number of its record in the write-ahead log to a batch; see {@link #appliedRecord}.
+   */
+  public void addRecordNumber(WriteBatch batch, long number) throws RocksDBException {
+    batch.put(metadata().handle(), APPLIED, Layout.u64(number));
+  }
+
+  /** Calls {@link #addRecordNumber}, then {@link #apply(WriteBatch)}. */
+  public void apply(WriteBatch batch, long number) throws IOException, RocksDBException {
+    addRecordNumber(batch, number);
+    apply(batch);
+  }
+
+  /**
+   * Applies a batch that has the number of its record to RocksDB. Both are in memory until RocksDB
+   * writes tables. It writes those of all column families as one change, so its tables always hold
+   * exactly the records up to some number. Called by the thread that owns the database. Blocks
+   * while RocksDB has too much in memory and writes it to the disk.
    *
    * @throws IOException when RocksDB cannot write its memory to the disk. RocksDB itself would wait
    *     for ever when the disk is full
    */
-  public void apply(WriteBatch batch, long number) throws IOException, RocksDBException {
-    batch.put(metadata().handle(), APPLIED, Layout.u64(number));
+  public void apply(WriteBatch batch) throws IOException, RocksDBException {
     while (!wroteAtOnce(batch)) {
       checkBackgroundErrors();
       if (rocks.getLongProperty("rocksdb.is-write-stopped") == 0) {

@@ -117,15 +117,18 @@ public final class BlockWriter implements AutoCloseable {
     return start + buffer.position();
   }
 
-  /** Appends bytes, which are consumed. Most of them stay in the buffer until {@link #write}. */
+  /**
+   * Appends bytes, which are not consumed. Most of them stay in the buffer until {@link #write}.
+   */
   void put(ByteBuffer bytes) throws IOException {
-    while (bytes.hasRemaining()) {
+    for (int from = bytes.position(); from < bytes.limit(); ) {
       if (!buffer.hasRemaining()) {
         write(0);
       }
-      int part = Math.min(bytes.remaining(), buffer.remaining());
-      buffer.put(bytes.slice(bytes.position(), part));
-      bytes.position(bytes.position() + part);
+      int part = Math.min(bytes.limit() - from, buffer.remaining());
+      int to = buffer.position();
+      buffer.put(to, bytes, from, part).position(to + part);
+      from += part;
     }
   }
 

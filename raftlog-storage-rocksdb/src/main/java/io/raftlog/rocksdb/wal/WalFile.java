@@ -148,7 +148,7 @@ public final class WalFile implements AutoCloseable {
    *
    * @param out positioned where the record begins, and afterwards where the next one begins
    * @param number the record's number
-   * @param payload the record's payload, which is consumed
+   * @param payload the record's payload, which is not consumed
    * @param length the payload's length, in bytes
    */
   void append(BlockWriter out, long number, List<ByteBuffer> payload, int length)

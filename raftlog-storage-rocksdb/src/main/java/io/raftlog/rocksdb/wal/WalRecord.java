@@ -73,14 +73,19 @@ public final class WalRecord {
     boolean isLarge = value.remaining() >= LARGE_BYTES;
     ByteBuffer chunk = room(isLarge ? head : head + value.remaining());
     chunk.put(kind).put(family).putShort((short) key.remaining()).putInt(value.remaining());
-    chunk.put(key.duplicate());
+    copy(key, chunk);
     if (isLarge) {
       endPiece();
       pieces.add(value.slice());
     } else {
-      chunk.put(value.duplicate());
+      copy(value, chunk);
     }
     return length - value.remaining();
+  }
+
+  private static void copy(ByteBuffer bytes, ByteBuffer chunk) {
+    int at = chunk.position();
+    chunk.put(at, bytes, bytes.position(), bytes.remaining()).position(at + bytes.remaining());
   }
 
   /** The current chunk, or the next one when the current one has fewer bytes left than this. */
@@ -104,10 +109,13 @@ public final class WalRecord {
     }
   }
 
-  /** The payload's bytes, in order. Nothing may be added any more until the record is cleared. */
+  /**
+   * The payload's bytes, in order; the caller must not change them. Nothing may be added any more
+   * until the record is cleared.
+   */
   List<ByteBuffer> payload() {
     endPiece();
-    return pieces.stream().map(ByteBuffer::duplicate).toList();
+    return pieces;
   }
 
   /** Empties the record for the next use. */

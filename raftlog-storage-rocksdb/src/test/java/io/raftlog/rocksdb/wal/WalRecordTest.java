@@ -30,7 +30,7 @@ class WalRecordTest {
       }
 
       ByteBuffer bytes = ByteBuffer.allocate(record.length());
-      record.payload().forEach(bytes::put);
+      record.payload().forEach(piece -> bytes.put(piece.duplicate()));
       assertThat(bytes.array()).isEqualTo(expected.toByteArray());
       record.clear();
     }
