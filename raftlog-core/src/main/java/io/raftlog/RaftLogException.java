@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The base class of the exceptions with which raftlog's futures and methods fail. Unchecked. Each
  * subclass answers two questions: is the record in the log ({@link #fate}), and what may the caller
- * do next (its Javadoc).
+ * do next (its Javadoc). {@link Failure#of} answers both for any exception.
  */
 public abstract sealed class RaftLogException extends RuntimeException
     permits AppendOutcomeUnknownException,

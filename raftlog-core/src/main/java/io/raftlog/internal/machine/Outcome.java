@@ -1,6 +1,7 @@
 package io.raftlog.internal.machine;
 
 import io.raftlog.Answer;
+import io.raftlog.CommandSkippedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,13 +21,6 @@ interface Outcome {
 
   /** The outcome of a command that was applied, or skipped if it has no answer. */
   static Outcome of(long offset, @Nullable Answer answer) {
-    return answer == null
-        ? refused(
-            () ->
-                new IllegalStateException(
-                    "the command at offset "
-                        + offset
-                        + " was skipped, because it stopped the state machine"))
-        : answered(answer);
+    return answer == null ? refused(() -> new CommandSkippedException(offset)) : answered(answer);
   }
 }

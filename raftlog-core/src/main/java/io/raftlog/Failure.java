@@ -1,0 +1,126 @@
+package io.raftlog;
+
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Tells the fate of a failed call, and whether a retry can help. Immutable.
+ *
+ * <pre>{@code
+ * Failure failure = Failure.of(thrown);
+ * int status = failure.retry() == Failure.Retry.NEVER ? 500 : 503;
+ * }</pre>
+ */
+public final class Failure {
+  /** Whether the failed call has taken effect. An earlier call of the same request is not meant. */
+  public enum Effect {
+    /** The call has changed nothing, and never will. */
+    NONE,
+    /**
+     * The call may take effect, now or later. Repeat an append only with the same producer and
+     * sequence, and a command only with the same request id.
+     */
+    POSSIBLE,
+    /** The call has taken effect; only its result is missing. */
+    CERTAIN
+  }
+
+  /** Whether the same call can succeed. {@link Effect} tells whether it is safe to repeat. */
+  public enum Retry {
+    /** On this node after a pause, or on another node. */
+    LATER,
+    /** Only on another node. */
+    ELSEWHERE,
+    /** Not as it is. The exception says what to change. */
+    NEVER
+  }
+
+  private final Throwable cause;
+
+  private Failure(Throwable cause) {
+    this.cause = cause;
+  }
+
+  /**
+   * Examines what a call has thrown, or what its future has failed with.
+   *
+   * @param thrown any exception. One that raftlog does not know has a {@link Effect#POSSIBLE}
+   *     effect, and is {@link Retry#NEVER} retried
+   * @return the failure
+   */
+  public static Failure of(Throwable thrown) {
+    Throwable cause = thrown;
+    while ((cause instanceof CompletionException || cause instanceof ExecutionException)
+        && cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    return new Failure(cause);
+  }
+
+  /**
+   * The exception itself.
+   *
+   * @return it without any {@link CompletionException} or {@link ExecutionException} around it
+   */
+  public Throwable cause() {
+    return cause;
+  }
+
+  /**
+   * Whether the call has taken effect. A change of logs or {@link Members} is the exception: it may
+   * still happen after any {@link RaftLogException}, and is safe to repeat.
+   *
+   * @return the call's fate
+   */
+  public Effect effect() {
+    if (cause instanceof RaftLogException known) {
+      return effectOf(known.fate());
+    }
+    if (cause instanceof StateMachineStoppedException stopped) {
+      return effectOf(stopped.fate());
+    }
+    if (cause instanceof UnreadableAnswerException) {
+      return Effect.CERTAIN;
+    }
+    // raftlog refuses arguments with this very class. A subclass, such as NumberFormatException,
+    // is from the caller's code, which may have run after the call had succeeded.
+    boolean isRefused = cause.getClass() == IllegalArgumentException.class;
+    return isRefused || cause instanceof CommandSkippedException ? Effect.NONE : Effect.POSSIBLE;
+  }
+
+  private static Effect effectOf(RaftLogException.Fate fate) {
+    return fate == RaftLogException.Fate.NOT_APPENDED ? Effect.NONE : Effect.POSSIBLE;
+  }
+
+  /**
+   * Whether the same call can succeed, and where.
+   *
+   * @return {@link Retry#LATER} also when the caller has ended its wait by a timeout, a
+   *     cancellation or an interrupt
+   */
+  public Retry retry() {
+    if (cause instanceof NoLeaderException
+        || cause instanceof AppendOutcomeUnknownException
+        || cause instanceof BackpressureException
+        || cause instanceof StaleReadException
+        || cause instanceof TimeoutException
+        || cause instanceof CancellationException
+        || cause instanceof InterruptedException) {
+      return Retry.LATER;
+    }
+    if (cause instanceof NodeClosedException
+        || cause instanceof LogFailedException
+        || cause instanceof CorruptedLogException
+        || cause instanceof StateMachineStoppedException) {
+      return Retry.ELSEWHERE;
+    }
+    return Retry.NEVER;
+  }
+
+  @Override
+  public String toString() {
+    return "Failure[effect=" + effect() + ", retry=" + retry() + ", " + cause + "]";
+  }
+}
