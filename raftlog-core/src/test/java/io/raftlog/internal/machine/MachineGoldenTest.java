@@ -1,24 +1,45 @@
 package io.raftlog.internal.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlog.Answer;
 import io.raftlog.Header;
 import io.raftlog.LogRecord;
 import io.raftlog.StateMachine;
+import io.raftlog.StateOptions;
+import io.raftlog.internal.entry.StoredBodies;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Holds the stored formats of state machines to their documentation. */
 class MachineGoldenTest {
   private static final String SNAPSHOT =
       "01 00000001 0001 72 0000000000000007 ba7816bf8f01cfea 000000000000000c 00000001 2a ff";
+
+  /** An answered request, and a skipped one. Its id is in Java's modified UTF-8. */
+  private static final String SNAPSHOT_WITH_SKIP =
+      """
+      01 00000002
+      0001 72 0000000000000007 ba7816bf8f01cfea 000000000000000c 00000001 2a
+      0008 c3a9 eda0bd edb880 0000000000000008 18ac3e7343f01689 000000000000000d ffffffff
+      ff
+      """;
+
+  private static final String LIMITS = "0000000000000009 00000002 0000000000000400";
+  private static final String ID = "é😀";
+  private static final String ID_IN_UTF8 = "c3a9 f09f9880";
 
   private static final class OneByte implements StateMachine {
     @Override
@@ -40,37 +61,96 @@ class MachineGoldenTest {
   @Test
   void shouldSaveAndLoadARequestAsDocumented() throws IOException {
     MachineState<OneByte> applied = new MachineState<>(OneByte::new);
-    Header request =
-        new Header(
-            "raftlog.request",
-            ByteBuffer.wrap(hex("0000000000000009 00000001 0000000000000001 72")));
-    applied.apply(record("616263", request), 3, false);
+    applied.apply(record(7, "616263", request("72")), 3, false);
     MachineState<OneByte> loaded = new MachineState<>(OneByte::new);
     loaded.load(new ByteArrayInputStream(hex(SNAPSHOT)));
 
     for (MachineState<OneByte> state : List.of(applied, loaded)) {
-      ByteArrayOutputStream saved = new ByteArrayOutputStream();
-      state.save(saved);
-      assertThat(saved.toByteArray()).isEqualTo(hex(SNAPSHOT));
+      assertThat(saved(state)).isEqualTo(hex(SNAPSHOT));
     }
   }
 
   @Test
-  void shouldReadEachKindOfSignal() {
-    List<String> kinds =
-        List.of(
-            "TICK", "BEGIN", "PART", "END", "SAVING", "SKIP_INTENT", "SKIP", "COMPARE", "CHECKSUM");
-    for (int i = 0; i < kinds.size(); i++) {
-      assertThat(Signal.decode(record("0" + (i + 1) + "0000000000000005 ab")))
-          .isEqualTo(new Signal(Signal.Kind.valueOf(kinds.get(i)), 5, ByteBuffer.wrap(hex("ab"))));
+  void shouldSaveAnAnsweredAndASkippedRequest() throws IOException {
+    MachineState<OneByte> state = new MachineState<>(OneByte::new);
+    state.apply(record(7, "616263", request("72")), 3, false);
+    state.apply(record(8, "64", request(ID_IN_UTF8)), 4, true);
+
+    assertThat(saved(state)).isEqualTo(hex(SNAPSHOT_WITH_SKIP));
+  }
+
+  @Test
+  void shouldRepeatTheOutcomesOfLoadedRequests() throws IOException {
+    MachineState<OneByte> state = new MachineState<>(OneByte::new);
+    state.load(new ByteArrayInputStream(hex(SNAPSHOT_WITH_SKIP)));
+    CompletableFuture<Answer> answered = new CompletableFuture<>();
+    CompletableFuture<Answer> skipped = new CompletableFuture<>();
+
+    state.apply(record(20, "616263", request("72")), 5, false).complete(answered);
+    state.apply(record(21, "64", request(ID_IN_UTF8)), 5, false).complete(skipped);
+
+    assertThat(answered).isCompletedWithValue(new Answer(7, new byte[] {42}));
+    assertThatThrownBy(skipped::join).hasMessageContaining("skipped");
+    assertThat(saved(state)).isEqualTo(hex(SNAPSHOT_WITH_SKIP));
+  }
+
+  @Test
+  void shouldWriteAndReadTheRequestHeader() {
+    StateOptions limits =
+        StateOptions.DEFAULT
+            .withRequestExpiry(Duration.ofSeconds(90))
+            .withMaxRequests(0x010203)
+            .withMaxRequestBytes(0x04050607);
+    String value = "00000014f46b0400 00010203 0000000004050607" + ID_IN_UTF8;
+    String noKeyAndOneHeader = "ffffffff 01 0f 726166746c6f672e72657175657374 0000001a";
+
+    assertThat(StoredBodies.only(Request.encode(ID, hex("616263"), limits)))
+        .isEqualTo(hex(noKeyAndOneHeader + value + "616263"));
+    assertThat(Request.of(record(7, "616263", header(value))))
+        .isEqualTo(new Request(ID, 90_000_000_000L, 0x010203, 0x04050607));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "TICK, 01",
+    "BEGIN, 02",
+    "PART, 03",
+    "END, 04",
+    "SAVING, 05",
+    "SKIP_INTENT, 06",
+    "SKIP, 07",
+    "COMPARE, 08",
+    "CHECKSUM, 09"
+  })
+  void shouldWriteAndReadEachKindOfSignal(Signal.Kind kind, String code) {
+    for (String body : List.of("", "abcd")) {
+      Signal signal = new Signal(kind, 0x1112131415161718L, ByteBuffer.wrap(hex(body)));
+      String payload = code + "1112131415161718" + body;
+
+      assertThat(StoredBodies.only(signal.encode())).isEqualTo(hex(payload));
+      assertThat(Signal.decode(record(7, payload))).isEqualTo(signal);
     }
   }
 
-  private static LogRecord record(String payload, Header... headers) {
-    return new LogRecord(7, 0, "p", 0, null, List.of(headers), ByteBuffer.wrap(hex(payload)));
+  private static byte[] saved(MachineState<OneByte> state) throws IOException {
+    ByteArrayOutputStream saved = new ByteArrayOutputStream();
+    state.save(saved);
+    return saved.toByteArray();
+  }
+
+  private static Header request(String id) {
+    return header(LIMITS + id);
+  }
+
+  private static Header header(String value) {
+    return new Header("raftlog.request", ByteBuffer.wrap(hex(value)));
+  }
+
+  private static LogRecord record(long offset, String payload, Header... headers) {
+    return new LogRecord(offset, 0, "p", 0, null, List.of(headers), ByteBuffer.wrap(hex(payload)));
   }
 
   private static byte[] hex(String digits) {
-    return HexFormat.of().parseHex(digits.replace(" ", ""));
+    return HexFormat.of().parseHex(digits.replaceAll("\\s", ""));
   }
 }
