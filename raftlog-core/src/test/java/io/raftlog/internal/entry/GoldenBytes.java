@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,11 @@ public final class GoldenBytes {
     assertThat(hex(actual))
         .as("golden/%s.hex%n%s", resource, whenChanged)
         .isEqualTo(hex(read(resource)));
+  }
+
+  /** The same for the remaining bytes of a buffer. */
+  public static void assertGolden(String resource, ByteBuffer actual, String whenChanged) {
+    assertGolden(resource, SampleEntries.bytes(actual), whenChanged);
   }
 
   /**

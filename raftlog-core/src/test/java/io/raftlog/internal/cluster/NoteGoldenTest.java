@@ -1,0 +1,55 @@
+package io.raftlog.internal.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.internal.catalog.Roster;
+import io.raftlog.internal.catalog.SampleCatalog;
+import io.raftlog.internal.entry.GoldenBytes;
+import java.nio.ByteBuffer;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The exact bytes of one note a kind. */
+class NoteGoldenTest {
+  private static final String WHEN_CHANGED =
+      "The format of notes changed: released nodes do not understand this any more. A new field"
+          + " goes to the end, where they ignore it; keep reading a note without it.";
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldWriteTheGoldenBytes(Note.Kind kind) {
+    GoldenBytes.assertGolden(file(kind), sample(kind).encode(), WHEN_CHANGED);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldReadTheGoldenBytes(Note.Kind kind) {
+    ByteBuffer golden = ByteBuffer.wrap(GoldenBytes.read(file(kind)));
+
+    assertThat(Note.isNote(golden)).as(WHEN_CHANGED).isTrue();
+    assertThat(Note.decode(golden)).as(WHEN_CHANGED).isEqualTo(sample(kind));
+  }
+
+  private static Note sample(Note.Kind kind) {
+    LogsReport report =
+        new LogsReport(
+            true,
+            5,
+            new TreeMap<>(Map.of(SampleCatalog.N1, 300L, SampleCatalog.N2, LogsReport.UNKNOWN)));
+    return new Note(
+        kind,
+        SampleCatalog.INCARNATION_1,
+        SampleCatalog.ORIGIN,
+        0x31323334,
+        SampleCatalog.roster(Roster.Phase.CATCHING_UP),
+        0x4142434445464748L,
+        kind == Note.Kind.ANSWER ? report : LogsReport.EMPTY);
+  }
+
+  private static String file(Note.Kind kind) {
+    return "note/" + kind.name().toLowerCase(Locale.ROOT);
+  }
+}
