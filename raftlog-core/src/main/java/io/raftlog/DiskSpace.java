@@ -16,13 +16,13 @@ public record DiskSpace(Level level, long freeBytes, long totalBytes) {
     LOW,
     /**
      * Only a reserve is left. While this node leads, or a majority needs it, new appends of records
-     * fail with {@link BackpressureException}. Elections, trims, checkpoints and the positions of
-     * subscriptions are still written.
+     * fail with {@link BackpressureException}. Elections, trims, checkpoints, the positions of
+     * subscriptions and the snapshots of state machines are still written.
      */
     FULL,
     /**
      * The reserve is running out. This node gets no more records, not even those in flight, and
-     * refuses the appends that are called on it.
+     * refuses the appends and snapshots that are called on it.
      */
     EXHAUSTED;
 

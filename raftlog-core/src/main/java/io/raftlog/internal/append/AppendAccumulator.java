@@ -54,6 +54,7 @@ public final class AppendAccumulator {
   private volatile @Nullable Probe probe;
   private volatile Runnable onRelease = () -> {};
   private volatile List<NodeId> fullDisks = List.of();
+  private volatile boolean isReserveUsedUp;
   private volatile Supplier<List<NodeId>> olderMembers = List::of;
 
   /** Guarded by the lock; the last one is open. */
@@ -101,7 +102,8 @@ public final class AppendAccumulator {
       long firstSequence,
       RecordBodies records,
       AppendCaller caller) {
-    RaftLogException refusal = refusalOfRecords();
+    RaftLogException refusal =
+        producer.isInternal() ? refusalOfInternalRecords() : refusalOfRecords();
     if (refusal == null) {
       long bytes = EntryDraft.bytesFor(producer, records);
       AppendStopwatch stopwatch = AppendStopwatch.maybeStart(probe);
@@ -143,6 +145,21 @@ public final class AppendAccumulator {
             + full
             + " are full, and nothing was appended. Trim the log, shorten its retention, or"
             + " make room on these disks; then retry. No restart is needed");
+  }
+
+  /** A state machine's own records may use the reserve: only a snapshot lets its log be trimmed. */
+  private @Nullable BackpressureException refusalOfInternalRecords() {
+    List<NodeId> full = fullDisks;
+    if (full.isEmpty() || !isReserveUsedUp || closed != null) {
+      return null;
+    }
+    return new BackpressureException(
+        "log "
+            + config.logId()
+            + ": the disks of "
+            + full
+            + " are full, and too little of their reserve is left for a snapshot. Make room on"
+            + " these disks, or restart their nodes with a smaller diskReserveBytes; then retry");
   }
 
   /** Why a position with records is refused now, whatever its size; null if it is not. */
@@ -331,8 +348,13 @@ public final class AppendAccumulator {
     }
   }
 
-  /** Refuses records because of these members' disks; takes them again if there are none. */
-  public void refuseRecords(List<NodeId> full) {
+  /**
+   * Refuses records because of these members' disks; takes them again if there are none.
+   *
+   * @param internalToo whether the internal records of a state machine are refused too
+   */
+  public void refuseRecords(List<NodeId> full, boolean internalToo) {
+    isReserveUsedUp = internalToo;
     fullDisks = full;
   }
 

@@ -5,7 +5,8 @@ package io.raftlog.internal.message;
  *
  * @param fullMembers one bit for each member, in the order of their ids. In an append request, the
  *     members whose disks make the log refuse records; else the sender, if its disk is full
- * @param isExhausted whether the sender must not get more records
+ * @param isExhausted in an append request, whether the log refuses internal records too; else
+ *     whether the sender must not get more records
  * @param endOffset the end of the records that an exhausted sender knows to be committed
  */
 public record DiskReport(int fullMembers, boolean isExhausted, long endOffset) {

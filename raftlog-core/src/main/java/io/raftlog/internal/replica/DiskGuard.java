@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * log takes records, and each node refuses the appends that are called on it. Only there is it
  * certain that a refused append is not in the log. Owned by the loop thread.
  *
+ * <p>Full disks refuse the application's records. The internal records of a state machine use the
+ * reserve until the disks are exhausted, because its log can be trimmed only after a snapshot.
+ *
  * <p>Sets of members are bits, as in {@link DiskReport}.
  */
 final class DiskGuard {
@@ -49,13 +52,16 @@ final class DiskGuard {
 
   private volatile Optional<DiskSpace> space = Optional.empty();
 
-  /** The members in the last append request's report. */
-  private int namedByLeader;
+  /** The last append request's report. */
+  private DiskReport ofLeader = DiskReport.NONE;
 
   /** The members whose disks make this node refuse records, and their ids. */
   private int blocking;
 
   private List<NodeId> blockingIds = List.of();
+
+  /** Whether this node refuses internal records too. */
+  private boolean blocksInternal;
 
   /** The committed end offset; it stands still while this leader takes no records. */
   private long committedEnd;
@@ -143,7 +149,7 @@ final class DiskGuard {
   void received(Envelope envelope) {
     int sender = members.indexOf(envelope.from());
     if (envelope.message() instanceof AppendRequest) {
-      namedByLeader = envelope.disks().fullMembers();
+      ofLeader = envelope.disks();
     } else if (sender >= 0) {
       reports[sender] = envelope.disks();
     }
@@ -152,7 +158,7 @@ final class DiskGuard {
   /** Adds the report to a message that leaves. */
   Envelope stamp(Envelope envelope) {
     if (envelope.message() instanceof AppendRequest) {
-      return blocking == 0 ? envelope : envelope.with(new DiskReport(blocking, false, 0));
+      return blocking == 0 ? envelope : envelope.with(new DiskReport(blocking, blocksInternal, 0));
     }
     return reports[self].fullMembers() == 0 ? envelope : envelope.with(reports[self]);
   }
@@ -175,7 +181,9 @@ final class DiskGuard {
     } else {
       committedEnd = tail.appliedEndOffset();
       handoverNanos = nowNanos;
-      refuseFor((core.role().leader() == null ? 0 : namedByLeader) | (isExhausted ? 1 << self : 0));
+      DiskReport said = core.role().leader() == null ? DiskReport.NONE : ofLeader;
+      refuseFor(
+          said.fullMembers() | (isExhausted ? 1 << self : 0), said.isExhausted() || isExhausted);
     }
   }
 
@@ -191,23 +199,28 @@ final class DiskGuard {
         exhausted |= reports[i].isExhausted() ? 1 << i : 0;
       }
     }
-    refuseFor(isAnyNeeded(full, present) ? full : 0);
     boolean takesRecords = !isAnyNeeded(exhausted, present);
+    refuseFor(isAnyNeeded(full, present) ? full : 0, !takesRecords);
     admission.takeRecords(takesRecords);
     if (takesRecords) {
       committedEnd = tail.appliedEndOffset();
     }
     pauseExhaustedFollowers();
-    int roomy = present & ~full;
-    // Members that this leader does not hear count as roomy: the next leader may reach them.
-    int notFull = ((1 << members.size()) - 1) & ~full;
-    if ((full & (1 << self)) == 0 || !isMajority(notFull)) {
+    // Without a majority that takes all records, one that takes a snapshot is the next best.
+    int cramped = hasMajorityBeside(full) ? full : exhausted;
+    int roomy = present & ~cramped;
+    if ((cramped & (1 << self)) == 0 || !hasMajorityBeside(cramped)) {
       handoverNanos = nowNanos;
     } else if (nowNanos - handoverNanos >= HANDOVER_TIMEOUTS * timeout) {
       handoverNanos = nowNanos;
       core.transferLeadership(
           node -> has(roomy, node) && core.role().matchIndex(node) >= core.commitIndex(), nowNanos);
     }
+  }
+
+  /** Members that this leader does not hear count too: the next leader may reach them. */
+  private boolean hasMajorityBeside(int these) {
+    return isMajority(~these);
   }
 
   /** Whether some of these members have to store a record for this leader to commit it. */
@@ -224,30 +237,35 @@ final class DiskGuard {
   }
 
   /**
-   * An exhausted follower gets entries only while it lacks no record. When the log refuses records,
-   * it gets the uncommitted ones too: a trim could not be committed behind them otherwise. It still
-   * gets them after a faster follower has committed them, or it would miss that trim.
+   * An exhausted follower gets entries only while it lacks no record. When the log refuses all
+   * records, it gets the uncommitted ones too: a trim could not be committed behind them otherwise.
+   * It still gets them after a faster follower has committed them, or it would miss that trim.
    */
   private void pauseExhaustedFollowers() {
     for (int i = 0; i < reports.length; i++) {
       boolean isPaused =
           reports[i].isExhausted()
-              && reports[i].endOffset() < (blocking == 0 ? tail.endOffset() : committedEnd);
+              && reports[i].endOffset() < (blocksInternal ? committedEnd : tail.endOffset());
       core.role().setPaused(members.get(i), isPaused);
     }
   }
 
-  private void refuseFor(int these) {
-    if (these == blocking) {
+  private void refuseFor(int these, boolean internalToo) {
+    if (these == blocking && internalToo == blocksInternal) {
       return;
     }
     blocking = these;
+    blocksInternal = internalToo;
     blockingIds = members.stream().filter(node -> has(these, node)).toList();
-    accumulator.refuseRecords(blockingIds);
+    accumulator.refuseRecords(blockingIds, internalToo);
     if (these == 0) {
       log.info("takes appends again");
     } else {
-      log.warn("refuses appends until there is room: fullDisks=" + blockingIds);
+      log.warn(
+          "refuses appends until there is room: fullDisks="
+              + blockingIds
+              + " exhausted="
+              + internalToo);
     }
   }
 }
