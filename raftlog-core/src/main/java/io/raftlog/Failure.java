@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import io.raftlog.internal.port.LogDroppedException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -110,8 +111,9 @@ public final class Failure {
         || cause instanceof InterruptedException) {
       return Retry.LATER;
     }
+    boolean isDeleted = cause.getCause() instanceof LogDroppedException;
     if (cause instanceof NodeClosedException
-        || cause instanceof LogFailedException
+        || (cause instanceof LogFailedException && !isDeleted)
         || cause instanceof CorruptedLogException
         || cause instanceof StateMachineStoppedException) {
       return Retry.ELSEWHERE;

@@ -79,7 +79,7 @@ class ArchitectureTest {
   /** As the package-info files say: for each package the others, or single classes of others. */
   private static final Map<String, Set<String>> ALLOWED =
       Map.ofEntries(
-          Map.entry(API, Set.of(SPI, NODE, LOOP, BACKUP)),
+          Map.entry(API, Set.of(SPI, NODE, LOOP, BACKUP, PORT + ".LogDroppedException")),
           Map.entry(SPI, Set.of(API)),
           Map.entry(MEMORY, Set.of(API, SPI)),
           // What an application appends is encoded in one place.

@@ -10,6 +10,7 @@ import static io.raftlog.RaftLogException.Fate.NOT_APPENDED;
 import static io.raftlog.RaftLogException.Fate.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.internal.port.LogDroppedException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -40,6 +41,7 @@ class FailureTest {
         new Case(new LogFailedException(UNKNOWN, "", null), POSSIBLE, ELSEWHERE),
         new Case(new StateMachineStoppedException("", 0, NOT_APPENDED, BUG), NONE, ELSEWHERE),
         new Case(new StateMachineStoppedException("", 0, UNKNOWN, BUG), POSSIBLE, ELSEWHERE),
+        new Case(new LogFailedException(UNKNOWN, "", new LogDroppedException("")), POSSIBLE, NEVER),
         new Case(new SequenceGapException("p", 2, 1, 1), NONE, NEVER),
         new Case(new SequenceReusedException("p", 0), NONE, NEVER),
         new Case(new UnknownProducerException("p", 1), NONE, NEVER),

@@ -72,6 +72,8 @@ class StateMachineFailureTest {
       cluster.startMachine("n3");
 
       assertThat(thrown(cluster.on("n1").submit("r", bytes("pill"))))
+          .isInstanceOfSatisfying(
+              CommandSkippedException.class, e -> assertThat(e.offset()).isEqualTo(offset))
           .hasMessageContaining("was skipped");
       cluster.submit("n1", "b");
       cluster.assertLines("a", "b");

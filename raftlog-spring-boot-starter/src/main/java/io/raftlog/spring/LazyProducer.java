@@ -1,11 +1,10 @@
 package io.raftlog.spring;
 
-import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.AppendResult;
 import io.raftlog.BackpressureException;
+import io.raftlog.Failure;
 import io.raftlog.Header;
 import io.raftlog.Message;
-import io.raftlog.NoLeaderException;
 import io.raftlog.NodeClosedException;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
@@ -174,9 +173,7 @@ final class LazyProducer {
   private void registered(Producer registered, @Nullable Throwable failure) {
     if (failure == null) {
       producer = registered;
-    } else if (failure instanceof NoLeaderException
-        || failure instanceof AppendOutcomeUnknownException
-        || failure instanceof BackpressureException) {
+    } else if (Failure.of(failure).retry() == Failure.Retry.LATER) {
       inFlight++; // The pause keeps the next registration back.
       CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS)
           .execute(() -> update(() -> inFlight--));

@@ -3,9 +3,9 @@ package io.raftlog.internal.node;
 import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.AppendResult;
 import io.raftlog.BackpressureException;
+import io.raftlog.Failure;
 import io.raftlog.LogFailedException;
 import io.raftlog.Message;
-import io.raftlog.NoLeaderException;
 import io.raftlog.NodeClosedException;
 import io.raftlog.Producer;
 import io.raftlog.RaftLogException;
@@ -276,8 +276,7 @@ final class ProducerHandle implements Producer {
       append.underWay = false;
       append.doubtful |= thrown instanceof AppendOutcomeUnknownException;
       boolean repeatable =
-          thrown instanceof NoLeaderException
-              || thrown instanceof AppendOutcomeUnknownException
+          Failure.of(thrown).retry() == Failure.Retry.LATER
               || (thrown instanceof SequenceGapException && wasBehindAnother(append));
       if (repeatable && ended == null) {
         append.records = records;

@@ -1,14 +1,12 @@
 package io.raftlog.internal.subscription;
 
-import io.raftlog.BackpressureException;
 import io.raftlog.Consistency;
+import io.raftlog.Failure;
 import io.raftlog.LogRecord;
-import io.raftlog.NoLeaderException;
 import io.raftlog.OffsetOutOfRangeException;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
-import io.raftlog.StaleReadException;
 import io.raftlog.SubscribeOptions;
 import java.time.Duration;
 import java.util.List;
@@ -277,9 +275,7 @@ final class LogSubscription implements Flow.Subscription {
       // Then it is right to ask for the next record. So the offset is beyond the end only when a
       // leader confirms it.
       linearizable = true;
-    } else if (cause instanceof BackpressureException
-        || cause instanceof NoLeaderException
-        || cause instanceof StaleReadException) {
+    } else if (Failure.of(cause).retry() == Failure.Retry.LATER) {
       pause(cause);
     } else {
       fail(cause);

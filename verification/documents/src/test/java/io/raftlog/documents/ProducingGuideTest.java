@@ -4,16 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.AppendResult;
-import io.raftlog.BackpressureException;
 import io.raftlog.BlockingProducer;
+import io.raftlog.Failure;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
-import io.raftlog.NoLeaderException;
 import io.raftlog.Producer;
 import io.raftlog.ProducerFencedException;
 import io.raftlog.RaftLog;
+import io.raftlog.RaftLogException;
 import io.raftlog.RaftLogNode;
 import io.raftlog.SequenceGapException;
 import java.nio.ByteBuffer;
@@ -119,7 +118,10 @@ class ProducingGuideTest {
     while (true) {
       try {
         return log.blocking().append(producer, sequence, payload);
-      } catch (AppendOutcomeUnknownException | NoLeaderException | BackpressureException e) {
+      } catch (RaftLogException e) {
+        if (Failure.of(e).retry() != Failure.Retry.LATER) {
+          throw e;
+        }
         TimeUnit.MILLISECONDS.sleep(100); // the same call again, as often as it takes
       }
     }

@@ -1,15 +1,13 @@
 package io.raftlog.examples.broker;
 
 import io.raftlog.BackpressureException;
+import io.raftlog.Failure;
 import io.raftlog.OffsetOutOfRangeException;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLogException;
 import io.raftlog.SequenceGapException;
 import io.raftlog.SequenceReusedException;
 import io.raftlog.UnknownProducerException;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import org.slf4j.LoggerFactory;
 
 /** Tells a client why its request failed. */
@@ -43,18 +41,15 @@ public final class Refusal extends RuntimeException {
   }
 
   /** Translates a failure. An unexpected one is logged, and its text is kept from the client. */
-  public static Refusal of(Throwable failure) {
-    if ((failure instanceof CompletionException || failure instanceof ExecutionException)
-        && failure.getCause() != null) {
-      return of(failure.getCause());
-    }
+  public static Refusal of(Throwable thrown) {
+    Throwable failure = Failure.of(thrown).cause();
     if (failure instanceof Refusal refusal) {
       return refusal;
     }
     if (failure instanceof RaftLogException known) {
       return new Refusal(codeOf(known), String.valueOf(known.getMessage()));
     }
-    if (failure instanceof TimeoutException || failure instanceof InterruptedException) {
+    if (Failure.of(failure).retry() == Failure.Retry.LATER) {
       return new Refusal(Code.UNAVAILABLE, "no result in time; a change may still be applied");
     }
     LoggerFactory.getLogger(Refusal.class).error("unexpected failure", failure);

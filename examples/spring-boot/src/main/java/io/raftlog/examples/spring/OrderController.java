@@ -2,15 +2,12 @@ package io.raftlog.examples.spring;
 
 import io.raftlog.AppendResult;
 import io.raftlog.Consistency;
+import io.raftlog.Failure;
 import io.raftlog.NodeId;
-import io.raftlog.OffsetOutOfRangeException;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogException;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
-import io.raftlog.SequenceGapException;
-import io.raftlog.SequenceReusedException;
-import io.raftlog.UnknownProducerException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -64,11 +61,7 @@ class OrderController {
   /** Answers 409 to a request that is wrong, and 503 to one that may be sent again as it is. */
   @ExceptionHandler
   ResponseEntity<String> fail(RaftLogException e) {
-    boolean wrong =
-        e instanceof SequenceGapException
-            || e instanceof SequenceReusedException
-            || e instanceof UnknownProducerException
-            || e instanceof OffsetOutOfRangeException;
+    boolean wrong = Failure.of(e).retry() == Failure.Retry.NEVER;
     return ResponseEntity.status(wrong ? HttpStatus.CONFLICT : HttpStatus.SERVICE_UNAVAILABLE)
         .body(e.getMessage());
   }

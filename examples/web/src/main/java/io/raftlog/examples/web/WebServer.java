@@ -4,12 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.raftlog.RaftLogException;
+import io.raftlog.Failure;
 import io.raftlog.SequenceReusedException;
-import io.raftlog.StateMachineStoppedException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
@@ -78,10 +76,9 @@ public final class WebServer implements AutoCloseable {
     }
   }
 
-  private static Reply failure(Throwable e) {
-    if (e instanceof CompletionException && e.getCause() != null) {
-      return failure(e.getCause());
-    }
+  private static Reply failure(Throwable thrown) {
+    Failure failure = Failure.of(thrown);
+    Throwable e = failure.cause();
     if (e instanceof Refusal refusal) {
       return Reply.error(refusal.status, e);
     }
@@ -89,9 +86,7 @@ public final class WebServer implements AutoCloseable {
       return Reply.error(422, e);
     }
     // The command may be applied all the same. The client repeats it with its key, on any node.
-    boolean isRepeatable =
-        e instanceof RaftLogException || e instanceof StateMachineStoppedException;
-    return Reply.error(isRepeatable ? 503 : 500, e);
+    return Reply.error(failure.retry() == Failure.Retry.NEVER ? 500 : 503, e);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.raftlog.trials.failover;
 
 import io.raftlog.AppendResult;
+import io.raftlog.BackpressureException;
+import io.raftlog.Failure;
 import io.raftlog.RaftLogException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -81,7 +83,7 @@ final class Publisher {
    * @throws InterruptedException if the thread is interrupted. Appends in flight may or may not
    *     reach the log. Another publisher can continue with the first record that was not
    *     acknowledged
-   * @throws RaftLogException if publishing cannot continue; see {@link Remedy#GIVE_UP}
+   * @throws RaftLogException if publishing cannot continue; see {@link #recover}
    */
   void run() throws InterruptedException {
     while (acknowledged < source.count()) {
@@ -119,14 +121,24 @@ final class Publisher {
         new Acknowledgement(producerId, oldest.sequence, oldest.sentNanos, result));
   }
 
+  /**
+   * Reacts to the failure of the oldest append in flight. Its record may be in the log, but a
+   * record that is appended again with the same sequence is not stored twice.
+   *
+   * <p>The appends after a failed one are refused with a sequence gap or an unknown producer. They
+   * are appended again together with the failed one, and their refusals are ignored. If the oldest
+   * append itself is refused in this way, the log has lost an acknowledged record, or another
+   * publisher uses this producer ID.
+   */
   private void recover(@Nullable Throwable cause) throws InterruptedException {
     if (!(cause instanceof RaftLogException failure)) {
       throw new IllegalStateException("an append failed in an unexpected way", cause);
     }
-    switch (Remedy.of(failure)) {
-      case TRY_AGAIN -> {}
-      case TRY_ELSEWHERE -> nodes.moveOn();
-      case GIVE_UP -> throw failure;
+    if (Failure.of(failure).retry() == Failure.Retry.NEVER) {
+      throw failure;
+    }
+    if (!(failure instanceof BackpressureException)) {
+      nodes.moveOn();
     }
     inFlight.clear();
     next = acknowledged;

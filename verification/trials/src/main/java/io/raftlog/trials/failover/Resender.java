@@ -1,11 +1,10 @@
 package io.raftlog.trials.failover;
 
 import io.raftlog.AppendResult;
+import io.raftlog.Failure;
 import io.raftlog.RaftLog;
-import io.raftlog.RaftLogException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -86,8 +85,7 @@ final class Resender {
       @Nullable AppendResult again,
       @Nullable Throwable failure) {
     if (again == null) {
-      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-      if (cause instanceof RaftLogException known && Remedy.of(known) != Remedy.GIVE_UP) {
+      if (failure != null && Failure.of(failure).retry() != Failure.Retry.NEVER) {
         LATER.execute(() -> send(first, payload));
         return;
       }

@@ -1,13 +1,10 @@
 package io.raftlog.trials.outbox;
 
-import io.raftlog.AppendOutcomeUnknownException;
-import io.raftlog.BackpressureException;
-import io.raftlog.NoLeaderException;
+import io.raftlog.Failure;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Repeats a request for a producer or a subscription until there is a leader to answer it. */
 final class Attempts {
@@ -21,18 +18,11 @@ final class Attempts {
       try {
         return question.get().get();
       } catch (ExecutionException e) {
-        if (!passes(e.getCause())) {
+        if (Failure.of(e).retry() != Failure.Retry.LATER) {
           throw new IllegalStateException("no answer, and no sense in asking again", e.getCause());
         }
         TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
       }
     }
-  }
-
-  /** Whether a failure ends when a majority of the nodes is running again and has caught up. */
-  private static boolean passes(@Nullable Throwable failure) {
-    return failure instanceof NoLeaderException
-        || failure instanceof AppendOutcomeUnknownException
-        || failure instanceof BackpressureException;
   }
 }
