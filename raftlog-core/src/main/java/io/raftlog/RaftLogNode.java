@@ -164,6 +164,38 @@ public final class RaftLogNode implements AutoCloseable {
   }
 
   /**
+   * Starts a typed state machine with default options.
+   *
+   * @param logId the log of its commands and snapshots
+   * @param factory creates an empty state
+   * @param <S> the application's state machine
+   * @param <C> the type of its commands
+   * @param <A> the type of its answers
+   * @return the running machine
+   */
+  public <S extends TypedStateMachine<C, A>, C, A> TypedReplicated<S, C, A> replicatedTyped(
+      String logId, Supplier<S> factory) {
+    return replicatedTyped(logId, factory, StateOptions.DEFAULT);
+  }
+
+  /**
+   * Starts a typed state machine, as {@link #replicated(String, Supplier, StateOptions)} does.
+   *
+   * @param logId the log of its commands and snapshots
+   * @param factory creates a new, empty state each time; also called once here, for the codecs
+   * @param options snapshots, request ids and comparisons
+   * @param <S> the application's state machine
+   * @param <C> the type of its commands
+   * @param <A> the type of its answers
+   * @return the running machine
+   */
+  public <S extends TypedStateMachine<C, A>, C, A> TypedReplicated<S, C, A> replicatedTyped(
+      String logId, Supplier<S> factory, StateOptions options) {
+    S empty = Objects.requireNonNull(factory.get(), "the factory returned null");
+    return new TypedReplicated<>(replicated(logId, factory, options), empty);
+  }
+
+  /**
    * Adds an observer of all present and future logs, for metrics. Any thread.
    *
    * @param observer is called for the present logs before this method returns
@@ -444,11 +476,8 @@ public final class RaftLogNode implements AutoCloseable {
       }
       if (checkedMembers.size() > NodeConfig.MAX_MEMBERS) {
         found.add(
-            "there are "
-                + checkedMembers.size()
-                + " members, at most "
-                + NodeConfig.MAX_MEMBERS
-                + " are possible; three or five are usual");
+            "there are %s members, at most %s are possible; three or five are usual"
+                .formatted(checkedMembers.size(), NodeConfig.MAX_MEMBERS));
       }
       String cluster = clusterId == null ? "" : clusterId;
       Names.findBad(cluster, logs.keySet(), found);

@@ -3,6 +3,7 @@ package io.raftlog.memory;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.StateMachine;
+import io.raftlog.TypedStateMachine;
 import io.raftlog.memory.CheckRun.Step;
 import io.raftlog.memory.CheckRun.Variation;
 import java.time.Duration;
@@ -72,6 +73,22 @@ public final class StateMachineCheck {
    */
   public static StateMachineCheck of(Supplier<? extends StateMachine> factory) {
     return new StateMachineCheck(factory);
+  }
+
+  /**
+   * Begins a check whose commands and answers are objects.
+   *
+   * @param factory creates a new, empty state each time
+   * @param <C> the type of the commands
+   * @param <A> the type of the answers
+   * @return a check without commands
+   */
+  public static <C, A> TypedCheck<C, A> ofTyped(
+      Supplier<? extends TypedStateMachine<C, A>> factory) {
+    StateMachineCheck check = of(factory);
+    TypedStateMachine<C, A> empty =
+        Objects.requireNonNull(factory.get(), "the factory returned null");
+    return new TypedCheck<>(check, empty.commandCodec(), empty.answerCodec());
   }
 
   /**

@@ -2,6 +2,8 @@ package io.raftlog.documents;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.Codec;
+import io.raftlog.Failure;
 import io.raftlog.LogBackup;
 import io.raftlog.Message;
 import io.raftlog.Producer;
@@ -14,6 +16,8 @@ import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
 import io.raftlog.SubscribeOptions;
 import io.raftlog.Subscription;
+import io.raftlog.TypedReplicated;
+import io.raftlog.TypedStateMachine;
 import io.raftlog.memory.StateMachineCheck;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -56,6 +60,10 @@ class DocumentedCodeTest {
           Subscription.class,
           StateMachine.class,
           Replicated.class,
+          TypedStateMachine.class,
+          TypedReplicated.class,
+          Codec.class,
+          Failure.class,
           StateMachineCheck.class);
 
   /** Of these, what one begins with and what makes another one of one. */
@@ -109,8 +117,8 @@ class DocumentedCodeTest {
     List<String> blocks = blocks(STATE);
     String claims =
         """
-        String seen = List.of(new String(added.value(), UTF_8), held.equals(again), left,
-            paidOrExpired.get(30, TimeUnit.SECONDS), new String(answers.get(2), UTF_8)).toString();
+        String seen = List.of(added.value(), held.equals(again), left,
+            paidOrExpired.get(30, TimeUnit.SECONDS), answers.get(2)).toString();
         node.close();
         if (!seen.equals("[stock 10, true, 7, Optional[7], no such hold]")) throw new Error(seen);
         """;
@@ -144,6 +152,7 @@ class DocumentedCodeTest {
   private static void addMissing(Set<String> missing, String shown, Stream<Method> methods) {
     methods
         .filter(method -> Modifier.isPublic(method.getModifiers()) && !method.isSynthetic())
+        .filter(method -> !method.getName().equals("toString"))
         .filter(method -> !shown.contains(method.getName() + "("))
         .forEach(
             method ->

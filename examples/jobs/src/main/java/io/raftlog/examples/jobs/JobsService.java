@@ -55,7 +55,8 @@ public record JobsService(RaftLogNode node, Replicated<?> machine, WebServer web
 
   static JobsService on(RaftLogNode node, StateOptions options, InetSocketAddress address)
       throws IOException {
-    Replicated<JobsMachine> machine = node.replicated(LOG, JobsMachine::new, options);
+    Replicated<JobsMachine> machine =
+        node.replicatedTyped(LOG, JobsMachine::new, options).machine();
     try {
       return new JobsService(
           node, machine, new WebServer(address, new JobsHttp(node, machine).routes));

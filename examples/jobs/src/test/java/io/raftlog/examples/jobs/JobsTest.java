@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.examples.jobs.Job.State;
-import io.raftlog.examples.web.Json;
 import io.raftlog.examples.web.Refusal;
 import io.raftlog.examples.web.Reply;
 import io.raftlog.memory.StateMachineCheck;
+import io.raftlog.memory.TypedCheck;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -122,7 +122,7 @@ class JobsTest {
 
   @Test
   void shouldBeDeterministicThroughSnapshots() {
-    StateMachineCheck check = StateMachineCheck.of(JobsMachine::new);
+    TypedCheck<Command, Reply> check = StateMachineCheck.ofTyped(JobsMachine::new);
     for (Command command :
         List.of(
             new Command.Submit("q", "é", 0, 0, 2L, 100L),
@@ -136,10 +136,10 @@ class JobsTest {
             new Command.Revive("2"),
             new Command.Delete("2"),
             new Command.Submit("q", "c", 0, 0, 1L, 0L))) {
-      check.command(Json.bytes(command)).pass(Duration.ofSeconds(1));
+      check.command(command).pass(Duration.ofSeconds(1));
     }
 
-    assertThat(check.run()).allMatch(answer -> Json.parse(answer, Reply.class).status() <= 201);
+    assertThat(check.run()).allMatch(answer -> answer.status() <= 201);
   }
 
   private Job submit(String payload) {

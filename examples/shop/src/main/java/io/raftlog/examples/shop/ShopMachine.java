@@ -1,7 +1,7 @@
 package io.raftlog.examples.shop;
 
 import io.raftlog.LogRecord;
-import io.raftlog.StateMachine;
+import io.raftlog.TypedStateMachine;
 import io.raftlog.examples.web.Json;
 import io.raftlog.examples.web.Reply;
 import java.io.DataInputStream;
@@ -11,16 +11,16 @@ import java.io.InputStream;
 import java.io.OutputStream;
 
 /** All the code between the domain and the log. Owned by raftlog's thread for this machine. */
-public final class ShopMachine implements StateMachine {
+public final class ShopMachine extends TypedStateMachine<Command, Reply> {
   final Shop shop = new Shop();
 
+  public ShopMachine() {
+    super(Json.codec(Command.class), Json.codec(Reply.class));
+  }
+
   @Override
-  public byte[] apply(LogRecord record) {
-    return Json.bytes(
-        Reply.of(
-            () ->
-                Json.parse(record.payloadBytes(), Command.class)
-                    .applyTo(shop, record.timestamp())));
+  protected Reply apply(Command command, LogRecord record) {
+    return Reply.of(() -> command.applyTo(shop, record.timestamp()));
   }
 
   @Override

@@ -26,7 +26,7 @@ public final class ShopService implements AutoCloseable {
   public ShopService(RaftLogNode node, StateOptions options, InetSocketAddress address)
       throws IOException {
     this.node = node;
-    machine = node.replicated(LOG, ShopMachine::new, options);
+    machine = node.replicatedTyped(LOG, ShopMachine::new, options).machine();
     http = new WebServer(address, ShopHttp.routes(node, machine));
   }
 

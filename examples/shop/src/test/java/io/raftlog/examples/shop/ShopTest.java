@@ -8,6 +8,7 @@ import io.raftlog.examples.web.Json;
 import io.raftlog.examples.web.Refusal;
 import io.raftlog.examples.web.Reply;
 import io.raftlog.memory.StateMachineCheck;
+import io.raftlog.memory.TypedCheck;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +83,7 @@ class ShopTest {
 
   @Test
   void shouldBeDeterministic() {
-    StateMachineCheck check = StateMachineCheck.of(ShopMachine::new);
+    TypedCheck<Command, Reply> check = StateMachineCheck.ofTyped(ShopMachine::new);
     List.of(
             new Command.PutProduct("tea", "İyi çay 🍵", 450L, 5L),
             new Command.PutProduct("cup", "Cup", 900L, 5L),
@@ -95,22 +96,33 @@ class ShopTest {
             new Command.Reserve("c2", "tea", 3L),
             new Command.PatchProduct("cup", 800L, 1),
             new Command.PlaceOrder("c1"))
-        .forEach(command -> check.command(Json.bytes(command)));
+        .forEach(check::command);
     check.pass(Duration.ofSeconds(60));
     List.of(
             new Command.PlaceOrder("c2"),
             new Command.DeleteCart("c3"),
             new Command.DeleteOrder("o4"),
             new Command.DeleteProduct("tea"))
-        .forEach(command -> check.command(Json.bytes(command)));
+        .forEach(check::command);
 
-    assertThat(statuses(check))
+    assertThat(check.run())
+        .map(Reply::status)
         .containsExactly(201, 201, 201, 201, 201, 200, 200, 409, 200, 200, 201, 404, 200, 200, 200);
   }
 
   @Test
-  void shouldAnswerRecordsThatAreNoCommands() {
-    StateMachineCheck check = StateMachineCheck.of(ShopMachine::new);
+  void shouldKeepTheStoredFormatOfCommandsAndAnswers() {
+    byte[] stored = "{\"type\":\"OpenCart\",\"holdSeconds\":60}".getBytes(UTF_8);
+
+    assertThat(Json.bytes(new Command.OpenCart(60))).isEqualTo(stored);
+    assertThat(StateMachineCheck.of(ShopMachine::new).command(stored).run().get(0))
+        .asString(UTF_8)
+        .isEqualTo(
+            "{\"status\":201,\"body\":{\"id\":\"c1\",\"expiresAt\":1893456060000,\"items\":{}}}");
+  }
+
+  @Test
+  void shouldStopAtRecordsThatAreNoCommands() {
     for (String text :
         List.of(
             "",
@@ -120,16 +132,16 @@ class ShopTest {
             "{'type':'X'}",
             "\0\0\0{ÿÿ",
             "{'type':'OpenCart','holdSeconds':1,'\\ud800':1}")) {
-      check.command(text.replace('\'', '"').getBytes(UTF_8));
+      assertStopsAt(text.replace('\'', '"').getBytes(UTF_8));
     }
     for (Class<?> type : Command.class.getPermittedSubclasses()) {
-      check.command(Json.bytes(Map.of("type", type.getSimpleName())));
+      assertStopsAt(Json.bytes(Map.of("type", type.getSimpleName())));
     }
-    assertThat(statuses(check)).containsOnly(400);
   }
 
-  private static List<Integer> statuses(StateMachineCheck check) {
-    return check.run().stream().map(answer -> Json.parse(answer, Reply.class).status()).toList();
+  private static void assertStopsAt(byte[] record) {
+    assertThatThrownBy(StateMachineCheck.of(ShopMachine::new).command(record)::run)
+        .hasMessageContaining("cannot decode the command");
   }
 
   private void assertTea(long stock, long reserved, long sold) {

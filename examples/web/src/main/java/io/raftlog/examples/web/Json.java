@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.type.LogicalType;
+import io.raftlog.Codec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -49,6 +50,11 @@ public final class Json {
 
   private Json() {}
 
+  /** For commands and answers. It refuses unknown fields, so an older release stops at them. */
+  public static <T> Codec<T> codec(Class<T> type) {
+    return Codec.of(MAPPER::writeValueAsBytes, json -> MAPPER.readValue(json, type));
+  }
+
   public static byte[] bytes(Object value) {
     try {
       return MAPPER.writeValueAsBytes(value);
@@ -57,7 +63,7 @@ public final class Json {
     }
   }
 
-  /** Refuses bad input in our own words: Jackson's messages may differ between nodes. */
+  /** Refuses a client's bad input in our own words: Jackson's messages name our classes. */
   public static <T> T parse(byte[] json, Class<T> type) {
     try {
       T value = MAPPER.readValue(json, type);

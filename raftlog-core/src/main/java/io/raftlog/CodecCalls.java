@@ -1,0 +1,29 @@
+package io.raftlog;
+
+import java.io.IOException;
+import java.util.Objects;
+import java.util.function.Function;
+
+/** Calls an application's codec, and turns each of its failures into the caller's exception. */
+final class CodecCalls {
+  private CodecCalls() {}
+
+  static <T> byte[] encode(Codec<T> codec, T value, Function<Throwable, RuntimeException> failure) {
+    return call(codec::encode, value, failure);
+  }
+
+  static <T> T decode(Codec<T> codec, byte[] bytes, Function<Throwable, RuntimeException> failure) {
+    return call(codec::decode, bytes, failure);
+  }
+
+  /** A stack overflow is the input's fault: it is cyclic, or nested too deeply. */
+  private static <F, T> T call(
+      Codec.Conversion<F, T> conversion, F from, Function<Throwable, RuntimeException> failure) {
+    try {
+      Objects.requireNonNull(from, "it is null");
+      return Objects.requireNonNull(conversion.apply(from), "the codec returned null");
+    } catch (IOException | RuntimeException | StackOverflowError e) {
+      throw failure.apply(e);
+    }
+  }
+}
