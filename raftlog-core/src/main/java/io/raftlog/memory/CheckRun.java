@@ -7,6 +7,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -16,7 +19,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TimeZone;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +31,26 @@ import org.jspecify.annotations.Nullable;
  */
 final class CheckRun {
   /** A record of the log; without a command it only moves the time. */
-  record Step(String name, long timestamp, @Nullable LogRecord command) {}
+  record Step(String name, long timestamp, @Nullable LogRecord command) {
+    Step at(long otherTimestamp) {
+      return new Step(
+          name + " (moved to " + Instant.ofEpochMilli(otherTimestamp) + ")",
+          otherTimestamp,
+          command == null
+              ? null
+              : new LogRecord(
+                  command.offset(),
+                  otherTimestamp,
+                  command.producerId(),
+                  command.sequence(),
+                  command.key(),
+                  command.headers(),
+                  command.payload()));
+    }
+  }
+
+  /** The JVM's defaults during a run, and whether it saves before its last step too. */
+  private record Setting(Locale locale, ZoneOffset zone, boolean savesOften) {}
 
   /** How a repetition differs from the first run. The first one's causes affect all others too. */
   enum Variation {
@@ -54,10 +78,22 @@ final class CheckRun {
   /** Has a dotless i, other digits and other separators. */
   private static final Locale OTHER_LOCALE = Locale.forLanguageTag("tr-TR-u-nu-arab");
 
-  /** The two zones are more than a day apart, so date, hour and minute always differ. */
-  private static final String FIRST_ZONE = "GMT-11:00";
+  /** Other separators, another calendar, another alphabetical order, another weekend. */
+  private static final List<Locale> MORE_LOCALES =
+      Stream.of("de-DE", "th-TH", "da-DK", "ar-EG").map(Locale::forLanguageTag).toList();
 
-  private static final String OTHER_ZONE = "GMT+13:45";
+  /** The two zones are 35:45 apart, so date, hour and minute always differ. */
+  private static final ZoneOffset FIRST_ZONE = ZoneOffset.MIN;
+
+  private static final ZoneOffset OTHER_ZONE = ZoneOffset.ofHoursMinutes(17, 45);
+
+  /**
+   * Zones at this distance meet each hour of the day, and each quarter by which real zones differ.
+   */
+  private static final Duration ZONE_STEP = Duration.ofMinutes(45);
+
+  private static final Duration DAY = Duration.ofDays(1);
+  private static final int WEEK_DAYS = 7;
 
   /** A run saves this many bytes, and {@link #STEP_BYTES} more for each step. */
   private static final int INITIAL_BYTES = 1 << 20;
@@ -69,6 +105,7 @@ final class CheckRun {
   private final Supplier<? extends StateMachine> factory;
   private final List<Step> steps;
   private final Map<Point, Object> results;
+  private final Setting setting;
 
   /** Null in the first run. */
   private final @Nullable Variation variation;
@@ -80,29 +117,69 @@ final class CheckRun {
   private long wakeAt;
 
   CheckRun(Supplier<? extends StateMachine> factory, List<Step> steps) {
-    this(factory, steps, new HashMap<>(), null);
+    this(factory, steps, new HashMap<>(), new Setting(Locale.US, FIRST_ZONE, true), null);
   }
 
   private CheckRun(
       Supplier<? extends StateMachine> factory,
       List<Step> steps,
       Map<Point, Object> results,
+      Setting setting,
       @Nullable Variation variation) {
     this.factory = factory;
     this.steps = steps;
     this.results = results;
+    this.setting = setting;
     this.variation = variation;
   }
 
-  void repeat(Variation other) {
-    new CheckRun(factory, steps, results, other).run();
+  /**
+   * Repeats this run with each variation. Two settings may agree by chance, as on "is it lunch
+   * time", so more locales and zones follow. Those save only at the end, to stay quick.
+   */
+  void repeatAll() {
+    for (Variation other : Variation.values()) {
+      Locale locale = other == Variation.LOCALE ? OTHER_LOCALE : Locale.US;
+      ZoneOffset zone = other == Variation.ZONE ? OTHER_ZONE : FIRST_ZONE;
+      repeat(other, new Setting(locale, zone, other != Variation.UNSAVED));
+    }
+    for (Locale locale : MORE_LOCALES) {
+      repeat(Variation.LOCALE, new Setting(locale, FIRST_ZONE, false));
+    }
+    for (Duration east = ZONE_STEP; east.compareTo(DAY) < 0; east = east.plus(ZONE_STEP)) {
+      int seconds = FIRST_ZONE.getTotalSeconds() + (int) east.toSeconds();
+      repeat(Variation.ZONE, new Setting(Locale.US, ZoneOffset.ofTotalSeconds(seconds), false));
+    }
+    // No zone makes a Wednesday a Sunday, or the middle of a month another month.
+    for (int days = 1; days < WEEK_DAYS; days++) {
+      long shiftMillis = DAY.toMillis() * days;
+      compareZonesAt(timestamp -> timestamp + shiftMillis);
+    }
+    compareZonesAt(timestamp -> StateMachineCheck.START.toEpochMilli());
+  }
+
+  private void repeat(Variation other, Setting otherSetting) {
+    new CheckRun(factory, steps, results, otherSetting, other).run();
+  }
+
+  /** Compares two zones with each other, in a log with other timestamps. */
+  private void compareZonesAt(LongUnaryOperator time) {
+    List<Step> moved = steps.stream().map(s -> s.at(time.applyAsLong(s.timestamp()))).toList();
+    CheckRun first =
+        new CheckRun(
+            factory, moved, new HashMap<>(), new Setting(Locale.US, FIRST_ZONE, false), null);
+    try {
+      first.run();
+    } catch (AssertionError e) {
+      return; // The test's commands need not make sense at another time.
+    }
+    first.repeat(Variation.ZONE, new Setting(Locale.US, OTHER_ZONE, false));
   }
 
   /** Returns the answers. Leaves the JVM's default locale and time zone changed. */
   List<byte[]> run() {
-    Locale.setDefault(variation == Variation.LOCALE ? OTHER_LOCALE : Locale.US);
-    TimeZone.setDefault(
-        TimeZone.getTimeZone(variation == Variation.ZONE ? OTHER_ZONE : FIRST_ZONE));
+    Locale.setDefault(setting.locale());
+    TimeZone.setDefault(TimeZone.getTimeZone(setting.zone()));
     List<byte[]> answers = new ArrayList<>();
     try {
       StateMachine machine = create();
@@ -150,7 +227,7 @@ final class CheckRun {
    */
   private StateMachine maybeSave(StateMachine machine) throws IOException {
     budgetBytes += STEP_BYTES;
-    if (index < steps.size() - 1 && (budgetBytes < 0 || variation == Variation.UNSAVED)) {
+    if (index < steps.size() - 1 && (budgetBytes < 0 || !setting.savesOften())) {
       return machine;
     }
     byte[] saved = save(machine);

@@ -5,7 +5,6 @@ import io.raftlog.Message;
 import io.raftlog.StateMachine;
 import io.raftlog.TypedStateMachine;
 import io.raftlog.memory.CheckRun.Step;
-import io.raftlog.memory.CheckRun.Variation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,6 +27,8 @@ import java.util.function.Supplier;
  * failure can name its likely cause: a later wall clock, another default locale, another default
  * time zone, no snapshots, or many restarts through {@code save} and {@code load}. Each has new
  * objects, and so other identity hash codes. Answers, {@code wakeAt} and saved bytes must be equal.
+ * The zones cover each hour of the day. Two of them are also compared with the log's time moved to
+ * each day of the week, and to the turn of a year. In all, the commands run 55 times.
  *
  * <p>The check cannot find:
  *
@@ -37,6 +38,7 @@ import java.util.function.Supplier;
  *   <li>what is fixed within a JVM: the order of {@code Set.of} and {@code Map.of}, hash codes of
  *       enums and classes, a locale or zone kept in a static field, the default charset,
  *       configuration, files, and the versions of the JDK and of libraries;
+ *   <li>a rule for one date in the default zone, unless the log's time is near it;
  *   <li>a wall clock that is only compared with a deadline, or rounded to more than {@link
  *       #clockGap};
  *   <li>a query that changes the state.
@@ -189,9 +191,7 @@ public final class StateMachineCheck {
       for (long left = clockGapNanos; left > 0; left = endNanos - System.nanoTime()) {
         LockSupport.parkNanos(left);
       }
-      for (Variation variation : Variation.values()) {
-        first.repeat(variation);
-      }
+      first.repeatAll();
       return answers;
     } finally {
       Locale.setDefault(locale);

@@ -3,17 +3,22 @@ package io.raftlog.memory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftlog.LogRecord;
 import io.raftlog.StateMachine;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.text.Collator;
+import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Calendar;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -145,6 +150,57 @@ class StateMachineCheckTest {
                 LocalDate.ofInstant(
                     Instant.ofEpochMilli(command.timestamp()), ZoneId.systemDefault())),
         "default time zone");
+  }
+
+  @Test
+  void shouldFindEachUseOfTheTimeZoneAtAnyTimeOfTheLog() {
+    Map<String, Function<ZonedDateTime, Object>> uses =
+        Map.of(
+            "hour", ZonedDateTime::getHour,
+            "hour of a dial", time -> time.getHour() % 12,
+            "minute", ZonedDateTime::getMinute,
+            "day", ZonedDateTime::getDayOfMonth,
+            "day of the week", ZonedDateTime::getDayOfWeek,
+            "month", ZonedDateTime::getMonth,
+            "year", ZonedDateTime::getYear,
+            "lunch hour", time -> time.getHour() == 12,
+            "Sunday", time -> time.getDayOfWeek() == DayOfWeek.SUNDAY,
+            "first of a month", time -> time.getDayOfMonth() == 1);
+    for (long minutes = 0; minutes < 7 * 24 * 60; minutes += 7 * 60 + 7) {
+      Duration passed = Duration.ofDays(minutes == 0 ? 0 : 40).plusMinutes(minutes);
+      uses.forEach(
+          (name, use) -> {
+            Supplier<Words> factory =
+                answering(
+                    command ->
+                        use.apply(
+                            Instant.ofEpochMilli(command.timestamp())
+                                .atZone(ZoneId.systemDefault())));
+            StateMachineCheck check = StateMachineCheck.of(factory).clockGap(Duration.ZERO);
+            assertThat(catchThrowable(check.pass(passed).command(new byte[0])::run))
+                .as("%s after %s", name, passed)
+                .hasMessageContaining("default time zone");
+          });
+    }
+  }
+
+  @Test
+  void shouldFindTheCalendarAndTheAlphabetOfTheLocale() {
+    assertFinds(answering(command -> Calendar.getInstance().getCalendarType()), "default locale");
+    assertFinds(answering(command -> Collator.getInstance().compare("aa", "b")), "default locale");
+  }
+
+  @Test
+  void shouldPassAMachineWithAZoneOfItsOwnThatInsistsOnItsTime() {
+    long start = StateMachineCheck.START.toEpochMilli();
+    Supplier<Words> factory =
+        answering(
+            command -> {
+              assertThat(command.timestamp()).isBetween(start, start + 1000);
+              return Instant.ofEpochMilli(command.timestamp()).atZone(ZoneId.of("Asia/Tokyo"));
+            });
+
+    assertThat(check(factory, 3).run()).hasSize(5);
   }
 
   @Test
