@@ -111,17 +111,10 @@ public final class TypedReplicated<S extends TypedStateMachine<C, A>, C, A>
     }
   }
 
-  /** Unlike a dependent stage, it fails with the cause itself, and passes a cancellation on. */
+  /** Unlike a dependent stage, it fails with the cause itself. */
   private CompletableFuture<TypedAnswer<A>> decoded(CompletableFuture<Answer> submitted) {
     CompletableFuture<TypedAnswer<A>> typed = new CompletableFuture<>();
     var unused =
-        typed.whenComplete(
-            (answer, thrown) -> {
-              if (thrown != null) {
-                submitted.cancel(false);
-              }
-            });
-    var unusedToo =
         submitted.whenComplete(
             (answer, thrown) -> {
               if (thrown == null) {
