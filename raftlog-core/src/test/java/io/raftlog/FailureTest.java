@@ -22,11 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class FailureTest {
-  private static final Throwable BUG = new ArithmeticException();
-
   record Case(Throwable thrown, Failure.Effect effect, Failure.Retry retry) {}
 
   static List<Case> cases() {
+    Throwable bug = new ArithmeticException();
     return List.of(
         new Case(new NoLeaderException(""), NONE, LATER),
         new Case(new BackpressureException(""), NONE, LATER),
@@ -39,8 +38,8 @@ class FailureTest {
         new Case(new CorruptedLogException("", null), NONE, ELSEWHERE),
         new Case(new LogFailedException(NOT_APPENDED, "", null), NONE, ELSEWHERE),
         new Case(new LogFailedException(UNKNOWN, "", null), POSSIBLE, ELSEWHERE),
-        new Case(new StateMachineStoppedException("", 0, NOT_APPENDED, BUG), NONE, ELSEWHERE),
-        new Case(new StateMachineStoppedException("", 0, UNKNOWN, BUG), POSSIBLE, ELSEWHERE),
+        new Case(new StateMachineStoppedException("", 0, NOT_APPENDED, bug), NONE, ELSEWHERE),
+        new Case(new StateMachineStoppedException("", 0, UNKNOWN, bug), POSSIBLE, ELSEWHERE),
         new Case(new LogFailedException(UNKNOWN, "", new LogDroppedException("")), POSSIBLE, NEVER),
         new Case(new SequenceGapException("p", 2, 1, 1), NONE, NEVER),
         new Case(new SequenceReusedException("p", 0), NONE, NEVER),
