@@ -140,12 +140,13 @@ public final class RaftLogNode implements AutoCloseable {
   }
 
   /**
-   * Starts a state machine on one of this node's logs. Does not block: the machine loads the newest
-   * snapshot and applies the commands after it on a thread of its own, and calls wait for that.
+   * Starts a state machine on one of this node's logs. Does not block. On a thread of its own, the
+   * machine waits for a leader, loads the cluster's newest snapshot, and applies the commands after
+   * it. Calls wait for that.
    *
-   * <p>From now on the log is never trimmed beyond its newest snapshot. With {@link
-   * Retention#NEEDED} it is trimmed up to there. Snapshots and timers take offsets, but readers of
-   * the log do not see them.
+   * <p>Until {@link #removeStateMachine}, the log is never trimmed beyond its newest snapshot. With
+   * {@link Retention#NEEDED} it is trimmed up to there. Snapshots and timers take offsets, but
+   * readers of the log do not see them.
    *
    * @param logId the log of its commands and snapshots; not trimmed before its first machine starts
    * @param factory creates a new, empty state each time; called again when the state has to be
@@ -193,6 +194,22 @@ public final class RaftLogNode implements AutoCloseable {
       String logId, Supplier<S> factory, StateOptions options) {
     S empty = Objects.requireNonNull(factory.get(), "the factory returned null");
     return new TypedReplicated<>(replicated(logId, factory, options), empty);
+  }
+
+  /**
+   * Removes a log's state machine from the cluster, so that its retention applies to all records
+   * again. The snapshots count no more, and the state is lost once the log is trimmed. Machines
+   * that still run on the log close. Does not block.
+   *
+   * <p>First stop starting the machine: a later {@link #replicated} creates a new one from offset
+   * 0. The future fails as an append does; calling again is safe.
+   *
+   * @param logId the machine's log; nothing happens if it has no machine
+   * @return completes when the removal is committed
+   * @throws IllegalArgumentException when this node has no such log
+   */
+  public CompletableFuture<Void> removeStateMachine(String logId) {
+    return node.removeStateMachine(log(logId).id());
   }
 
   /**

@@ -11,8 +11,8 @@ import java.util.Objects;
  *     the last snapshot had, if that is more. A command counts for its payload and 64 bytes
  * @param requestExpiry the least time for which a request id and its answer are kept; up to 3,650
  *     days. Only time in which the log had a leader counts, and no wall clock is used
- * @param maxRequests a new request id is refused while this many are kept. Each takes about 200
- *     bytes of heap beside id and answer
+ * @param maxRequests a new request id is refused while this many are kept. Each takes {@link
+ *     #REQUEST_HEAP_BYTES} beside id and answer
  * @param maxRequestBytes a new request id is refused while the kept ids and answers have this many
  *     bytes
  * @param compareInterval how often the nodes compare checksums of their states, if there were
@@ -27,9 +27,15 @@ public record StateOptions(
     Duration compareInterval) {
   private static final Duration LONGEST = Duration.ofDays(3_650);
 
-  /** A snapshot after 64 MiB; requests for 10 minutes, up to 500,000 and 64 MiB; no comparison. */
-  public static final StateOptions DEFAULT =
-      new StateOptions(64L << 20, Duration.ofMinutes(10), 500_000, 64L << 20, Duration.ZERO);
+  /** The heap that a kept request takes beside the bytes of its id and answer. */
+  public static final int REQUEST_HEAP_BYTES = 200;
+
+  /**
+   * A snapshot after 64 MiB, requests for 10 minutes, and no comparison. The limits of requests are
+   * 500,000 and 64 MiB, or both as much less as it takes to fit into an eighth of the heap. A node
+   * lowers these two further, so that all its machines which use them fit into a quarter.
+   */
+  public static final StateOptions DEFAULT = forHeap(Runtime.getRuntime().maxMemory());
 
   /** Checks the ranges. */
   public StateOptions {
@@ -39,6 +45,18 @@ public record StateOptions(
     checkRange("compareInterval", compareInterval);
     checkRange("requestExpiry", requestExpiry);
     checkPositive("requestExpiry", requestExpiry.toNanos());
+  }
+
+  static StateOptions forHeap(long heapBytes) {
+    long requests = 500_000;
+    long bytes = 64L << 20;
+    double share = Math.min(1, heapBytes / 8.0 / (requests * REQUEST_HEAP_BYTES + bytes));
+    return new StateOptions(
+        64L << 20,
+        Duration.ofMinutes(10),
+        (int) (share * requests),
+        (long) (share * bytes),
+        Duration.ZERO);
   }
 
   private static void checkPositive(String name, long value) {

@@ -13,6 +13,7 @@ import io.raftlog.internal.catalog.Fields;
 import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.entry.LogSettings;
 import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.port.FeatureLevels;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +68,9 @@ final class CatalogLog {
 
   /** The members that are not known to support a catalog. */
   List<NodeId> olderMembers() {
-    return node.anchor().map(anchor -> anchor.members().olderPeers()).orElse(List.of());
+    return node.anchor()
+        .map(anchor -> anchor.members().peersBelow(FeatureLevels.MEMBERS))
+        .orElse(List.of());
   }
 
   private Optional<Membership> planned() {

@@ -11,6 +11,9 @@ public record SubscriptionId(ProducerId name) implements Subject {
    */
   public static final SubscriptionId SNAPSHOT = new SubscriptionId(ProducerId.internal("snapshot"));
 
+  /** Its position tells how far a state machine has applied commands, and holds back no trim. */
+  public static final SubscriptionId APPLIED = new SubscriptionId(ProducerId.internal("applied"));
+
   /** Exists once the log has a run of {@link RunKind#RESULTS}. It keeps no records from a trim. */
   public static final SubscriptionId RESULTS = new SubscriptionId(ProducerId.internal("results"));
 

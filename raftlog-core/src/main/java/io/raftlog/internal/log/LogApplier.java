@@ -63,7 +63,7 @@ public final class LogApplier {
   private void publish() {
     long start = Math.max(view.startOffset(), tables.trim().startOffset());
     view = new CommittedRange(start, Math.max(start, tail.appliedEndOffset()), timeSteps);
-    machine.applied();
+    machine.applied(appliedBytes);
   }
 
   /** Continues from a snapshot, of whose entries the storage has those up to a place. */

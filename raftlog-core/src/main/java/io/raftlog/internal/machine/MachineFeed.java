@@ -7,63 +7,87 @@ import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
 import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.port.Futures;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the log into the state: restores it, applies records, and stops at a failure. A stopped
- * feed reads on without a state, to find the skip that lets it continue. Owned by the machine's
- * thread.
+ * feed reads on without a state, to find the skip or the snapshot that lets it continue. Owned by
+ * the machine's thread.
  */
 final class MachineFeed<S extends StateMachine> {
   /** Bytes of entries after which a round ends, so that answers leave and queries are asked. */
   private static final int ROUND_BYTES = 32 << 10;
 
-  /** Why the state was discarded, and whether skipping the record at the offset would help. */
-  record Failure(long offset, Throwable cause, boolean isOfCommand) {}
+  /** The same in time, for slow commands. */
+  private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** The clock is read after this many records. */
+  private static final int RECORDS_PER_CLOCK = 8;
+
+  /** The step that has failed. */
+  enum Step {
+    LOAD,
+    COMMAND,
+    OTHER
+  }
+
+  /** Why the state was discarded. */
+  record Stop(long offset, Throwable cause, Step step) {}
+
+  /** A rebuild: the snapshot to load, and the log's end when it began. */
+  private record Rebuilding(long fromOffset, long beganOffset) {}
 
   private final MachineLog log;
   private final Supplier<S> factory;
   private final StateOptions options;
-  private final Submissions submissions;
+  private final BiConsumer<LogRecord, Outcome> answers;
   private final SignalSender signals;
   private final SnapshotWriter writer;
-  private final Skips skips;
+  private final SkipVote vote;
 
   /** After {@link #restore}, exactly one of these three is set. */
-  private @Nullable CompletableFuture<Restore.Restored<S>> restoring;
+  private @Nullable CompletableFuture<MachineState<S>> restoring;
 
   private @Nullable MachineState<S> state;
-  private @Nullable Failure failure;
+  private @Nullable Stop stop;
 
+  private @Nullable Restore<S> restore;
+  private @Nullable Rebuilding rebuilding;
   private SnapshotSchedule schedule;
   private StateComparison comparison;
   private Progress progress;
   private @Nullable CompletableFuture<LogEntry> reading;
   private long nextOffset;
 
-  /** Callers see a state or a failure only from this offset on: a later record may change it. */
+  /** The offset after the last command that the state has. */
+  private long commandsOffset;
+
+  /** Callers see a state or a stop only from this offset on: a later record may change it. */
   private long readyOffset;
 
-  /** Whether another node wants to skip a command that this state has. */
-  private boolean objects;
+  /** The snapshot of the last rebuild. It counts even before it is committed. */
+  private long rebuiltOffset;
 
   MachineFeed(
       MachineLog log,
       Supplier<S> factory,
       StateOptions options,
-      Submissions submissions,
+      BiConsumer<LogRecord, Outcome> answers,
       SignalSender signals,
       SnapshotWriter writer,
-      Skips skips) {
+      SkipVote vote) {
     this.log = log;
     this.factory = factory;
     this.options = options;
-    this.submissions = submissions;
+    this.answers = answers;
     this.signals = signals;
     this.writer = writer;
-    this.skips = skips;
+    this.vote = vote;
     resetObservers();
   }
 
@@ -71,15 +95,21 @@ final class MachineFeed<S extends StateMachine> {
     schedule = new SnapshotSchedule(log, options.snapshotBytes());
     comparison = new StateComparison(log, signals, options.compareInterval());
     progress = new Progress(log, "applies the commands after its snapshot: left=");
-    objects = false;
   }
 
   /** Discards the state first, so that the heap never has two. */
   void restore() {
     discard();
-    failure = null;
+    vote.reset();
+    stop = null;
     nextOffset = 0;
-    restoring = log.inBackground(new Restore<>(log, factory)::run);
+    commandsOffset = 0;
+    Rebuilding from = rebuilding;
+    long rebuilt = rebuiltOffset;
+    restore =
+        new Restore<>(
+            log, factory, newest -> from == null ? Math.max(newest, rebuilt) : from.fromOffset());
+    restoring = log.inBackground(restore::run);
   }
 
   void discard() {
@@ -89,21 +119,41 @@ final class MachineFeed<S extends StateMachine> {
     writer.abandon();
   }
 
+  void rebuild(Rebuild.Start start) {
+    vote.addSkipped(start.skipped());
+    rebuilding = new Rebuilding(start.offset(), log.endOffset());
+    restore();
+  }
+
+  /** Returns to the newest snapshot, unless the rebuild has ended. */
+  void endRebuild() {
+    if (rebuilding != null) {
+      rebuilding = null;
+      restore();
+    }
+  }
+
   /** Reads the records of one round. Returns whether more can be read at once. */
-  boolean work() {
+  boolean work(long beganNanos) {
     if (restoring != null && restoring.isDone()) {
       begin(restoring);
+    } else if (stop != null && stop.step() == Step.LOAD && hasNewerSnapshot()) {
+      restore();
     }
     for (long bytes = 0; bytes < ROUND_BYTES; ) {
       LogEntry entry = canRead() ? nextEntry() : null;
       if (entry == null) {
         return false;
       }
-      submissions.collect();
+      bytes += entry.length();
       while (canRead() && entry.holds(nextOffset)) {
         take(entry, nextOffset++);
+        if (nextOffset % RECORDS_PER_CLOCK == 0
+            && log.ports.nowNanos() - beganNanos >= ROUND_NANOS) {
+          bytes = ROUND_BYTES;
+          break;
+        }
       }
-      bytes += entry.length();
     }
     if (state != null && nextOffset < readyOffset) {
       progress.report(readyOffset - nextOffset);
@@ -111,21 +161,31 @@ final class MachineFeed<S extends StateMachine> {
     return true;
   }
 
-  private void begin(CompletableFuture<Restore.Restored<S>> done) {
+  private void begin(CompletableFuture<MachineState<S>> done) {
     restoring = null;
     Throwable thrown = Futures.failureOf(done);
+    nextOffset = Math.max(0, loadedOffset());
     if (thrown != null) {
-      stop(new Failure(Math.max(0, log.snapshotOffset()), thrown, false));
+      stopAt(new Stop(nextOffset, thrown, Step.LOAD));
+      nextOffset = Math.max(nextOffset, log.startOffset());
       return;
     }
-    state = done.join().state();
-    nextOffset = done.join().offset();
+    state = done.join();
     readyOffset = log.endOffset();
     resetObservers();
   }
 
+  /** The snapshot that the last restore has chosen; negative before its choice. */
+  long loadedOffset() {
+    return restore == null ? MachineLog.UNCLAIMED : restore.offset();
+  }
+
+  private boolean hasNewerSnapshot() {
+    return rebuilding == null && log.snapshotOffset() > Math.max(0, loadedOffset());
+  }
+
   private boolean canRead() {
-    return state == null ? failure != null && failure.isOfCommand() : !writer.isSaving();
+    return !log.isClosed() && (state == null ? stop != null : !writer.isSaving());
   }
 
   /** The entry with the next record, or null if that is not at hand. */
@@ -151,7 +211,7 @@ final class MachineFeed<S extends StateMachine> {
   }
 
   private void take(LogEntry entry, long offset) {
-    boolean isOfCommand = false;
+    Step step = Step.OTHER;
     try {
       if (state != null) {
         state.advanceTo(entry.header());
@@ -159,22 +219,35 @@ final class MachineFeed<S extends StateMachine> {
       if (entry.isInternal(offset)) {
         onSignal(Signal.decode(entry.record(offset)), offset);
       } else if (state != null) {
-        isOfCommand = true;
+        step = Step.COMMAND;
         LogRecord command = entry.record(offset);
-        submissions.applied(
-            command, state.apply(command, entry.header().logTimeNanos(), skips.has(offset)));
+        Outcome outcome =
+            state.apply(command, entry.header().logTimeNanos(), vote.isSkipped(offset));
+        commandsOffset = offset + 1;
+        if (rebuilding == null) {
+          answers.accept(command, outcome);
+        }
         schedule.count(command.payload().remaining());
         comparison.onCommand();
       }
     } catch (Throwable e) {
       state = null; // first: it may have filled the heap
-      stop(new Failure(offset, e, isOfCommand));
+      if (stop == null) {
+        stopAt(new Stop(offset, e, step));
+      }
     }
   }
 
   private void onSignal(Signal signal, long offset) {
-    if (signal.kind() == Signal.Kind.SKIP && skips.add(signal.number())) {
+    vote.onSignal(signal, offset);
+    writer.onSignal(signal);
+    if (signal.kind() == Signal.Kind.SKIP && vote.addSkipped(List.of(signal.number()))) {
       log.warn("skips the command at offset " + signal.number() + ", and rebuilds its state", null);
+      restore();
+    } else if (signal.kind() == Signal.Kind.RELOAD && mustReload(signal.number(), offset)) {
+      log.warn("loads the snapshot of a rebuild: offset=" + signal.number(), null);
+      rebuilding = null;
+      rebuiltOffset = signal.number();
       restore();
     }
     if (state == null) {
@@ -182,57 +255,80 @@ final class MachineFeed<S extends StateMachine> {
     }
     schedule.onSignal(signal, offset);
     switch (signal.kind()) {
-      case BEGIN -> {
-        objects = false;
-        writer.onBegin(signal.number(), state, offset);
-      }
-      case SKIP_INTENT -> objects = !skips.has(signal.number());
+      case BEGIN -> writer.onBegin(signal.number(), state, offset);
       case COMPARE -> {
-        if (offset >= readyOffset) {
+        if (offset >= readyOffset && rebuilding == null) {
           comparison.onCompare(offset, state);
         }
       }
       case CHECKSUM -> comparison.onChecksum(signal);
-      case TICK, PART, END, SAVING, SKIP -> {}
+      case OWN_EXPIRIES -> state.requests().useOwnExpiries();
+      default -> {}
     }
+  }
+
+  /** A rebuild passes over the earlier ones: their snapshots may be what it has to replace. */
+  private boolean mustReload(long snapshotOffset, long offset) {
+    return rebuilding == null
+        ? snapshotOffset > loadedOffset()
+        : offset >= rebuilding.beganOffset();
   }
 
   /**
    * Discards the state. A command's failure shows when the log turns out to have no skip for it.
    */
-  void stop(Failure why) {
+  void stopAt(Stop why) {
     discard();
-    failure = why;
-    readyOffset = why.isOfCommand() ? log.endOffset() : 0;
+    stop = why;
+    readyOffset = why.step() == Step.COMMAND ? log.endOffset() : 0;
   }
 
-  /** Begins the snapshots and comparisons that are due. Needs a {@link #readyState}. */
-  void beginDue(LogStatus status, long nowNanos) {
-    if (objects) {
-      objects = false;
-      writer.request(new CompletableFuture<>()); // takes the lease that the skip needs
+  /** Begins the votes, snapshots and comparisons that are due. Returns the pause until the next. */
+  long beginDue(LogStatus status, long nowNanos) {
+    Stop shown = stop();
+    boolean isBusy = nextOffset < log.endOffset();
+    long pause = Long.MAX_VALUE;
+    if (shown != null) {
+      isBusy |= vote.confirm(shown.offset(), nowNanos);
+    } else if (caughtUpState() != null && !writer.isSaving()) {
+      isBusy |= vote.object(nowNanos);
+      boolean isTurn = schedule.isTurn(status, nextOffset, nowNanos);
+      writer.maybeBegin(isTurn, rebuilding != null, nowNanos);
+      isBusy |= schedule.isDue(status);
+      pause = comparison.work(status.role() == LogStatus.Role.LEADER, nowNanos);
     }
-    writer.maybeBegin(schedule.isTurn(status, nextOffset, nowNanos), nowNanos);
-    comparison.work(status.role() == LogStatus.Role.LEADER, nowNanos);
+    return isBusy ? Math.min(pause, log.heartbeatNanos()) : pause;
   }
 
   /** The state, once it has all that this node knew when it was restored. */
-  @Nullable MachineState<S> readyState() {
+  @Nullable MachineState<S> caughtUpState() {
     return nextOffset >= readyOffset ? state : null;
   }
 
-  @Nullable Failure failure() {
-    return nextOffset >= readyOffset ? failure : null;
+  /**
+   * The state that callers may see. This node may have confirmed an open skip before its restore,
+   * so it answers nothing until its objection or the skip is in the log.
+   */
+  @Nullable MachineState<S> readyState() {
+    return rebuilding != null || vote.isOpenBefore(readyOffset) ? null : caughtUpState();
+  }
+
+  @Nullable Stop stop() {
+    return nextOffset >= readyOffset ? stop : null;
   }
 
   /** The first record that is not applied. */
   long nextOffset() {
-    return failure == null ? nextOffset : failure.offset();
+    return stop == null ? nextOffset : stop.offset();
   }
 
   /** The first record that this feed may still read. */
   long neededOffset() {
-    return failure == null || failure.isOfCommand() ? nextOffset : Long.MAX_VALUE;
+    return nextOffset;
+  }
+
+  long commandsOffset() {
+    return commandsOffset;
   }
 
   @Nullable String difference() {

@@ -1,12 +1,17 @@
 package io.raftlog.internal.machine;
 
 import io.raftlog.BackpressureException;
+import io.raftlog.Consistency;
+import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLogException;
+import io.raftlog.ReadOptions;
 import io.raftlog.internal.entry.ControlRun;
 import io.raftlog.internal.entry.SubscriptionId;
 import io.raftlog.internal.log.ControlOutcome;
+import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.port.Callbacks;
+import io.raftlog.internal.port.FeatureLevels;
 import io.raftlog.internal.port.Futures;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.position.Subscribed;
@@ -14,7 +19,9 @@ import io.raftlog.internal.replica.Replica;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +30,9 @@ import org.slf4j.LoggerFactory;
 public final class MachineLog {
   /** The snapshot offset of a log that has had no machine, as far as this node knows. */
   static final long UNCLAIMED = -1;
+
+  private static final ReadOptions LINEARIZABLE =
+      ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE);
 
   private static final Logger LOG = LoggerFactory.getLogger(MachineLog.class);
 
@@ -33,7 +43,9 @@ public final class MachineLog {
   final MachinePorts ports;
 
   /** Why the machine has ended, or is about to. */
-  private volatile @Nullable RaftLogException closed;
+  private final AtomicReference<@Nullable RaftLogException> closed = new AtomicReference<>();
+
+  private volatile boolean wasClaimed;
 
   public MachineLog(Replica replica, int maxCommandBytes, Callbacks callbacks, MachinePorts ports) {
     this.replica = replica;
@@ -51,10 +63,34 @@ public final class MachineLog {
     return replica.reader().endOffset();
   }
 
-  /** Where the newest committed snapshot begins; 0 without one, or {@link #UNCLAIMED}. */
+  /**
+   * Where the newest committed snapshot begins; 0 without one, or {@link #UNCLAIMED}. Closes the
+   * machine if its claim is gone.
+   */
   long snapshotOffset() {
+    boolean hadClaim = wasClaimed;
     Subscribed snapshot = replica.positions().get(SubscriptionId.SNAPSHOT);
+    if (snapshot == null && hadClaim && !isClosed()) {
+      close(
+          new NodeClosedException(message("its state machine was removed; nothing was appended")));
+    } else if (snapshot != null && !hadClaim) {
+      wasClaimed = true;
+    }
     return snapshot == null ? UNCLAIMED : snapshot.position();
+  }
+
+  NodeId self() {
+    return config.core().self();
+  }
+
+  /** This node and its peers. */
+  List<NodeId> members() {
+    return Stream.concat(Stream.of(self()), peers().stream()).sorted().toList();
+  }
+
+  /** The peers that are not known to understand the signals of level 5. */
+  List<NodeId> olderPeers() {
+    return replica.members().peersBelow(FeatureLevels.REBUILDS);
   }
 
   List<NodeId> peers() {
@@ -115,22 +151,36 @@ public final class MachineLog {
     return future.join();
   }
 
+  /** Waits until this replica has all that the cluster has committed. Background thread. */
+  void awaitCurrent() {
+    await(replica.reader().readEnd(LINEARIZABLE, ports.nowNanos()));
+  }
+
+  /** The entry with a committed record. Background thread. */
+  LogEntry entry(long offset) {
+    return await(whenRoom(() -> replica.reader().entry(offset)));
+  }
+
   /** Appends a control run, and waits for its outcome. Background thread. */
   ControlOutcome decide(ControlRun run) {
     return await(whenRoom(() -> replica.appends().append(run)));
   }
 
   void close(RaftLogException cause) {
-    closed = cause;
+    closed.compareAndSet(null, cause);
     ports.wakeUp();
   }
 
   @Nullable RaftLogException closed() {
-    return closed;
+    return closed.get();
+  }
+
+  boolean isClosed() {
+    return closed() != null;
   }
 
   void checkOpen() {
-    RaftLogException cause = closed;
+    RaftLogException cause = closed();
     if (cause != null) {
       throw cause;
     }

@@ -7,7 +7,7 @@ public interface MachinePorts {
   /** Makes the machine's thread run a round soon. */
   void wakeUp();
 
-  /** Waits for the end of the machine's thread, for a limited time. */
+  /** Waits for the end of the machine's thread, for a limited time. Then it is given up. */
   void awaitEnd();
 
   /** The steady clock of the replica. */

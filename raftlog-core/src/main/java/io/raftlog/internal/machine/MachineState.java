@@ -19,11 +19,12 @@ import org.jspecify.annotations.Nullable;
  * The replicated state: the application's machine and the requests. Changed by the machine's thread
  * only. The background thread loads it before that, and saves it while nothing is applied.
  *
- * <p>A snapshot, format version 1: u8 version, the {@link RequestTable}, and the application's
- * bytes.
+ * <p>A snapshot: u8 format version, the {@link RequestTable}, and the application's bytes. The
+ * version is 2 if each request expires at its own time, and otherwise 1.
  */
 final class MachineState<S extends StateMachine> {
-  private static final int VERSION = 1;
+  private static final int EXPIRY_IN_ORDER = 1;
+  private static final int OWN_EXPIRIES = 2;
 
   private final S machine;
   private final RequestTable requests = new RequestTable();
@@ -36,6 +37,10 @@ final class MachineState<S extends StateMachine> {
 
   S machine() {
     return machine;
+  }
+
+  RequestTable requests() {
+    return requests;
   }
 
   long wakeAt() {
@@ -76,7 +81,7 @@ final class MachineState<S extends StateMachine> {
 
   void save(OutputStream to) throws IOException {
     DataOutputStream out = new DataOutputStream(to);
-    out.write(VERSION);
+    out.write(requests.hasOwnExpiries() ? OWN_EXPIRIES : EXPIRY_IN_ORDER);
     requests.save(out);
     machine.save(out);
   }
@@ -84,9 +89,10 @@ final class MachineState<S extends StateMachine> {
   void load(InputStream from) throws IOException {
     DataInputStream in = new DataInputStream(from);
     int version = in.read();
-    if (version != VERSION) {
-      throw new IOException(
-          "snapshot format version " + version + ", this version reads " + VERSION);
+    if (version == OWN_EXPIRIES) {
+      requests.useOwnExpiries();
+    } else if (version != EXPIRY_IN_ORDER) {
+      throw new IOException("snapshot format version " + version + "; update raftlog on this node");
     }
     requests.load(in);
     machine.load(in);

@@ -4,6 +4,7 @@ import io.raftlog.internal.port.Completions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ final class Queries<S> {
       Runnable late) {}
 
   private static final long NOT_READY = -1;
+  private static final long FAR_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private final MachineLog log;
   private final Completions completions;
@@ -36,8 +38,11 @@ final class Queries<S> {
   private final List<Query<S, ?>> waiting = new ArrayList<>();
   private long askedOffset = NOT_READY;
 
-  /** When the waiting questions are next checked for deadlines and cancellations. */
+  /** When a round next checks the waiting questions for deadlines and cancellations. */
   private long sweepNanos;
+
+  /** The earliest deadline of the waiting questions; only that wakes the machine. */
+  private long deadlineNanos;
 
   Queries(MachineLog log, Completions completions) {
     this.log = log;
@@ -63,8 +68,9 @@ final class Queries<S> {
     long offset = state == null ? NOT_READY : nextOffset;
     boolean hasChanged = offset != askedOffset;
     askedOffset = offset;
-    if (hasChanged || nowNanos - sweepNanos >= 0) {
+    if (hasChanged || nowNanos - sweepNanos >= 0 || nowNanos - deadlineNanos >= 0) {
       sweepNanos = nowNanos + log.electionNanos();
+      deadlineNanos = nowNanos + FAR_NANOS;
       waiting.removeIf(query -> settle(query, hasChanged ? state : null, nowNanos));
     }
     for (Query<S, ?> query : added) {
@@ -73,21 +79,24 @@ final class Queries<S> {
       }
     }
     added.clear();
-    return sweepNanos - nowNanos;
+    return deadlineNanos - nowNanos;
   }
 
   /** Returns whether the question is finished. */
   private boolean settle(Query<S, ?> query, @Nullable S state, long nowNanos) {
     if (query.future().isDone()
-        || (state != null && query.atLeast() <= askedOffset && ask(query, state))) {
+        || (state != null
+            && !log.isClosed()
+            && query.atLeast() <= askedOffset
+            && ask(query, state))) {
       return true;
     }
     if (nowNanos - query.deadlineNanos() >= 0) {
       completions.add(query.late());
       return true;
     }
-    if (query.deadlineNanos() - sweepNanos < 0) {
-      sweepNanos = query.deadlineNanos();
+    if (query.deadlineNanos() - deadlineNanos < 0) {
+      deadlineNanos = query.deadlineNanos();
     }
     return false;
   }

@@ -4,8 +4,10 @@ import io.raftlog.Answer;
 import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.Consistency;
 import io.raftlog.LogFailedException;
+import io.raftlog.LogRecord;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeClosedException;
+import io.raftlog.NodeId;
 import io.raftlog.RaftLogException;
 import io.raftlog.ReadOptions;
 import io.raftlog.Replicated;
@@ -16,11 +18,15 @@ import io.raftlog.StateOptions;
 import io.raftlog.StateStatus;
 import io.raftlog.internal.entry.RecordBodies;
 import io.raftlog.internal.port.Completions;
+import io.raftlog.internal.port.MachineLink;
 import io.raftlog.internal.read.LogReader;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -33,66 +39,94 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the application's state machine
  */
 public final class ReplicatedMachine<S extends StateMachine> implements Replicated<S> {
+  /** The interval of {@link #watch}. A round that lasts this long counts as stuck. */
+  public static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  /** Election timeouts of an idle machine's sleep. It must notice a jump of the wall clock. */
+  private static final int IDLE_TIMEOUTS = 20;
+
   /** The part of the status that the machine's thread knows. */
   private record Published(
       StateStatus.Phase phase,
       long nextOffset,
+      Submissions.Gate gate,
       @Nullable Throwable failure,
-      @Nullable String difference) {}
+      @Nullable String difference,
+      @Nullable String snapshotFailure) {}
 
   private final MachineLog log;
-  private final StateOptions options;
   private final Completions completions;
   private final Mailbox mailbox;
-  private final Submissions submissions;
+  private final Submissions timed;
+  private final Submissions untilAnswered;
+  private final RequestRoom requests;
   private final Queries<S> queries;
   private final SnapshotWriter writer;
   private final Skips skips;
+  private final AppliedMark mark;
   private final Ticker ticker;
   private final MachineFeed<S> feed;
+  private final Delay delay = new Delay();
+  private final Runnable statusListener = this::onStatusChange;
+  private final MachineLink.Attachment link;
+  private @Nullable Rebuild rebuild;
 
-  /** The replica's status, at most a heartbeat interval old. */
+  /** The replica's status. In a round it is at most a heartbeat interval old. */
   private LogStatus logStatus;
 
   private long statusNanos;
+  private volatile boolean hasStatusChanged;
 
   /** The failure of calls while the machine is stopped. */
   private @Nullable StateMachineStoppedException stopped;
 
-  private volatile Published published = new Published(StateStatus.Phase.RESTORING, 0, null, null);
+  private volatile Published published =
+      new Published(StateStatus.Phase.RESTORING, 0, Submissions.Gate.CUT_OFF, null, null, null);
   private boolean hasEnded;
 
   /** Attaches a machine to its replica, and begins to restore it. */
   public ReplicatedMachine(MachineLog log, Supplier<S> factory, StateOptions options) {
     this.log = log;
-    this.options = options;
     completions = new Completions(log.callbacks);
     mailbox = new Mailbox(log);
-    submissions = new Submissions(log, completions);
+    timed = new Submissions(log, Submissions.Patience.TIMED);
+    untilAnswered = new Submissions(log, Submissions.Patience.UNTIL_ANSWERED);
     queries = new Queries<>(log, completions);
     SignalSender signals = new SignalSender(log);
+    requests = new RequestRoom(log, signals, options);
     writer = new SnapshotWriter(log, signals, completions);
-    skips = new Skips(log, completions);
+    SkipVote vote = new SkipVote(log, signals, writer);
+    skips = new Skips(log, vote, completions);
+    mark = new AppliedMark(log);
     ticker = new Ticker(log, signals);
-    feed = new MachineFeed<>(log, factory, options, submissions, signals, writer, skips);
+    feed = new MachineFeed<>(log, factory, options, this::applied, signals, writer, vote);
+    log.replica.statusListeners().add(statusListener);
     logStatus = log.replica.status();
     statusNanos = log.ports.nowNanos();
-    log.replica.machine().attach(log.ports::wakeUp);
+    link = log.replica.machine().attach(log.ports::wakeUp);
     log.replica.tasks().wakeUp();
     feed.restore();
   }
 
   @Override
   public CompletableFuture<Answer> submit(byte[] command) {
-    return submissions.submit(
-        RecordBodies.copyOf(Objects.requireNonNull(command, "command must not be null")));
+    return timed.submit(copyOf(command));
   }
 
   @Override
   public CompletableFuture<Answer> submit(String requestId, byte[] command) {
     Objects.requireNonNull(requestId, "request id must not be null");
     Objects.requireNonNull(command, "command must not be null");
-    return submissions.submit(Request.encode(requestId, command, options));
+    return timed.submit(Request.encode(requestId, command, requests.limits()));
+  }
+
+  @Override
+  public CompletableFuture<Answer> submitUntilAnswered(byte[] command) {
+    return untilAnswered.submit(copyOf(command));
+  }
+
+  private static RecordBodies copyOf(byte[] command) {
+    return RecordBodies.copyOf(Objects.requireNonNull(command, "command must not be null"));
   }
 
   @Override
@@ -101,7 +135,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     Objects.requireNonNull(question, "question must not be null");
     long now = log.ports.nowNanos();
     long deadline = now + LogReader.nanos(read.timeout());
-    CompletableFuture<T> call = mailbox.newCall();
+    CompletableFuture<T> call = mailbox.newCall(Mailbox.Effect.NONE);
     Runnable late = () -> call.completeExceptionally(stale(read.timeout()));
     LongConsumer ask =
         atLeast ->
@@ -130,6 +164,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
         log.message(
             "this node's state has not caught up within "
                 + timeout
+                + (published.gate() == Submissions.Gate.CUT_OFF ? ": its start needs a leader" : "")
                 + "; ask again, here or on another node: "
                 + status()),
         published.nextOffset());
@@ -143,7 +178,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
       throw new IllegalArgumentException("limit must not be negative, is " + limit);
     }
     long deadline = log.ports.nowNanos() + LogReader.nanos(limit);
-    CompletableFuture<Optional<T>> call = mailbox.newCall();
+    CompletableFuture<Optional<T>> call = mailbox.newCall(Mailbox.Effect.NONE);
     post(
         new Queries.Query<S, Optional<T>>(
             call,
@@ -156,25 +191,58 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   }
 
   private <T> void post(Queries.Query<S, T> query) {
-    mailbox.post(query, () -> queries.add(query));
+    mailbox.post(query.future(), () -> queries.add(query), query);
   }
 
   @Override
   public CompletableFuture<Long> snapshot() {
-    CompletableFuture<Long> call = mailbox.newCall();
+    CompletableFuture<Long> call = mailbox.newCall(Mailbox.Effect.NONE);
     mailbox.post(call, () -> writer.request(call));
     return call;
   }
 
   @Override
   public CompletableFuture<Void> skip(long offset) {
-    CompletableFuture<Void> call = mailbox.newCall();
+    return skip(offset, Set.of());
+  }
+
+  @Override
+  public CompletableFuture<Void> skip(long offset, Set<NodeId> overruled) {
+    Set<NodeId> named = Set.copyOf(overruled);
+    List<NodeId> members = log.members();
+    if (!members.containsAll(named)) {
+      throw new IllegalArgumentException(
+          log.message("cannot overrule " + named + ": the members are " + members));
+    }
+    CompletableFuture<Void> call = mailbox.newCall(Mailbox.Effect.POSSIBLE);
     mailbox.post(
         call,
         () -> {
-          MachineFeed.Failure failure = feed.failure();
-          skips.request(
-              offset, failure != null && failure.isOfCommand() && failure.offset() == offset, call);
+          MachineFeed.Stop stop = feed.stop();
+          boolean hasStoppedThere =
+              stop != null && stop.step() == MachineFeed.Step.COMMAND && stop.offset() == offset;
+          skips.request(offset, named, hasStoppedThere, call);
+        });
+    return call;
+  }
+
+  @Override
+  public CompletableFuture<Long> rebuildFrom(long offset) {
+    if (offset < 0) {
+      throw new IllegalArgumentException("offset must not be negative, is " + offset);
+    }
+    CompletableFuture<Long> call = mailbox.newCall(Mailbox.Effect.POSSIBLE);
+    mailbox.post(
+        call,
+        () -> {
+          if (rebuild == null) {
+            rebuild = new Rebuild(log, feed, writer, completions, offset, call);
+          } else {
+            completions.fail(
+                call,
+                new IllegalStateException(
+                    log.message("this node is rebuilding its state already; wait for that call")));
+          }
         });
     return call;
   }
@@ -182,13 +250,18 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   @Override
   public StateStatus status() {
     Published last = published;
+    RaftLogException closed = log.closed();
+    StateStatus.Phase phase = closed == null ? last.phase() : StateStatus.Phase.CLOSED;
     return new StateStatus(
-        last.phase(),
+        phase,
         last.nextOffset(),
         Math.max(0, log.endOffset() - last.nextOffset()),
         Math.max(0, log.snapshotOffset()),
-        Optional.ofNullable(last.failure()).map(Throwable::getMessage),
-        Optional.ofNullable(last.difference()));
+        Optional.ofNullable(closed instanceof LogFailedException ? closed : last.failure())
+            .map(Throwable::getMessage),
+        Optional.ofNullable(last.difference()),
+        closed == null && last.failure() == null ? delay.at(log.ports.nowNanos()) : Duration.ZERO,
+        Optional.ofNullable(last.snapshotFailure()));
   }
 
   /**
@@ -200,20 +273,53 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
         && !log.replica.machine().olderMembers().isEmpty();
   }
 
+  /** The limits for request ids. Any thread. */
+  public RequestRoom requests() {
+    return requests;
+  }
+
+  /** Records in the log what this machine has applied, before its replica closes. Any thread. */
+  public void markApplied() {
+    var unused = mark.write();
+  }
+
   @Override
   public void close() {
-    close(closed());
+    markApplied();
+    beginClose(closed());
+    awaitClose();
   }
 
-  /** Closes the machine; its calls fail with the cause. */
-  public void close(RaftLogException cause) {
+  /** Refuses calls with a cause from now on. Any thread; {@link #awaitClose} must follow. */
+  public void beginClose(RaftLogException cause) {
     log.close(cause);
-    log.ports.awaitEnd();
   }
 
-  private NodeClosedException closed() {
+  /** Waits a limited time for the machine's thread, and fails the calls that it has left. */
+  public void awaitClose() {
+    log.ports.awaitEnd();
+    endCalls(Objects.requireNonNull(log.closed()));
+  }
+
+  /** The failure of calls on a closed machine. */
+  public NodeClosedException closed() {
     return new NodeClosedException(
         log.message("the state machine is closed on this node; nothing was appended"));
+  }
+
+  /** Any thread, any number of times. */
+  private void endCalls(RaftLogException cause) {
+    log.replica.machine().detach(link);
+    log.replica.statusListeners().remove(statusListener);
+    timed.refuse(cause, unknown());
+    untilAnswered.refuse(cause, unknown());
+    mailbox.failAll(cause, unknown());
+  }
+
+  private RaftLogException unknown() {
+    return new AppendOutcomeUnknownException(
+        log.message(
+            "the state machine was closed before it could answer. The call may take effect; a command with a request id can be repeated on another node"));
   }
 
   /** Whether the machine is closed, and all calls have failed. Machine's thread. */
@@ -222,64 +328,109 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   }
 
   /**
-   * Ends overdue queries while the machine's thread is stuck. Called at intervals by one other
-   * thread.
+   * Ends the calls that need no state, while the machine's thread is stuck in the application's
+   * code. Another thread calls this at intervals.
    */
   public void watch() {
-    mailbox.watch();
+    long now = log.ports.nowNanos();
+    if (delay.isStuck(WATCH_NANOS, now)) {
+      Published last = published;
+      workOnSubmissions(last.nextOffset(), last.gate(), now);
+      mailbox.endOverdue(now);
+      RaftLogException closed = log.closed();
+      if (closed != null) {
+        mailbox.failAll(closed, unknown());
+      }
+    }
   }
 
   /** Runs one round. Returns the longest pause before the next, in nanoseconds. Never throws. */
   public long doWork() {
     try {
       RaftLogException closed = log.closed();
-      long pauseNanos = 0;
-      if (closed == null) {
-        pauseNanos = work();
-      } else {
-        end(closed);
-      }
+      long pauseNanos = closed == null ? work() : 0;
       completions.flush();
-      hasEnded = closed != null;
+      if (closed != null) {
+        feed.discard();
+        endCalls(closed);
+        hasEnded = true;
+      }
       return pauseNanos;
     } catch (Throwable e) {
       feed.discard(); // first: the state may have filled the heap
-      feed.stop(new MachineFeed.Failure(feed.nextOffset(), e, false));
+      feed.stopAt(new MachineFeed.Stop(feed.nextOffset(), e, MachineFeed.Step.OTHER));
       return log.heartbeatNanos();
     }
   }
 
   private long work() {
-    writer.work(log.ports.nowNanos());
-    boolean hasMore = feed.work();
+    long began = log.ports.nowNanos();
+    delay.beginRound(log.endOffset(), began);
+    writer.work(began);
+    boolean hasMore = feed.work(began);
     long now = log.ports.nowNanos();
-    if (!isReplicaAlive(now)) {
+    if (!isOpen(now)) {
       return 0;
     }
     mailbox.run();
-    showFailure(feed.failure());
-    submissions.work(feed.nextOffset(), now);
-    skips.work(feed.failure());
-    MachineState<S> state = feed.readyState();
-    long pause = queries.work(state == null ? null : state.machine(), feed.nextOffset(), now);
-    if (state != null && !writer.isSaving()) {
-      feed.beginDue(logStatus, now);
-      if (feed.nextOffset() == log.endOffset()) {
-        pause =
-            Math.min(
-                pause, ticker.work(state.wakeAt(), logStatus.role() == LogStatus.Role.LEADER, now));
-      }
+    if (rebuild != null && rebuild.work()) {
+      rebuild = null;
     }
-    log.replica.machine().need(feed.neededOffset(), !queries.isEmpty());
-    published = new Published(phase(), feed.nextOffset(), stopped, feed.difference());
-    return hasMore ? 0 : Math.min(pause, log.heartbeatNanos());
+    showStop(feed.stop());
+    skips.work(feed.stop());
+    MachineState<S> state = feed.readyState();
+    if (state != null) {
+      mark.applied(feed.commandsOffset());
+    }
+    long pause = feed.beginDue(logStatus, now);
+    publish(); // first: a caller that has its answer may ask for the status
+    boolean isBusy = workOnSubmissions(feed.nextOffset(), published.gate(), now);
+    pause =
+        Math.min(
+            pause, queries.work(state == null ? null : state.machine(), feed.nextOffset(), now));
+    if (state != null && !writer.isSaving()) {
+      pause = Math.min(pause, workOnState(state, now));
+    }
+    link.need(feed.neededOffset(), !queries.isEmpty());
+    boolean isHeld = stopped == null && published.phase() != StateStatus.Phase.RUNNING;
+    delay.endRound(isHeld, feed.neededOffset(), log.endOffset(), log.ports.nowNanos());
+    isBusy |= !writer.isIdle() || rebuild != null;
+    long longest = isBusy ? log.heartbeatNanos() : IDLE_TIMEOUTS * log.electionNanos();
+    return hasMore ? 0 : Math.min(pause, longest);
+  }
+
+  private void applied(LogRecord command, Outcome outcome) {
+    timed.applied(command, outcome);
+    untilAnswered.applied(command, outcome);
+  }
+
+  /** Returns whether a command has no answer yet. */
+  private boolean workOnSubmissions(long nextOffset, Submissions.Gate gate, long nowNanos) {
+    boolean isBusy = timed.work(nextOffset, gate, nowNanos);
+    return untilAnswered.work(nextOffset, gate, nowNanos) || isBusy;
+  }
+
+  /** Appends what a ready state needs. Returns the pause until more is due. */
+  private long workOnState(MachineState<S> state, long nowNanos) {
+    boolean leads = logStatus.role() == LogStatus.Role.LEADER;
+    requests.work(state.requests(), nowNanos);
+    long pause = mark.work(leads, nowNanos);
+    return feed.nextOffset() == log.endOffset()
+        ? Math.min(pause, ticker.work(state.wakeAt(), leads, nowNanos))
+        : pause;
+  }
+
+  private void onStatusChange() {
+    hasStatusChanged = true;
+    log.ports.wakeUp();
   }
 
   /**
    * Closes the machine if its replica has ended. That may also be the cause of a failed restore.
    */
-  private boolean isReplicaAlive(long nowNanos) {
-    if (nowNanos - statusNanos >= log.heartbeatNanos() || feed.failure() != null) {
+  private boolean isOpen(long nowNanos) {
+    if (hasStatusChanged || nowNanos - statusNanos >= log.heartbeatNanos() || feed.stop() != null) {
+      hasStatusChanged = false;
       statusNanos = nowNanos;
       logStatus = log.replica.status();
     }
@@ -292,34 +443,29 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     } else if (!logStatus.isAlive()) {
       log.close(closed());
     }
-    return log.closed() == null;
+    log.snapshotOffset(); // notices a removal
+    return !log.isClosed();
   }
 
-  /** Fails all calls while there is a failure, and accepts calls again when it is gone. */
-  private void showFailure(MachineFeed.@Nullable Failure failure) {
-    if (failure == null && stopped != null) {
+  /** Fails all calls while the feed is stopped, and accepts calls again when it goes on. */
+  private void showStop(MachineFeed.@Nullable Stop stop) {
+    if (stop == null && stopped != null) {
       stopped = null;
-      submissions.acceptAgain();
-    } else if (failure != null && stopped == null) {
+      timed.acceptAgain();
+      untilAnswered.acceptAgain();
+    } else if (stop != null && stopped == null) {
       String text =
-          "has stopped at offset "
-              + failure.offset()
-              + ": "
-              + failure.cause()
-              + ". Start it again when the cause is corrected"
-              + (failure.isOfCommand()
-                  ? ", or call Replicated.skip if the command stops all nodes"
-                  : "");
+          "has stopped at offset " + stop.offset() + ": " + stop.cause() + ". " + remedy(stop);
       Function<RaftLogException.Fate, StateMachineStoppedException> exception =
           fate ->
               new StateMachineStoppedException(
-                  log.message("the state machine " + text),
-                  failure.offset(),
-                  fate,
-                  failure.cause());
-      stopped = exception.apply(RaftLogException.Fate.NOT_APPENDED);
-      submissions.refuse(stopped, exception.apply(RaftLogException.Fate.UNKNOWN));
-      log.error(text, failure.cause());
+                  log.message("the state machine " + text), stop.offset(), fate, stop.cause());
+      StateMachineStoppedException refusal = exception.apply(RaftLogException.Fate.NOT_APPENDED);
+      stopped = refusal;
+      publish();
+      timed.refuse(refusal, exception.apply(RaftLogException.Fate.UNKNOWN));
+      untilAnswered.refuse(refusal, exception.apply(RaftLogException.Fate.UNKNOWN));
+      log.error(text, stop.cause());
     }
     if (stopped != null) {
       queries.failAll(stopped);
@@ -327,30 +473,31 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     }
   }
 
-  private StateStatus.Phase phase() {
-    if (feed.readyState() == null) {
-      return stopped == null ? StateStatus.Phase.RESTORING : StateStatus.Phase.STOPPED;
+  private static String remedy(MachineFeed.Stop stop) {
+    if (stop.cause() instanceof OutOfMemoryError) {
+      return "Start the process with more heap";
     }
-    return writer.isSaving() ? StateStatus.Phase.SAVING : StateStatus.Phase.RUNNING;
+    return "Start it again when the cause is corrected"
+        + switch (stop.step()) {
+          case COMMAND -> ", or call Replicated.skip if the command stops all nodes";
+          case LOAD ->
+              stop.offset() > 0 ? ", or call Replicated.rebuildFrom if the snapshot is bad" : "";
+          case OTHER -> "";
+        };
   }
 
-  private void end(RaftLogException cause) {
-    log.replica.machine().detach();
-    feed.discard();
-    RaftLogException unknown =
-        new AppendOutcomeUnknownException(
-            log.message(
-                "the state machine was closed before it could answer. The call may take effect; a command with a request id can be repeated on another node"));
-    submissions.refuse(cause, unknown);
-    mailbox.failAll(completions, cause);
-    queries.failAll(cause);
-    writer.failCalls(cause);
-    skips.failCalls(unknown);
+  private void publish() {
+    StateStatus.Phase phase;
+    Submissions.Gate gate;
+    if (feed.readyState() != null) {
+      phase = writer.isSaving() ? StateStatus.Phase.SAVING : StateStatus.Phase.RUNNING;
+      gate = Submissions.Gate.OPEN;
+    } else {
+      phase = stopped == null ? StateStatus.Phase.RESTORING : StateStatus.Phase.STOPPED;
+      boolean isInTouch = feed.loadedOffset() >= 0 && logStatus.leader().isPresent();
+      gate = isInTouch ? Submissions.Gate.RESTORING : Submissions.Gate.CUT_OFF;
+    }
     published =
-        new Published(
-            StateStatus.Phase.CLOSED,
-            feed.nextOffset(),
-            cause instanceof LogFailedException ? cause : stopped,
-            feed.difference());
+        new Published(phase, feed.nextOffset(), gate, stopped, feed.difference(), writer.problem());
   }
 }

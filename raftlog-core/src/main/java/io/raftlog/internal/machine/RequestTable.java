@@ -11,8 +11,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.PriorityQueue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,17 +22,28 @@ import org.jspecify.annotations.Nullable;
  * Keeps request ids and their answers, as a part of the replicated state. Owned like {@link
  * MachineState}.
  *
+ * <p>At first requests expire oldest first, so one with a long expiry holds back those after it.
+ * Earlier versions know only that rule, and all nodes must decide alike. So the table changes to
+ * each request's own expiry only at a signal in the log.
+ *
  * <p>In a snapshot: u32 requests, and for each, oldest first: the id as by {@code writeUTF}, u64
  * offset, u64 digest, u64 log time of expiry, i32 length of the answer (-1 for a skipped command),
  * and the answer.
  */
 final class RequestTable {
   /** A known request. The digest is the first 64 bits of its command's SHA-256. */
-  private record Known(long offset, long digest, long expiresNanos, @Nullable Answer answer) {}
+  private record Known(
+      String id, long offset, long digest, long expiresNanos, @Nullable Answer answer) {}
 
   private final Map<String, Known> requests = new LinkedHashMap<>();
   private final MessageDigest sha256;
   private long bytes;
+
+  /** All requests, once each expires at its own time. */
+  private @Nullable PriorityQueue<Known> byExpiry;
+
+  private long latestExpiryNanos = Long.MIN_VALUE;
+  private boolean isOutOfOrder;
 
   RequestTable() {
     try {
@@ -40,15 +53,38 @@ final class RequestTable {
     }
   }
 
-  /** Forgets expired requests, oldest first. */
+  /** Forgets expired requests. */
   void advanceTo(long logTimeNanos) {
     while (!requests.isEmpty()) {
-      Map.Entry<String, Known> oldest = requests.entrySet().iterator().next();
-      if (oldest.getValue().expiresNanos() >= logTimeNanos) {
+      Known next = byExpiry == null ? requests.values().iterator().next() : byExpiry.element();
+      if (next.expiresNanos() >= logTimeNanos) {
         return;
       }
-      bytes -= bytesOf(oldest.getKey(), oldest.getValue());
-      requests.remove(oldest.getKey());
+      bytes -= bytesOf(next);
+      requests.remove(next.id());
+      if (byExpiry != null) {
+        byExpiry.remove();
+      }
+    }
+  }
+
+  boolean isEmpty() {
+    return requests.isEmpty();
+  }
+
+  /** Whether a request has had to wait for the expiry of an older one. */
+  boolean needsOwnExpiries() {
+    return isOutOfOrder && byExpiry == null;
+  }
+
+  boolean hasOwnExpiries() {
+    return byExpiry != null;
+  }
+
+  void useOwnExpiries() {
+    if (byExpiry == null) {
+      byExpiry = new PriorityQueue<>(Comparator.comparingLong(Known::expiresNanos));
+      byExpiry.addAll(requests.values());
     }
   }
 
@@ -68,8 +104,8 @@ final class RequestTable {
     }
     Answer answer = apply.get();
     add(
-        request.id(),
-        new Known(command.offset(), digest, logTimeNanos + request.expiryNanos(), answer));
+        new Known(
+            request.id(), command.offset(), digest, logTimeNanos + request.expiryNanos(), answer));
     return Outcome.of(command.offset(), answer);
   }
 
@@ -79,24 +115,29 @@ final class RequestTable {
             + request.maxRequests()
             + ", maxRequestBytes "
             + request.maxBytes()
-            + "); the command was not applied. Retry when ids have expired, or raise the limits");
+            + "); the command was not applied. Retry when ids have expired, or raise these"
+            + " limits in StateOptions. By default they follow the heap");
   }
 
-  private void add(String id, Known known) {
-    requests.put(id, known);
-    bytes += bytesOf(id, known);
+  private void add(Known known) {
+    requests.put(known.id(), known);
+    bytes += bytesOf(known);
+    isOutOfOrder |= known.expiresNanos() < latestExpiryNanos;
+    latestExpiryNanos = Math.max(latestExpiryNanos, known.expiresNanos());
+    if (byExpiry != null) {
+      byExpiry.add(known);
+    }
   }
 
-  private static long bytesOf(String id, Known known) {
-    return (long) id.getBytes(StandardCharsets.UTF_8).length
+  private static long bytesOf(Known known) {
+    return (long) known.id().getBytes(StandardCharsets.UTF_8).length
         + (known.answer() == null ? 0 : known.answer().value().length);
   }
 
   void save(DataOutputStream out) throws IOException {
     out.writeInt(requests.size());
-    for (Map.Entry<String, Known> request : requests.entrySet()) {
-      Known known = request.getValue();
-      out.writeUTF(request.getKey());
+    for (Known known : requests.values()) {
+      out.writeUTF(known.id());
       out.writeLong(known.offset());
       out.writeLong(known.digest());
       out.writeLong(known.expiresNanos());
@@ -118,7 +159,7 @@ final class RequestTable {
       long expiresNanos = in.readLong();
       int length = in.readInt();
       Answer answer = length < 0 ? null : new Answer(offset, in.readNBytes(length));
-      add(id, new Known(offset, digest, expiresNanos, answer));
+      add(new Known(id, offset, digest, expiresNanos, answer));
     }
   }
 }

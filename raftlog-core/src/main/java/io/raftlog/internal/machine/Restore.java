@@ -2,11 +2,9 @@ package io.raftlog.internal.machine;
 
 import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.BackpressureException;
-import io.raftlog.Consistency;
 import io.raftlog.NoLeaderException;
 import io.raftlog.NodeClosedException;
 import io.raftlog.OffsetTrimmedException;
-import io.raftlog.ReadOptions;
 import io.raftlog.StaleReadException;
 import io.raftlog.StateMachine;
 import io.raftlog.TooManySubscriptionsException;
@@ -15,26 +13,43 @@ import io.raftlog.internal.entry.SubscriptionId;
 import io.raftlog.internal.log.ControlOutcome;
 import io.raftlog.internal.position.PositionTable;
 import java.io.IOException;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
-/** Creates a state from the newest snapshot. Owned by the background thread. */
+/**
+ * Creates a state from a snapshot. Owned by the background thread.
+ *
+ * <p>It first waits until this replica has all that the cluster has committed. Otherwise:
+ *
+ * <ol>
+ *   <li>A release drops a command, after a snapshot has covered its last use.
+ *   <li>A node that was away, or was emptied, starts with that release. It knows no such snapshot.
+ *   <li>It applies the old commands with the new code, and has a wrong state.
+ * </ol>
+ *
+ * <p>After a crash, a replica may also have forgotten that a command which it answered is
+ * committed.
+ */
 final class Restore<S extends StateMachine> {
-  /** A state, and the first record to apply to it. */
-  record Restored<S extends StateMachine>(MachineState<S> state, long offset) {}
-
-  private static final ReadOptions LINEARIZABLE =
-      ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE);
-
   private final MachineLog log;
   private final Supplier<S> factory;
+  private final LongUnaryOperator choice;
+  private volatile long offset = MachineLog.UNCLAIMED;
 
-  Restore(MachineLog log, Supplier<S> factory) {
+  /** The choice gets the newest snapshot's offset, and returns the one to load; 0 for none. */
+  Restore(MachineLog log, Supplier<S> factory, LongUnaryOperator choice) {
     this.log = log;
     this.factory = factory;
+    this.choice = choice;
+  }
+
+  /** The chosen snapshot's offset; negative before the choice. Any thread. */
+  long offset() {
+    return offset;
   }
 
   /** Tries until it succeeds, the snapshot is unusable, or the machine is closed. */
-  Restored<S> run() throws IOException {
+  MachineState<S> run() throws IOException {
     Progress waiting =
         new Progress(
             log,
@@ -65,7 +80,13 @@ final class Restore<S extends StateMachine> {
 
   /** Keeps the log from being trimmed. Another node may have done so first. */
   private void claim() {
-    checkRetained();
+    log.awaitCurrent();
+    long start = log.startOffset();
+    if (log.snapshotOffset() != MachineLog.UNCLAIMED) {
+      return;
+    }
+    log.checkOpen();
+    checkRetained(start, 0);
     ControlOutcome outcome =
         log.decide(new ControlRun.Claim(SubscriptionId.SNAPSHOT, 0, log.ports.nonce(), 0));
     if (outcome.answer() == PositionTable.Answer.FULL) {
@@ -73,30 +94,32 @@ final class Restore<S extends StateMachine> {
     }
   }
 
-  private Restored<S> load() throws IOException {
-    checkRetained();
-    long offset = log.snapshotOffset();
-    MachineState<S> state = new MachineState<>(factory);
-    if (offset > 0) {
-      long bytes = new SnapshotInput(log, offset).load(state);
-      log.info("has loaded a snapshot: offset=" + offset + " bytes=" + bytes);
+  private MachineState<S> load() throws IOException {
+    // The catalog drops no command, and a node may need it to find the leader.
+    if (log.config.isOfUser() || log.startOffset() > log.snapshotOffset()) {
+      log.awaitCurrent();
     }
-    return new Restored<>(state, offset);
+    long start = log.startOffset(); // first: it never passes a snapshot that is read after it
+    long chosen = choice.applyAsLong(log.snapshotOffset());
+    log.checkOpen();
+    offset = chosen;
+    checkRetained(start, chosen);
+    MachineState<S> state = new MachineState<>(factory);
+    if (chosen > 0) {
+      long bytes = new SnapshotInput(log, chosen).load(state);
+      log.info("has loaded a snapshot: offset=" + chosen + " bytes=" + bytes);
+    }
+    return state;
   }
 
-  /**
-   * A replica that was behind the log's beginning knows the snapshot only when it has caught up.
-   */
-  private void checkRetained() {
-    long start = log.startOffset();
-    if (start > Math.max(0, log.snapshotOffset())) {
-      log.await(log.replica.reader().readEnd(LINEARIZABLE, log.ports.nowNanos()));
-      if (start > log.snapshotOffset()) {
-        throw new IllegalStateException(
-            "the records before offset "
-                + start
-                + " were trimmed before the log had a state machine; use a new log");
-      }
+  private void checkRetained(long start, long from) {
+    if (start > from) {
+      throw new IllegalStateException(
+          "the records before offset "
+              + start
+              + (log.snapshotOffset() > from
+                  ? " were trimmed"
+                  : " were trimmed before the log had a state machine; use a new log"));
     }
   }
 }

@@ -1,103 +1,154 @@
 package io.raftlog.internal.machine;
 
 import io.raftlog.AppendResult;
+import io.raftlog.NodeId;
 import io.raftlog.ProducerFencedException;
 import io.raftlog.internal.port.Completions;
 import io.raftlog.internal.port.Futures;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows the skipped commands, and agrees on further ones. Owned by the machine's thread.
+ * Carries out the calls of {@link io.raftlog.Replicated#skip}. Owned by the machine's thread.
  *
- * <p>A skip is appended under the {@link SnapshotLease}, and only if the newest snapshot is before
- * the command. So no snapshot between a command and its skip is ever committed, and every machine
- * that applies the command also reaches the skip.
+ * <ol>
+ *   <li>A background job takes the {@link SnapshotLease}, checks that the newest snapshot and the
+ *       {@link AppliedMark} are before the command, and appends its intent.
+ *   <li>Each member confirms, or objects by taking the lease away ({@link SkipVote}).
+ *   <li>When all have confirmed or are overruled, the job appends the skip under the lease.
+ * </ol>
+ *
+ * <p>So no snapshot between a command and its skip is ever committed, and every machine that
+ * applies the command also reaches the skip.
  */
 final class Skips {
-  /** Election timeouts in which a node that has applied the command can take the lease away. */
+  /** Election timeouts in which an overruled member can still object. */
   private static final int OBJECTION_TIMEOUTS = 4;
 
-  private record Call(long offset, CompletableFuture<Void> future, CompletableFuture<?> job) {}
+  /** Election timeouts in which the other members must confirm. */
+  private static final int CONFIRMATION_TIMEOUTS = 20;
+
+  private record Call(
+      long offset,
+      Set<NodeId> overruled,
+      CompletableFuture<Void> future,
+      CompletableFuture<?> job) {}
 
   private final MachineLog log;
+  private final SkipVote vote;
   private final Completions completions;
-  private final Set<Long> offsets = new HashSet<>();
   private final List<Call> calls = new ArrayList<>();
 
-  Skips(MachineLog log, Completions completions) {
+  Skips(MachineLog log, SkipVote vote, Completions completions) {
     this.log = log;
+    this.vote = vote;
     this.completions = completions;
   }
 
-  boolean has(long offset) {
-    return !offsets.isEmpty() && offsets.contains(offset);
-  }
-
-  /** Notes a skip in the log, and returns whether it is new. */
-  boolean add(long offset) {
-    return offsets.add(offset);
-  }
-
-  /** Handles a call of {@link Replicated#skip}. */
-  void request(long offset, boolean hasStoppedThere, CompletableFuture<Void> future) {
-    if (has(offset)) {
-      calls.add(new Call(offset, future, future));
+  void request(
+      long offset, Set<NodeId> overruled, boolean hasStoppedThere, CompletableFuture<Void> future) {
+    if (vote.isSkipped(offset)) {
+      calls.add(new Call(offset, overruled, future, future));
     } else if (hasStoppedThere) {
       CompletableFuture<?> job =
           calls.stream()
-              .filter(call -> call.offset() == offset)
+              .filter(call -> call.offset() == offset && call.overruled().equals(overruled))
               .<CompletableFuture<?>>map(Call::job)
               .findFirst()
-              .orElseGet(() -> log.inBackground(() -> agree(offset)));
-      calls.add(new Call(offset, future, job));
+              .orElseGet(() -> log.inBackground(() -> agree(offset, overruled)));
+      calls.add(new Call(offset, overruled, future, job));
     } else {
       completions.fail(
           future,
-          new IllegalStateException(
-              log.message(
-                  "only the command that has stopped this node's state machine can be skipped, and offset "
-                      + offset
-                      + " is not that")));
+          refusal(
+              "only the command that has stopped this node's state machine can be skipped, and offset "
+                  + offset
+                  + " is not that"));
     }
   }
 
   /** Runs on the background thread. */
-  private AppendResult agree(long offset) {
+  private AppendResult agree(long offset, Set<NodeId> overruled) {
     try {
       SnapshotLease lease = new SnapshotLease(log);
       if (lease.snapshotOffset() > offset) {
         throw objection(offset);
       }
-      log.await(lease.append(new Signal(Signal.Kind.SKIP_INTENT, offset)));
-      log.ports.sleep(OBJECTION_TIMEOUTS * log.electionNanos());
+      if (overruled.isEmpty() && AppliedMark.offsetIn(log) > offset) {
+        throw answered(offset);
+      }
+      long intent = log.await(lease.append(new Signal(Signal.Kind.SKIP_INTENT, offset))).offset();
+      awaitConfirmations(offset, intent, overruled);
       return log.await(lease.append(new Signal(Signal.Kind.SKIP, offset)));
     } catch (ProducerFencedException e) {
       throw objection(offset);
     }
   }
 
+  private void awaitConfirmations(long offset, long intentOffset, Set<NodeId> overruled) {
+    long beganNanos = log.ports.nowNanos();
+    while (true) {
+      log.checkOpen();
+      SkipVote.Poll poll = vote.poll();
+      if (poll.offset() > intentOffset) {
+        throw objection(offset);
+      }
+      Set<NodeId> silent = new TreeSet<>(log.members());
+      silent.removeIf(member -> poll.offset() == intentOffset && poll.hasConfirmed(member));
+      long timeouts = (log.ports.nowNanos() - beganNanos) / log.electionNanos();
+      if (silent.isEmpty() || (overruled.containsAll(silent) && timeouts >= OBJECTION_TIMEOUTS)) {
+        return;
+      }
+      if (timeouts >= CONFIRMATION_TIMEOUTS) {
+        silent.removeAll(overruled);
+        throw unconfirmed(offset, silent);
+      }
+      log.ports.sleep(log.heartbeatNanos() / 2);
+    }
+  }
+
   private IllegalStateException objection(long offset) {
-    return new IllegalStateException(
-        log.message(
-            "another node has applied the command at offset "
-                + offset
-                + ", or is skipping it. If this state machine stays stopped, start it again: it continues from the other node's snapshot"));
+    return refusal(
+        "another node has applied the command at offset "
+            + offset
+            + ", or is skipping it. If this state machine stays stopped, start it again: it continues from the other node's snapshot");
+  }
+
+  private IllegalStateException answered(long offset) {
+    return refusal(
+        "another node has applied the command at offset "
+            + offset
+            + ", or an earlier release has. A skip would take back answers, so start code that can apply it."
+            + " To drop it all the same, overrule those members with skip(offset, members)");
+  }
+
+  private IllegalStateException unconfirmed(long offset, Set<NodeId> silent) {
+    return refusal(
+        "the members "
+            + silent
+            + " have not confirmed that they have stopped at the command at offset "
+            + offset
+            + ", so nothing was skipped. They may be down or busy, or run no machine or an older raftlog."
+            + " Call again when they run, or overrule them with skip(offset, members): that takes back their answers since the command");
+  }
+
+  private IllegalStateException refusal(String text) {
+    return new IllegalStateException(log.message(text));
   }
 
   /** Completes the calls that are decided. */
-  void work(MachineFeed.@Nullable Failure stop) {
+  void work(MachineFeed.@Nullable Stop stop) {
     calls.removeIf(call -> settle(call, stop != null && stop.offset() == call.offset()));
   }
 
   private boolean settle(Call call, boolean isStoppedThere) {
     // A machine that continues from a later snapshot never reads the skip.
     boolean isAgreed = call.job().isDone() && !call.job().isCompletedExceptionally();
-    if (has(call.offset()) || (isAgreed && !isStoppedThere)) {
+    if (vote.isSkipped(call.offset()) || (isAgreed && !isStoppedThere)) {
       completions.add(() -> call.future().complete(null));
       return true;
     }
@@ -106,10 +157,5 @@ final class Skips {
       completions.add(() -> call.future().completeExceptionally(failure));
     }
     return failure != null;
-  }
-
-  void failCalls(RuntimeException cause) {
-    calls.forEach(call -> completions.fail(call.future(), cause));
-    calls.clear();
   }
 }

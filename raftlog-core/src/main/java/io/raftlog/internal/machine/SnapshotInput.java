@@ -86,7 +86,7 @@ final class SnapshotInput extends InputStream {
                 .reader()
                 .readEnd(ReadOptions.DEFAULT.withAtLeast(offset + 1), log.ports.nowNanos()));
       }
-      entry = log.await(log.whenRoom(() -> log.replica.reader().entry(offset)));
+      entry = log.entry(offset);
     }
     if (!entry.isInternal(offset)) {
       return;

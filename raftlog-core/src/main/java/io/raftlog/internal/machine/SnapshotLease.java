@@ -31,7 +31,10 @@ final class SnapshotLease {
         replace(log, old -> new ControlRun.Registration(PRODUCER, old, nonce));
     registration = registered.inForce();
     nextSequence = registered.next();
-    claim = replace(log, old -> new ControlRun.Claim(SubscriptionId.SNAPSHOT, old, nonce, 0));
+    // A claim that replaces the generation 0 would bring back a machine that was removed.
+    claim =
+        replace(
+            log, old -> new ControlRun.Claim(SubscriptionId.SNAPSHOT, Math.max(1, old), nonce, 0));
   }
 
   /** The refusal of the first attempt names the holder that the second replaces. */

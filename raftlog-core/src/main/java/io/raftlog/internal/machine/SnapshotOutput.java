@@ -6,28 +6,41 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Streams a snapshot into the log. Owned by the background thread. */
+/**
+ * Streams a snapshot into the log. Owned by the background thread.
+ *
+ * <p>It keeps as many bytes in flight as other records were committed during a part's round trip.
+ * So the snapshot and the commands share the log evenly, and neither queues up behind the other.
+ */
 final class SnapshotOutput extends OutputStream {
   /** Small, so that commands of other nodes do not queue up behind a snapshot. */
   private static final int MAX_PART_BYTES = 64 << 10;
 
-  private static final int MAX_PARTS_IN_FLIGHT = 2;
+  private static final int MIN_PARTS_IN_FLIGHT = 2;
+
+  /** The parts in flight take at most a quarter of the log's limit. */
+  private static final int IN_FLIGHT_SHARES = 4;
+
+  /** A part in flight. When it was sent, the log had these bytes with the parts before it. */
+  private record Sent(CompletableFuture<?> append, long logBytes) {}
 
   private final MachineLog log;
-  private final SnapshotLease lease;
+  private final Function<Signal, CompletableFuture<?>> sink;
   private final Progress progress;
   private final ByteBuffer part;
-  private final ArrayDeque<CompletableFuture<?>> inFlight = new ArrayDeque<>();
-  private long length;
+  private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
+  private long windowParts = MIN_PARTS_IN_FLIGHT;
+  private volatile long length;
 
   /** The log's failure; kept, because the application may have caught it. */
   private @Nullable RuntimeException failure;
 
-  SnapshotOutput(MachineLog log, SnapshotLease lease) {
+  SnapshotOutput(MachineLog log, Function<Signal, CompletableFuture<?>> sink) {
     this.log = log;
-    this.lease = lease;
+    this.sink = sink;
     this.progress = new Progress(log, "writes a snapshot: bytes=");
     this.part = ByteBuffer.allocate(Math.min(MAX_PART_BYTES, log.config.maxBatchBytes() / 2));
   }
@@ -43,9 +56,15 @@ final class SnapshotOutput extends OutputStream {
       }
       throw e;
     }
-    inFlight.add(lease.append(new Signal(Signal.Kind.END, length)));
-    inFlight.forEach(log::await);
+    CompletableFuture<?> end = sink.apply(new Signal(Signal.Kind.END, length));
+    inFlight.forEach(sent -> log.await(sent.append()));
+    log.await(end);
     return length;
+  }
+
+  /** Shows progress to any thread; the value may be outdated. */
+  long writtenBytes() {
+    return length + part.position();
   }
 
   @Override
@@ -74,16 +93,32 @@ final class SnapshotOutput extends OutputStream {
       if (failure != null) {
         throw failure;
       }
-      if (inFlight.size() == MAX_PARTS_IN_FLIGHT) {
-        log.await(inFlight.remove());
+      log.checkOpen();
+      while (inFlight.size() >= windowParts) {
+        awaitOldest();
       }
-      inFlight.add(lease.append(new Signal(Signal.Kind.PART, length, part.duplicate().flip())));
+      Signal signal = new Signal(Signal.Kind.PART, length, part.duplicate().flip());
+      long logBytes = appliedBytes() + (inFlight.size() + 1L) * part.capacity();
+      inFlight.add(new Sent(sink.apply(signal), logBytes));
     } catch (RuntimeException e) {
       failure = e;
       throw new IOException("the snapshot cannot be appended", e);
     }
-    length += part.position();
+    long sent = length + part.position();
     part.clear();
-    progress.report(length);
+    length = sent;
+    progress.report(sent);
+  }
+
+  private void awaitOldest() {
+    Sent oldest = inFlight.remove();
+    log.await(oldest.append());
+    long others = appliedBytes() - oldest.logBytes();
+    long most = log.config.maxInFlightBytes() / IN_FLIGHT_SHARES;
+    windowParts = Math.max(MIN_PARTS_IN_FLIGHT, Math.min(others, most) / part.capacity());
+  }
+
+  private long appliedBytes() {
+    return log.replica.machine().appliedBytes();
   }
 }

@@ -1,12 +1,17 @@
 package io.raftlog.internal.machine;
 
+import io.raftlog.DiskSpace;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Decides when this node writes a snapshot. When one is due, the followers take turns in the order
  * of their ids, and the leader comes last. A node lets its turn pass while it sees another one
- * write. Owned by the machine's thread.
+ * write. After each failed attempt the pause doubles, and another node is first. Owned by the
+ * machine's thread.
  */
 final class SnapshotSchedule {
   /** Bytes that a record counts for beside its payload: replaying small records takes time too. */
@@ -17,6 +22,12 @@ final class SnapshotSchedule {
 
   /** A writer that is silent for this many election timeouts has given up. */
   private static final int SILENT_TIMEOUTS = 6;
+
+  /** The pause after failed attempts doubles this often: to 96 election timeouts. */
+  private static final int MAX_DOUBLINGS = 4;
+
+  /** On a full disk, a snapshot is due when it frees this many bytes of commands. */
+  private static final long FULL_DISK_BYTES = 64 << 10;
 
   private final MachineLog log;
   private final long intervalBytes;
@@ -37,13 +48,19 @@ final class SnapshotSchedule {
   /** A snapshot after this skip saves each start from failing first. */
   private long skipOffset = -1;
 
-  /** Since when a snapshot is due and no writer was seen. */
+  /** The failed attempts since the newest snapshot, and the nodes whose saves have hung. */
+  private int failures;
+
+  private final Set<String> hung = new HashSet<>();
+
+  /** Whether this node waits for its turn, and since when it has seen no writer. */
+  private boolean isWaiting;
+
   private long quietNanos;
 
   SnapshotSchedule(MachineLog log, long intervalBytes) {
     this.log = log;
     this.intervalBytes = intervalBytes;
-    this.quietNanos = log.ports.nowNanos();
   }
 
   void count(int payloadBytes) {
@@ -60,8 +77,10 @@ final class SnapshotSchedule {
       }
       case END -> length = signal.number();
       case SKIP -> skipOffset = offset;
-      case PART, SAVING, SKIP_INTENT -> {}
-      case TICK, COMPARE, CHECKSUM -> {
+      case SAVE_FAILED -> failures++;
+      case SAVE_HANGS -> hung.add(signal.text());
+      case PART, SAVING, SKIP_INTENT, CONFIRMATION, RELOAD -> {}
+      case TICK, COMPARE, CHECKSUM, OWN_EXPIRIES -> {
         count(0);
         return;
       }
@@ -75,26 +94,55 @@ final class SnapshotSchedule {
       snapshotBytes = length;
       beginOffset = -1;
       length = 0;
+      failures = 0;
+      hung.clear();
     }
+  }
+
+  boolean isDue(LogStatus status) {
+    return uncoveredBytes >= Math.max(intervalBytes, snapshotBytes)
+        || skipOffset >= log.snapshotOffset()
+        || (uncoveredBytes >= FULL_DISK_BYTES && freesFullDisk(status));
+  }
+
+  /** The snapshot goes into the disks' reserve, and must leave room there for the trim. */
+  private boolean freesFullDisk(LogStatus status) {
+    Optional<DiskSpace> disk = status.disk();
+    return (!status.fullDisks().isEmpty() || (disk.isPresent() && disk.get().level().isFull()))
+        && (disk.isEmpty() || snapshotBytes < disk.get().freeBytes() / 2)
+        && log.replica.trims().retention().bytes() < Long.MAX_VALUE;
   }
 
   /** Whether this node should begin a snapshot now. */
   boolean isTurn(LogStatus status, long nextOffset, long nowNanos) {
     noteCommit();
-    long newest = log.snapshotOffset();
-    boolean isDue =
-        uncoveredBytes >= Math.max(intervalBytes, snapshotBytes) || skipOffset >= newest;
-    if (!isDue || newest >= nextOffset || !status.caughtUp() || status.leader().isEmpty()) {
-      quietNanos = nowNanos;
+    boolean isDue = isDue(status) && !isLastToRun();
+    if (!isDue
+        || log.snapshotOffset() >= nextOffset
+        || !status.caughtUp()
+        || status.leader().isEmpty()) {
+      isWaiting = false;
       return false;
     }
-    long timeouts =
-        (beginOffset < 0 ? 0 : SILENT_TIMEOUTS) + TURN_TIMEOUTS * rank(status.leader().get());
+    if (!isWaiting) {
+      isWaiting = true;
+      quietNanos = nowNanos;
+    }
+    long pause = SILENT_TIMEOUTS << Math.min(Math.max(0, failures - 1), MAX_DOUBLINGS);
+    long turn = Math.floorMod(rank(status.leader().get()) - failures, log.peers().size() + 1L);
+    long timeouts = (beginOffset < 0 ? 0 : pause) + TURN_TIMEOUTS * turn;
     return nowNanos - quietNanos >= timeouts * log.electionNanos();
   }
 
+  /** A save that hangs on all other nodes must not take the last machine too. */
+  private boolean isLastToRun() {
+    return hung.size() > 1
+        && !hung.contains(log.self().value())
+        && log.peers().stream().allMatch(peer -> hung.contains(peer.value()));
+  }
+
   private long rank(NodeId leader) {
-    NodeId self = log.config.core().self();
+    NodeId self = log.self();
     return log.peers().stream()
         .filter(
             member -> !member.equals(leader) && (self.equals(leader) || member.compareTo(self) < 0))

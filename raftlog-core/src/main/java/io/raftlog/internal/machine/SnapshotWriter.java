@@ -4,6 +4,7 @@ import io.raftlog.ProducerFencedException;
 import io.raftlog.internal.port.Completions;
 import io.raftlog.internal.port.Futures;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,87 +19,177 @@ final class SnapshotWriter {
   /** Election timeouts for which a node leaves snapshots to the others after its own has failed. */
   private static final int PAUSE_TIMEOUTS = 30;
 
+  /** Election timeouts for which a save may write nothing, until one has proved to need more. */
+  private static final int QUIET_TIMEOUTS = 20;
+
   private record Frozen(MachineState<?> state, long offset) {}
 
-  private record Job(
-      long nonce,
-      CompletableFuture<Frozen> frozen,
-      CompletableFuture<Long> result,
-      List<CompletableFuture<Long>> calls) {}
+  /** What went wrong with the snapshot at an offset, on any node. */
+  private record Problem(long offset, String text, boolean wasThrown) {}
+
+  /** One attempt. Its background thread uses the final fields and {@link #output}. */
+  private final class Job {
+    final long nonce = log.ports.nonce();
+    final CompletableFuture<Frozen> frozen = new CompletableFuture<>();
+    final List<CompletableFuture<Long>> calls = List.copyOf(requests);
+    final CompletableFuture<Long> result;
+    volatile @Nullable SnapshotOutput output;
+
+    /** The last progress that the machine's thread saw, and when. */
+    long writtenBytes;
+
+    long writtenNanos;
+    boolean hangs;
+
+    Job(boolean isRebuilt) {
+      Problem last = currentProblem();
+      boolean needsTrial = last != null && last.wasThrown();
+      result = log.inBackground(() -> write(needsTrial, isRebuilt));
+    }
+
+    private long write(boolean needsTrial, boolean isRebuilt) throws IOException {
+      SnapshotLease lease = new SnapshotLease(log);
+      log.await(lease.append(new Signal(Signal.Kind.BEGIN, nonce)));
+      Frozen frozen = log.await(this.frozen);
+      if (needsTrial) {
+        // No trim frees the parts of failed attempts, so they must not pile up.
+        save(frozen, new SnapshotOutput(log, part -> CompletableFuture.completedFuture(true)));
+      }
+      long bytes = save(frozen, new SnapshotOutput(log, lease::append));
+      if (isRebuilt) {
+        log.await(lease.append(new Signal(Signal.Kind.RELOAD, frozen.offset())));
+      }
+      lease.commit(frozen.offset());
+      log.info("has written a snapshot: offset=" + frozen.offset() + " bytes=" + bytes);
+      return frozen.offset();
+    }
+
+    private long save(Frozen from, SnapshotOutput to) throws IOException {
+      output = to;
+      return to.save(from.state());
+    }
+  }
 
   private final MachineLog log;
   private final SignalSender signals;
   private final Completions completions;
 
   /** Calls that wait for the next snapshot. */
-  private final List<CompletableFuture<Long>> calls = new ArrayList<>();
+  private final List<CompletableFuture<Long>> requests = new ArrayList<>();
 
   private @Nullable Job job;
+  private @Nullable Problem problem;
   private long signalledNanos;
   private long pausedUntilNanos;
+  private long longestQuietNanos;
 
   SnapshotWriter(MachineLog log, SignalSender signals, Completions completions) {
     this.log = log;
     this.signals = signals;
     this.completions = completions;
     this.pausedUntilNanos = log.ports.nowNanos();
+    this.longestQuietNanos = QUIET_TIMEOUTS * log.electionNanos();
   }
 
   void request(CompletableFuture<Long> call) {
-    calls.add(call);
+    requests.add(call);
+  }
+
+  /** Whether no snapshot is under way or requested. */
+  boolean isIdle() {
+    return job == null && requests.isEmpty();
   }
 
   /** Whether the background thread has the state. */
   boolean isSaving() {
-    return job != null && job.frozen().isDone();
+    return job != null && job.frozen.isDone();
   }
 
-  /** Begins a snapshot if one was requested, or if it is this node's turn. */
-  void maybeBegin(boolean isTurn, long nowNanos) {
-    if (job == null && (!calls.isEmpty() || (isTurn && nowNanos - pausedUntilNanos >= 0))) {
-      long nonce = log.ports.nonce();
-      CompletableFuture<Frozen> frozen = new CompletableFuture<>();
-      job =
-          new Job(nonce, frozen, log.inBackground(() -> write(nonce, frozen)), List.copyOf(calls));
-      calls.clear();
+  /**
+   * Begins a snapshot if one was requested, or if it is this node's turn. All nodes load the
+   * snapshot of a rebuilt state.
+   */
+  void maybeBegin(boolean isTurn, boolean isRebuilt, long nowNanos) {
+    if (job == null && (!requests.isEmpty() || (isTurn && nowNanos - pausedUntilNanos >= 0))) {
+      job = new Job(isRebuilt);
+      requests.clear();
       signalledNanos = nowNanos;
     }
   }
 
-  /** Runs on the background thread. */
-  private long write(long nonce, CompletableFuture<Frozen> handedOver) throws IOException {
-    SnapshotLease lease = new SnapshotLease(log);
-    log.await(lease.append(new Signal(Signal.Kind.BEGIN, nonce)));
-    Frozen frozen = log.await(handedOver);
-    long bytes = new SnapshotOutput(log, lease).save(frozen.state());
-    lease.commit(frozen.offset());
-    log.info("has written a snapshot: offset=" + frozen.offset() + " bytes=" + bytes);
-    return frozen.offset();
+  void onBegin(long nonce, MachineState<?> state, long offset) {
+    if (job != null && job.nonce == nonce) {
+      job.writtenNanos = log.ports.nowNanos();
+      job.frozen.complete(new Frozen(state, offset));
+    }
   }
 
-  void onBegin(long nonce, MachineState<?> state, long offset) {
-    if (job != null && job.nonce() == nonce) {
-      job.frozen().complete(new Frozen(state, offset));
+  /** Notes the problems that the writers of all nodes report. */
+  void onSignal(Signal signal) {
+    if (signal.kind() == Signal.Kind.SAVE_FAILED) {
+      problem = new Problem(signal.number(), signal.text(), true);
+    } else if (signal.kind() == Signal.Kind.SAVE_HANGS) {
+      problem = hang(signal.number(), signal.text());
     }
+  }
+
+  private static Problem hang(long offset, String node) {
+    return new Problem(
+        offset, "save hangs on node " + node + "; restart that node if it stays so", false);
+  }
+
+  private @Nullable Problem currentProblem() {
+    return problem != null && problem.offset() > log.snapshotOffset() ? problem : null;
+  }
+
+  /** Why the last snapshot was not written; null once a later one is committed. */
+  @Nullable String problem() {
+    Problem shown = job != null && job.hangs ? hang(0, log.self().value()) : currentProblem();
+    return shown == null ? null : shown.text();
   }
 
   void work(long nowNanos) {
     if (job == null) {
       return;
     }
-    if (job.result().isDone()) {
+    watch(job, nowNanos);
+    if (job.result.isDone()) {
       finish(job, nowNanos);
       job = null;
-    } else if (nowNanos - signalledNanos >= log.electionNanos() && signals.isIdle()) {
+    } else if (!job.hangs && nowNanos - signalledNanos >= log.electionNanos() && signals.isIdle()) {
       signalledNanos = nowNanos;
       signals.send(new Signal(Signal.Kind.SAVING, 0));
     }
   }
 
+  /** Lets another node take over when the save writes nothing. */
+  private void watch(Job saving, long nowNanos) {
+    SnapshotOutput output = saving.output;
+    if (output == null) {
+      return;
+    }
+    long written = output.writtenBytes();
+    long quietNanos = nowNanos - saving.writtenNanos;
+    if (written != saving.writtenBytes || saving.result.isDone()) {
+      // Otherwise nodes whose saves are merely slow would take the lease from each other for ever.
+      longestQuietNanos = Math.max(longestQuietNanos, 2 * quietNanos);
+      saving.writtenBytes = written;
+      saving.writtenNanos = nowNanos;
+      saving.hangs = false;
+    } else if (!saving.hangs && quietNanos >= longestQuietNanos) {
+      saving.hangs = true;
+      log.warn(
+          "has saved nothing for " + Duration.ofNanos(quietNanos) + "; another node takes over",
+          null);
+      signals.send(
+          Signal.ofText(Signal.Kind.SAVE_HANGS, saving.frozen.join().offset(), log.self().value()));
+    }
+  }
+
   private void finish(Job done, long nowNanos) {
-    Throwable failure = Futures.failureOf(done.result());
+    Throwable failure = Futures.failureOf(done.result);
     if (failure == null) {
-      done.calls().forEach(call -> completions.complete(call, done.result().join()));
+      done.calls.forEach(call -> completions.complete(call, done.result.join()));
       return;
     }
     if (failure instanceof ProducerFencedException) {
@@ -107,8 +198,19 @@ final class SnapshotWriter {
     } else {
       log.warn("could not write a snapshot; the log is not trimmed until a node can", failure);
       pausedUntilNanos = nowNanos + PAUSE_TIMEOUTS * log.electionNanos();
+      report(done, "node " + log.self() + " could not write a snapshot: " + failure);
     }
-    done.calls().forEach(call -> completions.add(() -> call.completeExceptionally(failure)));
+    done.calls.forEach(call -> completions.add(() -> call.completeExceptionally(failure)));
+  }
+
+  private void report(Job failed, String text) {
+    if (failed.frozen.isDone()) {
+      Signal signal = Signal.ofText(Signal.Kind.SAVE_FAILED, failed.frozen.join().offset(), text);
+      onSignal(signal);
+      signals.send(signal);
+    } else {
+      problem = new Problem(log.snapshotOffset() + 1, text, false);
+    }
   }
 
   /**
@@ -117,14 +219,14 @@ final class SnapshotWriter {
    */
   void abandon() {
     if (job != null) {
-      job.frozen().completeExceptionally(new IllegalStateException("the state was discarded"));
-      calls.addAll(job.calls());
+      job.frozen.completeExceptionally(new IllegalStateException("the state was discarded"));
+      requests.addAll(job.calls);
       job = null;
     }
   }
 
   void failCalls(RuntimeException cause) {
-    calls.forEach(call -> completions.fail(call, cause));
-    calls.clear();
+    requests.forEach(call -> completions.fail(call, cause));
+    requests.clear();
   }
 }

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Compares the checksums of the nodes' states at agreed offsets. Owned by the machine's thread. */
 final class StateComparison {
+  /** Election timeouts in which a majority may still settle a difference. */
+  private static final int SETTLE_TIMEOUTS = 2;
+
   private final MachineLog log;
   private final SignalSender signals;
   private final long intervalNanos;
@@ -23,6 +26,11 @@ final class StateComparison {
   private long own;
   private final Map<String, Long> checksums = new TreeMap<>();
   private @Nullable String difference;
+
+  /** Whether a checksum differs and no majority has decided, and since when. */
+  private boolean isUnsettled;
+
+  private long unsettledNanos;
 
   StateComparison(MachineLog log, SignalSender signals, Duration interval) {
     this.log = log;
@@ -37,22 +45,28 @@ final class StateComparison {
 
   /**
    * Asks for a comparison when one is due. A follower asks later: the leader may have no running
-   * machine.
+   * machine. Returns the nanoseconds until more is due.
    */
-  void work(boolean leads, long nowNanos) {
+  long work(boolean leads, long nowNanos) {
+    if (isUnsettled && nowNanos - unsettledNanos >= SETTLE_TIMEOUTS * log.electionNanos()) {
+      reportUnsettled();
+    }
+    long next = isUnsettled ? log.heartbeatNanos() : Long.MAX_VALUE;
+    if (intervalNanos == 0 || !hasNewCommands) {
+      return next;
+    }
     // A new comparison ends the open one, so slow nodes get time to answer that.
     boolean isPrompt = leads && (offset < 0 || checksums.size() > log.peers().size());
     long pause = intervalNanos + (isPrompt ? 0 : (leads ? 2 : 4) * log.electionNanos());
-    if (intervalNanos > 0
-        && hasNewCommands
-        && nowNanos - comparedNanos >= pause
-        && signals.isIdle()) {
+    if (nowNanos - comparedNanos >= pause && signals.isIdle()) {
       comparedNanos = nowNanos;
       signals.send(new Signal(Signal.Kind.COMPARE, 0));
     }
+    return Math.min(next, Math.max(log.heartbeatNanos(), comparedNanos + pause - nowNanos));
   }
 
   void onCompare(long at, MachineState<?> state) {
+    reportUnsettled();
     hasNewCommands = false;
     checksums.clear();
     offset = -1;
@@ -65,7 +79,7 @@ final class StateComparison {
       comparedNanos = log.ports.nowNanos();
     }
     offset = at;
-    byte[] node = log.config.core().self().value().getBytes(StandardCharsets.UTF_8);
+    byte[] node = log.self().value().getBytes(StandardCharsets.UTF_8);
     signals.send(
         new Signal(
             Signal.Kind.CHECKSUM,
@@ -87,21 +101,34 @@ final class StateComparison {
     checksums.put(StandardCharsets.UTF_8.decode(signal.body()).toString(), reported);
     int members = log.peers().size() + 1;
     int agreeing = Collections.frequency(checksums.values(), own);
-    if (2 * agreeing > members) {
+    if (2 * agreeing > members || (agreeing > 1 && agreeing == checksums.size())) {
       difference = null;
-    } else if (2 * (checksums.size() - agreeing) >= members) {
-      difference =
-          "differs from the other nodes at offset "
-              + offset
-              + ": checksum="
-              + own
-              + " reported="
-              + checksums;
-      if (2 * Collections.frequency(checksums.values(), reported) > members) {
-        throw new IllegalStateException("the state " + difference);
-      }
+      isUnsettled = false;
+    } else if (2 * Collections.frequency(checksums.values(), reported) > members) {
+      difference = describe();
+      throw new IllegalStateException("the state " + difference);
+    } else if (agreeing < checksums.size() && !isUnsettled) {
+      isUnsettled = true;
+      unsettledNanos = log.ports.nowNanos();
+    }
+  }
+
+  /** Without a majority, no node knows whose state is right. So all go on. */
+  private void reportUnsettled() {
+    if (isUnsettled) {
+      isUnsettled = false;
+      difference = describe();
       log.error(difference + "; apply or save is not deterministic", null);
     }
+  }
+
+  private String describe() {
+    return "differs from the other nodes at offset "
+        + offset
+        + ": checksum="
+        + own
+        + " reported="
+        + checksums;
   }
 
   @Nullable String difference() {

@@ -6,70 +6,120 @@ import io.raftlog.AppendResult;
 import io.raftlog.BackpressureException;
 import io.raftlog.LogRecord;
 import io.raftlog.NoLeaderException;
+import io.raftlog.ProducerFencedException;
 import io.raftlog.RaftLogException;
 import io.raftlog.SequenceGapException;
 import io.raftlog.UnknownProducerException;
+import io.raftlog.internal.append.AppendCaller;
+import io.raftlog.internal.entry.ControlRun;
 import io.raftlog.internal.entry.ProducerId;
 import io.raftlog.internal.entry.RecordBodies;
+import io.raftlog.internal.log.ControlOutcome;
 import io.raftlog.internal.port.Completions;
-import io.raftlog.internal.port.Futures;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends this node's commands, and finds the submitter of each applied one. Any thread submits;
- * the other methods belong to the machine's thread.
+ * Appends this node's commands, and finds the submitter of each applied one. Any thread submits.
+ * The other methods are synchronized, so that another thread can end the calls while the machine's
+ * thread hangs in the application's code.
  *
  * <p>Commands are numbered under a producer id that was never used. When one fails, those behind it
- * cannot get into the log without it. So they share its fate, and a new id is taken.
+ * cannot get into the log without it. So they are all sent again, or they share its fate.
  */
 final class Submissions {
+  /** What happens to a command that has no outcome within the append timeout. */
+  enum Patience {
+    /** It fails. */
+    TIMED,
+    /** It is sent again under its sequence. */
+    UNTIL_ANSWERED
+  }
+
+  /** Whether commands may go to the log. */
+  enum Gate {
+    /** The state is not ready, and no leader is known. Commands wait until their deadlines. */
+    CUT_OFF,
+    /** The state is not ready. Commands wait: a snapshot or a skip could take their answers. */
+    RESTORING,
+    OPEN
+  }
+
+  private static final long NONE = Long.MAX_VALUE;
+
   /** A command without an answer. */
-  private static final class Submission {
+  private final class Submission implements AppendCaller {
     final RecordBodies command;
     final CompletableFuture<Answer> answer = new CompletableFuture<>();
-    long sequence;
-
-    /** Null until the log is claimed; then {@link #deadlineNanos} applies. */
-    @Nullable CompletableFuture<AppendResult> append;
-
+    long sequence = NONE;
     long deadlineNanos;
+    boolean isSent;
+
+    /** Whether an earlier attempt may have got it into the log. */
+    boolean isDoubtful;
+
+    /** The outcome of the last attempt: its failure, or an offset before which the log has it. */
+    volatile @Nullable RaftLogException failure;
+
+    volatile long endOffset = NONE;
 
     Submission(RecordBodies command) {
       this.command = command;
     }
+
+    @Override
+    public void succeeded(AppendResult result) {
+      endOffset = result.offset() < 0 ? log.endOffset() : result.offset() + 1;
+    }
+
+    @Override
+    public void failed(RaftLogException cause, Supplier<RecordBodies> records) {
+      failure = cause;
+      log.ports.wakeUp();
+    }
+
+    boolean isUnderWay() {
+      return isSent && failure == null && endOffset == NONE;
+    }
   }
 
   private final MachineLog log;
+  private final Patience patience;
   private final Completions completions;
 
-  /** The submissions that the machine's thread has collected, in order. */
+  /** The submissions that were collected, in order. */
   private final ArrayDeque<Submission> waiting = new ArrayDeque<>();
 
   private long releasedBytes;
   private int releasedCount;
+  private @Nullable CompletableFuture<ControlOutcome> registering;
+  private volatile String producerName = "";
 
-  /** Guards the fields below. */
+  /** Guards the fields below. Taken after this object's monitor. */
   private final ReentrantLock lock = new ReentrantLock();
 
   private final List<Submission> added = new ArrayList<>();
   private long bytes;
   private int count;
-  private long nextSequence;
-  private String producerName = "";
-
-  /** Null until the log is claimed: before that, a retention could trim a command. */
   private @Nullable ProducerId producer;
-
+  private long registration;
+  private long nextSequence;
   private @Nullable RuntimeException refusal;
 
-  Submissions(MachineLog log, Completions completions) {
+  /** Whether a new command goes to the log at once, because no other waits to be sent. */
+  private boolean isDirect;
+
+  Submissions(MachineLog log, Patience patience) {
     this.log = log;
-    this.completions = completions;
+    this.patience = patience;
+    this.completions = new Completions(log.callbacks);
   }
 
   CompletableFuture<Answer> submit(RecordBodies command) {
@@ -82,17 +132,25 @@ final class Submissions {
               + log.maxCommandBytes);
     }
     Submission submission = new Submission(command);
+    RuntimeException refused;
     lock.lock();
     try {
-      Throwable refused = refusal == null ? tryAdd(submission, length) : refusal;
-      return refused == null ? submission.answer : CompletableFuture.failedFuture(refused);
+      refused = tryAdd(submission, length);
+      if (!submission.isSent) {
+        log.ports.wakeUp(); // to send it, or to see that a disk is full
+      }
     } finally {
       lock.unlock();
     }
+    return refused == null ? submission.answer : CompletableFuture.failedFuture(refused);
   }
 
   /** Returns why a command is refused, or null. */
-  private @Nullable Throwable tryAdd(Submission submission, int length) {
+  private @Nullable RuntimeException tryAdd(Submission submission, int length) {
+    RuntimeException refused = log.closed() == null ? refusal : log.closed();
+    if (refused != null) {
+      return refused;
+    }
     if (count >= log.config.maxInFlightAppends()
         || bytes + length > log.config.maxInFlightBytes()) {
       return new BackpressureException(
@@ -102,27 +160,40 @@ final class Submissions {
                   + bytes
                   + " bytes have no answer yet; nothing was appended, retry when some have completed"));
     }
-    if (producer == null) {
-      submission.deadlineNanos = log.ports.nowNanos() + log.config.appendTimeoutNanos();
+    if (isDirect) {
+      refused = trySend(submission);
     } else {
-      submission.append =
-          log.replica.appends().append(producer, 0, nextSequence, submission.command);
-      if (Futures.failureOf(submission.append) instanceof BackpressureException full) {
-        return full;
-      }
-      submission.sequence = nextSequence++;
+      submission.deadlineNanos = log.ports.nowNanos() + log.config.appendTimeoutNanos();
     }
-    added.add(submission);
-    bytes += length;
-    count++;
-    return null;
+    if (refused == null) {
+      added.add(submission);
+      bytes += length;
+      count++;
+    }
+    return refused;
   }
 
-  /**
-   * Takes over the new submissions, and frees the room of the finished ones. To be called before an
-   * entry is applied.
-   */
-  void collect() {
+  private @Nullable RaftLogException trySend(Submission submission) {
+    long sequence = Math.min(submission.sequence, nextSequence);
+    RaftLogException refused =
+        log.replica
+            .appends()
+            .tryAppend(
+                Objects.requireNonNull(producer),
+                registration,
+                sequence,
+                submission.command,
+                submission);
+    if (refused == null) {
+      submission.isSent = true;
+      submission.sequence = sequence;
+      nextSequence = Math.max(nextSequence, sequence + 1);
+    }
+    return refused;
+  }
+
+  /** Takes over the new submissions, and frees the room of the finished ones. */
+  private void collect() {
     lock.lock();
     try {
       waiting.addAll(added);
@@ -136,14 +207,20 @@ final class Submissions {
     }
   }
 
-  /** Answers a command if this node has submitted it. */
+  /** Answers a command if it was submitted here. */
   void applied(LogRecord command, Outcome outcome) {
-    if (!command.producerId().equals(producerName)) {
-      return;
+    if (command.producerId().equals(producerName)) {
+      answer(command.sequence(), outcome);
     }
-    while (!waiting.isEmpty() && waiting.element().sequence <= command.sequence()) {
-      Submission first = removeFirst();
-      if (first.sequence == command.sequence()) {
+  }
+
+  private synchronized void answer(long sequence, Outcome outcome) {
+    if (waiting.isEmpty() || waiting.getLast().sequence < sequence) {
+      collect();
+    }
+    while (!waiting.isEmpty() && waiting.element().sequence <= sequence) {
+      Submission first = release(waiting.remove());
+      if (first.sequence == sequence) {
         completions.add(() -> outcome.complete(first.answer));
       } else {
         completions.fail(first.answer, covered());
@@ -151,11 +228,10 @@ final class Submissions {
     }
   }
 
-  private Submission removeFirst() {
-    Submission first = waiting.remove();
-    releasedBytes += first.command.longest();
+  private Submission release(Submission finished) {
+    releasedBytes += finished.command.longest();
     releasedCount++;
-    return first;
+    return finished;
   }
 
   private RaftLogException covered() {
@@ -164,79 +240,177 @@ final class Submissions {
             "the command is in the log, but this node has continued from a later snapshot and does not know the answer; a command with a request id can be repeated"));
   }
 
-  /** Handles the commands that will get no answer from the records at and after an offset. */
-  void work(long nextOffset, long nowNanos) {
-    if (producer == null && log.snapshotOffset() != MachineLog.UNCLAIMED) {
-      restart(null);
-    }
-    collect();
-    while (!waiting.isEmpty()) {
-      CompletableFuture<AppendResult> append = waiting.element().append;
-      if (append == null && nowNanos - waiting.element().deadlineNanos >= 0) {
-        completions.fail(
-            removeFirst().answer,
-            new NoLeaderException(
-                log.message(
-                    "the first start of a state machine needs all members, in a version that has state machines; nothing was appended")));
-      } else if (append == null || !append.isDone()) {
-        break;
-      } else if (append.isCompletedExceptionally()) {
-        Throwable cause = Futures.failureOf(append);
-        boolean isForgotten =
-            cause instanceof UnknownProducerException || cause instanceof SequenceGapException;
-        restart(isForgotten ? null : cause);
-      } else if (append.join().offset() < nextOffset) {
-        completions.fail(removeFirst().answer, covered());
-      } else {
-        break;
-      }
-    }
-    collect();
-  }
-
   /**
-   * Takes a new producer id. Fails all waiting commands, or without a failure appends them under
-   * that id.
+   * Hands over the answers, sends what waits, and ends the commands that will get no answer from
+   * the records at and after an offset. Returns whether any command has no answer yet.
    */
-  private void restart(@Nullable Throwable failure) {
+  synchronized boolean work(long nextOffset, Gate gate, long nowNanos) {
     lock.lock();
     try {
       collect();
-      List<Submission> all = List.copyOf(waiting);
-      waiting.clear();
-      bytes = 0;
-      count = 0;
-      if (log.snapshotOffset() != MachineLog.UNCLAIMED) {
-        producerName = log.newProducerName();
-        producer = ProducerId.of(producerName);
-        nextSequence = 0;
+      while (!waiting.isEmpty() && isOver(waiting.element(), nextOffset, gate, nowNanos)) {
+        release(waiting.remove());
       }
-      for (Submission submission : all) {
-        Throwable cause =
-            failure == null ? tryAdd(submission, submission.command.longest()) : failure;
-        if (cause != null) {
-          completions.add(() -> submission.answer.completeExceptionally(cause));
-        }
+      RaftLogException failure = waiting.isEmpty() ? null : waiting.element().failure;
+      if (failure != null) {
+        isDirect = false;
+        onFailure(waiting.element(), failure);
+      } else {
+        isDirect = gate == Gate.OPEN && (isDirect || (hasProducer() && sendWaiting()));
       }
+      collect();
     } finally {
       lock.unlock();
     }
+    completions.flush();
+    return !waiting.isEmpty();
+  }
+
+  private boolean isOver(Submission first, long nextOffset, Gate gate, long nowNanos) {
+    if (first.endOffset <= nextOffset) {
+      completions.fail(first.answer, covered());
+      return true;
+    }
+    boolean isLate =
+        patience == Patience.TIMED
+            && gate == Gate.CUT_OFF
+            && !first.isSent
+            && nowNanos - first.deadlineNanos >= 0;
+    if (isLate) {
+      completions.fail(
+          first.answer,
+          new NoLeaderException(
+              log.message(
+                  "the state machine cannot start on this node; nothing was appended. Each start needs a leader, and the log's first start needs all members, in a version that has state machines")));
+    }
+    return isLate;
+  }
+
+  private void onFailure(Submission first, RaftLogException cause) {
+    boolean repeats = patience == Patience.UNTIL_ANSWERED;
+    boolean isForgotten =
+        cause instanceof UnknownProducerException
+            || cause instanceof ProducerFencedException
+            || (cause instanceof SequenceGapException && !repeats);
+    // With repeats, a gap only means that the command was behind one that has failed.
+    boolean mayPass =
+        cause instanceof NoLeaderException
+            || cause instanceof AppendOutcomeUnknownException
+            || cause instanceof SequenceGapException;
+    if (isForgotten ? !first.isDoubtful : repeats && mayPass) {
+      sendAllAgain(isForgotten);
+    } else if (first.isDoubtful) {
+      failAll(
+          cause,
+          new AppendOutcomeUnknownException(
+              log.message(
+                  "the command may be in the log, and is not sent again: " + cause.getMessage())));
+    } else {
+      failAll(cause, cause);
+    }
+  }
+
+  /**
+   * Waits until no attempt is under way. Such an attempt would meet a gap, and so would each
+   * command that is sent behind it.
+   */
+  private void sendAllAgain(boolean underNewId) {
+    for (Iterator<Submission> newest = waiting.descendingIterator(); newest.hasNext(); ) {
+      if (newest.next().isUnderWay()) {
+        return;
+      }
+    }
+    for (Submission submission : waiting) {
+      RaftLogException failure = submission.failure;
+      if (failure != null) {
+        submission.isDoubtful |= failure.fate() == RaftLogException.Fate.UNKNOWN;
+        submission.isSent = false;
+        submission.failure = null;
+      }
+      if (underNewId) {
+        submission.sequence = NONE;
+        submission.isDoubtful = false;
+      }
+    }
+    if (underNewId) {
+      producer = null;
+    }
+    log.ports.wakeUp();
+  }
+
+  /**
+   * Takes a new producer id if needed. Repeats need a registration: without one, a log that has
+   * forgotten the producer would take its sequence 0 a second time.
+   */
+  private boolean hasProducer() {
+    if (producer == null && patience == Patience.TIMED) {
+      producerName = log.newProducerName();
+      beginNumbering(0);
+    } else if (producer == null && registering == null && !waiting.isEmpty()) {
+      producerName = log.newProducerName();
+      registering =
+          log.replica
+              .appends()
+              .append(
+                  new ControlRun.Registration(ProducerId.of(producerName), 0, log.ports.nonce()));
+      var unused = registering.thenRun(log.ports::wakeUp);
+    } else if (registering != null && registering.isDone()) {
+      if (!registering.isCompletedExceptionally() && registering.join().isDone()) {
+        beginNumbering(registering.join().inForce());
+      }
+      registering = null;
+    }
+    return producer != null;
+  }
+
+  private void beginNumbering(long registered) {
+    producer = ProducerId.of(producerName);
+    registration = registered;
+    nextSequence = 0;
+  }
+
+  /** Sends the commands that are not under way, in order. Returns whether none is left. */
+  private boolean sendWaiting() {
+    for (Iterator<Submission> all = waiting.iterator(); all.hasNext(); ) {
+      Submission submission = all.next();
+      RaftLogException refused = submission.isSent ? null : trySend(submission);
+      if (refused != null && patience == Patience.UNTIL_ANSWERED) {
+        return false;
+      }
+      if (refused != null) {
+        all.remove();
+        completions.fail(release(submission).answer, refused);
+      }
+    }
+    return true;
+  }
+
+  private void failAll(RuntimeException notAppended, RuntimeException maybeAppended) {
+    while (!waiting.isEmpty()) {
+      Submission first = release(waiting.remove());
+      completions.fail(first.answer, first.sequence == NONE ? notAppended : maybeAppended);
+    }
+    producer = null;
+    isDirect = false;
   }
 
   /** Refuses new commands, and fails those that wait. */
-  void refuse(RuntimeException notAppended, RuntimeException maybeAppended) {
-    setRefusal(notAppended);
-    restart(producer == null ? notAppended : maybeAppended);
+  synchronized void refuse(RuntimeException notAppended, RuntimeException maybeAppended) {
+    lock.lock();
+    try {
+      refusal = notAppended;
+      collect();
+      failAll(notAppended, maybeAppended);
+    } finally {
+      lock.unlock();
+    }
+    completions.flush();
   }
 
   void acceptAgain() {
-    setRefusal(null);
-  }
-
-  private void setRefusal(@Nullable RuntimeException cause) {
     lock.lock();
     try {
-      refusal = cause;
+      refusal = null;
     } finally {
       lock.unlock();
     }

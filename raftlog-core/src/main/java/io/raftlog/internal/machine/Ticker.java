@@ -32,6 +32,6 @@ final class Ticker {
       tickedNanos = nowNanos;
       signals.send(new Signal(Signal.Kind.TICK, 0));
     }
-    return Long.MAX_VALUE;
+    return log.heartbeatNanos();
   }
 }

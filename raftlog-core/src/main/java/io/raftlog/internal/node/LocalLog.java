@@ -32,11 +32,15 @@ final class LocalLog {
 
   /** Starts the log's state machine. */
   <S extends StateMachine> Replicated<S> replicated(
-      Supplier<S> factory, StateOptions stateOptions, Callbacks callbacks, NodeTimer timer) {
+      Supplier<S> factory, StateOptions stateOptions, Callbacks callbacks, MachineWatch watch) {
     NodeId node = replica.config().core().self();
     MachineThreads threads =
         new MachineThreads(
-            "raftlog-" + node + "-state-" + api.id(), timer, () -> machine.set(null));
+            "raftlog-" + node + "-state-" + api.id(),
+            ended -> {
+              machine.compareAndSet(ended, null);
+              watch.remove(ended);
+            });
     if (!machine.compareAndSet(null, threads)) {
       throw new IllegalStateException(
           "log \""
@@ -45,6 +49,7 @@ final class LocalLog {
               + node
               + " already; close that first");
     }
+    watch.add(threads);
     MachineLog log = new MachineLog(replica, options.maxPayloadBytes(), callbacks, threads);
     return threads.start(new ReplicatedMachine<>(log, factory, stateOptions));
   }

@@ -16,6 +16,7 @@ import io.raftlog.internal.log.ErasableLog;
 import io.raftlog.internal.log.Journal;
 import io.raftlog.internal.loop.LogLineLimiter;
 import io.raftlog.internal.loop.NodeLoop;
+import io.raftlog.internal.machine.ReplicatedMachine;
 import io.raftlog.internal.observe.Observers;
 import io.raftlog.internal.port.Callbacks;
 import io.raftlog.internal.port.LogDroppedException;
@@ -28,6 +29,7 @@ import io.raftlog.internal.wire.WireCodec;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -74,6 +76,7 @@ final class LocalLogs implements LogHost {
   private final Callbacks callbacks;
   private final Subscriptions subscriptions;
   private final NodeTimer timer;
+  private final MachineWatch machines;
   private final HeapShares heap;
   private final ThreadPoolExecutor blockingReads;
   private final ThreadPoolExecutor catchUpReads;
@@ -104,6 +107,7 @@ final class LocalLogs implements LogHost {
     this.callbacks = callbacks;
     this.subscriptions = subscriptions;
     this.timer = timer;
+    this.machines = new MachineWatch(timer);
     this.observers = new Observers(config.id(), new LogLineLimiter()::isDue);
     this.heap = new HeapShares(config.logs().values(), Runtime.getRuntime().maxMemory());
     this.blockingReads = NodeThreads.blockingReads(config.id());
@@ -158,7 +162,7 @@ final class LocalLogs implements LogHost {
   @Override
   public <S extends StateMachine> Replicated<S> replicated(
       String logId, Supplier<S> factory, StateOptions options) {
-    return require(logId).replicated(factory, options, callbacks, timer);
+    return require(logId).replicated(factory, options, callbacks, machines);
   }
 
   Collection<LocalLog> all() {
@@ -303,7 +307,7 @@ final class LocalLogs implements LogHost {
     LogFailedException failure =
         new LogFailedException(
             RaftLogException.Fate.NOT_APPENDED, "log " + logId + ": " + cause.getMessage(), cause);
-    log.machine().ifPresent(machine -> machine.close(failure));
+    close(log.machine().stream().toList(), failure);
     log.api.drop(failure);
     loop.remove(log.replica, cause);
     log.api.closed();
@@ -333,9 +337,19 @@ final class LocalLogs implements LogHost {
     } finally {
       changing.unlock();
     }
+    machines().forEach(threads -> threads.machine().ifPresent(ReplicatedMachine::markApplied));
     loop.beginClose();
     NodeThreads.uninterruptibly(loop::awaitEnd);
-    all().forEach(log -> log.machine().ifPresent(MachineThreads::close));
+    close(machines(), null);
+  }
+
+  private List<MachineThreads> machines() {
+    return all().stream().flatMap(log -> log.machine().stream()).toList();
+  }
+
+  private static void close(List<MachineThreads> machines, @Nullable RaftLogException cause) {
+    machines.forEach(machine -> machine.beginClose(cause));
+    machines.forEach(MachineThreads::awaitClose);
   }
 
   /** Ends the threads that read from the storage. Blocks. */

@@ -6,26 +6,25 @@ import io.raftlog.StateMachine;
 import io.raftlog.internal.loop.NonBlockingThread;
 import io.raftlog.internal.machine.MachinePorts;
 import io.raftlog.internal.machine.ReplicatedMachine;
-import io.raftlog.internal.port.Callbacks;
 import java.security.SecureRandom;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Gives one state machine its threads and clocks. Any thread. */
 final class MachineThreads implements MachinePorts {
-  private static final long CLOSE_MILLIS = 5_000;
-
-  /** While the machine is stuck, a query ends up to two such intervals after its deadline. */
-  private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  /** How long a close waits for the application's code. */
+  private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final Thread thread;
   private final ThreadPoolExecutor background;
-  private final Runnable onEnd;
+  private final Consumer<MachineThreads> onEnd;
   private final SecureRandom random = new SecureRandom();
 
   /** Set apart from the thread's permit, which any lock in a round may use up. */
@@ -33,8 +32,12 @@ final class MachineThreads implements MachinePorts {
 
   private volatile @Nullable ReplicatedMachine<?> machine;
 
-  MachineThreads(String name, NodeTimer timer, Runnable onEnd) {
-    this.thread = new NonBlockingThread(() -> run(timer), name);
+  /** When {@link #beginClose} was called. Machines that close together wait together. */
+  private volatile @Nullable Long closedNanos;
+
+  /** The end may be reported twice. */
+  MachineThreads(String name, Consumer<MachineThreads> onEnd) {
+    this.thread = new NonBlockingThread(this::run, name);
     this.background = NodeThreads.snapshots(name);
     this.onEnd = onEnd;
   }
@@ -45,9 +48,13 @@ final class MachineThreads implements MachinePorts {
     return created;
   }
 
-  private void run(NodeTimer timer) {
+  /** Empty before the start. */
+  Optional<ReplicatedMachine<?>> machine() {
+    return Optional.ofNullable(machine);
+  }
+
+  private void run() {
     ReplicatedMachine<?> running = Objects.requireNonNull(machine);
-    Runnable endWatch = timer.repeat(() -> Callbacks.run(running::watch), WATCH_NANOS);
     while (!running.hasEnded()) {
       isWoken.set(false);
       long pauseNanos = running.doWork();
@@ -56,9 +63,12 @@ final class MachineThreads implements MachinePorts {
         LockSupport.parkNanos(this, pauseNanos);
       }
     }
-    endWatch.run();
-    background.shutdown();
-    onEnd.run();
+    end();
+  }
+
+  private void end() {
+    background.shutdownNow();
+    onEnd.accept(this);
   }
 
   /** A machine that waits for older members must not block their rolling update. */
@@ -67,10 +77,18 @@ final class MachineThreads implements MachinePorts {
     return running != null && (running.status().isReady() || running.waitsForMembers());
   }
 
-  void close() {
+  /** Refuses the machine's calls, with a cause or as closed; {@link #awaitClose} must follow. */
+  void beginClose(@Nullable RaftLogException cause) {
     ReplicatedMachine<?> running = machine;
     if (running != null) {
-      running.close();
+      running.beginClose(cause == null ? running.closed() : cause);
+      closedNanos = nowNanos();
+    }
+  }
+
+  void awaitClose() {
+    if (closedNanos != null) {
+      machine().ifPresent(ReplicatedMachine::awaitClose);
     }
   }
 
@@ -84,8 +102,12 @@ final class MachineThreads implements MachinePorts {
   @Override
   public void awaitEnd() {
     if (!Thread.currentThread().equals(thread)) {
-      NodeThreads.uninterruptibly(() -> thread.join(CLOSE_MILLIS));
+      long deadline = Objects.requireNonNullElse(closedNanos, nowNanos()) + CLOSE_NANOS;
+      NodeThreads.uninterruptibly(
+          () -> TimeUnit.NANOSECONDS.timedJoin(thread, deadline - nowNanos()));
+      thread.interrupt();
     }
+    end();
   }
 
   @Override
@@ -116,12 +138,5 @@ final class MachineThreads implements MachinePorts {
   @Override
   public void sleep(long nanos) {
     NodeThreads.uninterruptibly(() -> TimeUnit.NANOSECONDS.sleep(nanos));
-  }
-
-  void close(RaftLogException cause) {
-    ReplicatedMachine<?> running = machine;
-    if (running != null) {
-      running.close(cause);
-    }
   }
 }

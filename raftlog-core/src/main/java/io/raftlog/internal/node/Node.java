@@ -21,6 +21,7 @@ import io.raftlog.internal.entry.Member;
 import io.raftlog.internal.loop.FrameRouter;
 import io.raftlog.internal.loop.NodeLoop;
 import io.raftlog.internal.loop.NonBlockingThread;
+import io.raftlog.internal.machine.MachineRemoval;
 import io.raftlog.internal.port.Callbacks;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.subscription.Subscriptions;
@@ -227,6 +228,11 @@ public final class Node {
   public <S extends StateMachine> Replicated<S> replicated(
       String logId, Supplier<S> factory, StateOptions options) {
     return logs.replicated(logId, factory, options);
+  }
+
+  /** See {@link io.raftlog.RaftLogNode#removeStateMachine}. */
+  public CompletableFuture<Void> removeStateMachine(String logId) {
+    return MachineRemoval.run(logs.require(logId).replica);
   }
 
   /** See {@link io.raftlog.RaftLogNode#isAlive}. */

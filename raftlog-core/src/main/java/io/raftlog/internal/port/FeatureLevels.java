@@ -29,8 +29,11 @@ public final class FeatureLevels {
   /** The catalog, and memberships with a plan version. */
   public static final int MEMBERS = 4;
 
+  /** Rebuilds of a state, and request ids that expire each at its own time. */
+  public static final int REBUILDS = 5;
+
   /** The level of this version. */
-  public static final int OWN = MEMBERS;
+  public static final int OWN = REBUILDS;
 
   /** Each peer's level; 0 for a version that sends none. */
   private final Map<NodeId, Integer> levels = new ConcurrentSkipListMap<>();

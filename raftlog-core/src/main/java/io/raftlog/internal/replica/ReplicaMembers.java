@@ -69,9 +69,9 @@ public final class ReplicaMembers {
     listener = task;
   }
 
-  /** The peers that are not known to support a catalog. */
-  public List<NodeId> olderPeers() {
-    return levels.below(FeatureLevels.MEMBERS);
+  /** The peers that are not known to have a feature level. */
+  public List<NodeId> peersBelow(int level) {
+    return levels.below(level);
   }
 
   /** See {@link RaftCore#plan}. */

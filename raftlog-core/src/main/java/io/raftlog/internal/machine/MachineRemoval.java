@@ -1,0 +1,34 @@
+package io.raftlog.internal.machine;
+
+import io.raftlog.internal.entry.ControlRun;
+import io.raftlog.internal.entry.SubscriptionId;
+import io.raftlog.internal.port.Futures;
+import io.raftlog.internal.position.Subscribed;
+import io.raftlog.internal.replica.Replica;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Removes a log's state machine, by removing its internal subscriptions. A machine that still runs
+ * notices that, and closes ({@link MachineLog#snapshotOffset}). Any thread.
+ */
+public final class MachineRemoval {
+  private MachineRemoval() {}
+
+  /** Completes when the removal is committed. */
+  public static CompletableFuture<Void> run(Replica replica) {
+    return Futures.unwrapped(
+        remove(replica, SubscriptionId.SNAPSHOT)
+            .thenCompose(done -> remove(replica, SubscriptionId.APPLIED)));
+  }
+
+  /** Tries again with the generation in force, which this node knows after a refusal. */
+  private static CompletableFuture<Void> remove(Replica replica, SubscriptionId id) {
+    Subscribed known = replica.positions().get(id);
+    return replica
+        .appends()
+        .append(new ControlRun.Removal(id, known == null ? 1 : known.generation()))
+        .thenCompose(
+            outcome ->
+                outcome.isDone() ? CompletableFuture.completedFuture(null) : remove(replica, id));
+  }
+}

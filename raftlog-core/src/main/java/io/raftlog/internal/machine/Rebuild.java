@@ -1,0 +1,146 @@
+package io.raftlog.internal.machine;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.log.LogEntry;
+import io.raftlog.internal.port.Completions;
+import io.raftlog.internal.port.Futures;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out one call of {@link io.raftlog.Replicated#rebuildFrom}. Owned by the machine's thread.
+ *
+ * <ol>
+ *   <li>A background job searches the log for the snapshot to begin with, and for the skips.
+ *   <li>The feed loads that snapshot, and applies all commands after it. No caller sees that state.
+ *   <li>The writer saves it, and appends {@link Signal.Kind#RELOAD} before it commits the snapshot.
+ *   <li>Every machine that reads this signal loads the new snapshot, this one too.
+ * </ol>
+ *
+ * <p>After a failure in step 2 or 3, the feed returns to the newest snapshot.
+ */
+final class Rebuild {
+  /** Election timeouts in which the members' levels must be known. */
+  private static final int LEVEL_TIMEOUTS = 4;
+
+  /** The snapshot to load, or 0, and the skipped commands after it. */
+  record Start(long offset, List<Long> skipped) {}
+
+  private final MachineLog log;
+  private final MachineFeed<?> feed;
+  private final SnapshotWriter writer;
+  private final Completions completions;
+  private final CompletableFuture<Long> call;
+  private final CompletableFuture<Start> search;
+  private boolean hasBegun;
+  private @Nullable CompletableFuture<Long> snapshot;
+
+  Rebuild(
+      MachineLog log,
+      MachineFeed<?> feed,
+      SnapshotWriter writer,
+      Completions completions,
+      long offset,
+      CompletableFuture<Long> call) {
+    this.log = log;
+    this.feed = feed;
+    this.writer = writer;
+    this.completions = completions;
+    this.call = call;
+    this.search = log.inBackground(() -> search(log, offset));
+  }
+
+  /** Runs on the background thread. */
+  private static Start search(MachineLog log, long latest) {
+    log.awaitCurrent();
+    awaitLevels(log);
+    Progress progress = new Progress(log, "searches its log for snapshots: offset=");
+    long start = log.startOffset();
+    TreeSet<Long> snapshots = new TreeSet<>(start == 0 ? List.of(0L) : List.of());
+    List<Long> skipped = new ArrayList<>();
+    long begin = -1;
+    for (long offset = start, end = log.endOffset(); offset < end; progress.report(offset)) {
+      for (LogEntry entry = log.entry(offset); entry.holds(offset); offset++) {
+        Signal signal = entry.isInternal(offset) ? Signal.decode(entry.record(offset)) : null;
+        if (signal != null && signal.kind() == Signal.Kind.BEGIN) {
+          begin = offset;
+        } else if (signal != null && signal.kind() == Signal.Kind.END && begin >= 0) {
+          snapshots.add(begin);
+        } else if (signal != null && signal.kind() == Signal.Kind.SKIP) {
+          skipped.add(signal.number());
+          snapshots.tailSet(signal.number(), false).clear(); // they have the skipped command
+        }
+      }
+    }
+    Long chosen = snapshots.floor(latest);
+    if (chosen == null) {
+      throw new IllegalArgumentException(
+          log.message(
+              "the log begins at offset "
+                  + start
+                  + ", and has no snapshot at or before "
+                  + latest
+                  + "; nothing was changed. The oldest snapshots are at "
+                  + snapshots.stream().limit(10).toList()));
+    }
+    return new Start(chosen, skipped);
+  }
+
+  private static void awaitLevels(MachineLog log) {
+    long deadline = log.ports.nowNanos() + LEVEL_TIMEOUTS * log.electionNanos();
+    for (List<NodeId> older = log.olderPeers(); !older.isEmpty(); older = log.olderPeers()) {
+      if (log.ports.nowNanos() - deadline >= 0) {
+        throw new IllegalStateException(
+            log.message(
+                "the members "
+                    + older
+                    + " are not known to run a version that can rebuild a state; nothing was changed."
+                    + " Start, update or remove them"));
+      }
+      log.ports.sleep(log.heartbeatNanos());
+    }
+  }
+
+  /** Takes the next step. Returns whether the call has ended. */
+  boolean work() {
+    if (!search.isDone()) {
+      return false;
+    }
+    Throwable failure = failure();
+    if (failure != null) {
+      feed.endRebuild();
+      completions.add(() -> call.completeExceptionally(failure));
+      return true;
+    }
+    if (!hasBegun) {
+      hasBegun = true;
+      log.warn("rebuilds its state from offset " + search.join().offset(), null);
+      feed.rebuild(search.join());
+    } else if (snapshot == null && feed.caughtUpState() != null) {
+      snapshot = new CompletableFuture<>();
+      writer.request(snapshot);
+    } else if (snapshot != null && snapshot.isDone() && feed.readyState() != null) {
+      completions.complete(call, snapshot.join());
+      return true;
+    }
+    return false;
+  }
+
+  private @Nullable Throwable failure() {
+    MachineFeed.Stop stop = hasBegun ? feed.stop() : null;
+    if (stop != null) {
+      return new IllegalStateException(
+          log.message(
+              "the rebuild has failed at offset "
+                  + stop.offset()
+                  + ": "
+                  + stop.cause()
+                  + ". Correct the code, or rebuild from another offset"),
+          stop.cause());
+    }
+    return Futures.failureOf(snapshot == null ? search : snapshot);
+  }
+}

@@ -1,0 +1,115 @@
+package io.raftlog.internal.machine;
+
+import io.raftlog.NodeId;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Knows the skipped commands, and gives this node's vote on a further skip; see {@link Skips}.
+ * Owned by the machine's thread.
+ */
+final class SkipVote {
+  private static final long NO_COMMAND = -1;
+
+  /**
+   * The last record that opened or ended a vote.
+   *
+   * @param commandOffset the command to skip; {@link #NO_COMMAND} if the vote has ended
+   * @param confirmed the ids of the members that have confirmed
+   */
+  record Poll(long offset, long commandOffset, Set<String> confirmed) {
+    boolean hasConfirmed(NodeId member) {
+      return confirmed.contains(member.value());
+    }
+  }
+
+  private final MachineLog log;
+  private final SignalSender signals;
+  private final SnapshotWriter writer;
+  private final Set<Long> skipped = new HashSet<>();
+  private volatile Poll poll = ended(-1);
+  private CompletableFuture<Long> objection = CompletableFuture.completedFuture(0L);
+  private long nextVoteNanos;
+
+  SkipVote(MachineLog log, SignalSender signals, SnapshotWriter writer) {
+    this.log = log;
+    this.signals = signals;
+    this.writer = writer;
+    this.nextVoteNanos = log.ports.nowNanos();
+  }
+
+  private static Poll ended(long offset) {
+    return new Poll(offset, NO_COMMAND, Set.of());
+  }
+
+  /** Any thread. */
+  Poll poll() {
+    return poll;
+  }
+
+  boolean isSkipped(long offset) {
+    return !skipped.isEmpty() && skipped.contains(offset);
+  }
+
+  /** Notes skips in the log, and returns whether one is new. */
+  boolean addSkipped(Collection<Long> offsets) {
+    return skipped.addAll(offsets);
+  }
+
+  /** Forgets the open vote, because the log is read again. */
+  void reset() {
+    poll = ended(-1);
+  }
+
+  void onSignal(Signal signal, long offset) {
+    Poll open = poll;
+    if (signal.kind() == Signal.Kind.SKIP_INTENT && !isSkipped(signal.number())) {
+      poll = new Poll(offset, signal.number(), Set.of());
+      nextVoteNanos = log.ports.nowNanos();
+    } else if (signal.kind() == Signal.Kind.BEGIN || signal.kind() == Signal.Kind.SKIP) {
+      poll = ended(offset);
+    } else if (signal.kind() == Signal.Kind.CONFIRMATION && signal.number() == open.offset()) {
+      Set<String> confirmed = new HashSet<>(open.confirmed());
+      confirmed.add(signal.text());
+      poll = new Poll(open.offset(), open.commandOffset(), confirmed);
+    }
+  }
+
+  /** Whether a vote is open that began before an offset. */
+  boolean isOpenBefore(long offset) {
+    return poll.commandOffset() != NO_COMMAND && poll.offset() < offset;
+  }
+
+  /** Confirms the open skip if this node has not got past its command. Returns whether it must. */
+  boolean confirm(long stoppedOffset, long nowNanos) {
+    Poll open = poll;
+    boolean isDue = stoppedOffset <= open.commandOffset() && !open.hasConfirmed(log.self());
+    if (isDue && signals.isIdle() && mayVote(nowNanos)) {
+      signals.send(Signal.ofText(Signal.Kind.CONFIRMATION, open.offset(), log.self().value()));
+    }
+    return isDue;
+  }
+
+  /**
+   * Objects to the open skip, because the state has its command. A snapshot takes the lease that
+   * the skip needs, and lets the stopped machines go on. Returns whether a vote is open.
+   */
+  boolean object(long nowNanos) {
+    boolean isDue = poll.commandOffset() != NO_COMMAND;
+    if (isDue && objection.isDone() && mayVote(nowNanos)) {
+      objection = new CompletableFuture<>();
+      writer.request(objection);
+    }
+    return isDue;
+  }
+
+  private boolean mayVote(long nowNanos) {
+    if (nowNanos - nextVoteNanos < 0) {
+      return false;
+    }
+    nextVoteNanos = nowNanos + log.electionNanos();
+    return true;
+  }
+}
