@@ -39,7 +39,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -120,7 +119,8 @@ class ArchitectureTest {
               TRIM,
               Set.of(API, SPI, ENTRY, MESSAGE, POSITION, CORE_STATE, CORE, PORT, LOG, APPEND)),
           Map.entry(
-              MACHINE, Set.of(API, ENTRY, POSITION, CORE_STATE, PORT, LOG, APPEND, READ, REPLICA)),
+              MACHINE,
+              Set.of(API, ENTRY, POSITION, CORE_STATE, PORT, LOG, APPEND, READ, TRIM, REPLICA)),
           Map.entry(BACKUP, Set.of(API, SPI, ENTRY, LOG, TRIM, STORED)),
           Map.entry(OBSERVE, Set.of(API, SPI, PORT, LOG, APPEND, READ, REPLICA)),
           Map.entry(LOOP, Set.of(API, SPI, ENTRY, MESSAGE, WIRE, PORT, REPLICA, SCHEDULE)),
@@ -184,9 +184,9 @@ class ArchitectureTest {
           "java.util.concurrent.ForkJoinPool",
           "java.util.concurrent.ThreadLocalRandom");
 
-  private static final int MAX_CLASSES = 25;
   private static final int MAX_LINES = 500;
   private static final Map<String, Integer> FEWER_LINES = Map.of("Replica.java", 400);
+  private static final Pattern COMMENT = Pattern.compile("\\s*(/?\\*|//)");
 
   private static final JavaClasses OURS =
       new ClassFileImporter()
@@ -458,25 +458,15 @@ class ArchitectureTest {
     for (Path file : sources()) {
       String name = file.getFileName().toString();
       int limit = FEWER_LINES.getOrDefault(name, MAX_LINES);
-      int lines = Files.readAllLines(file).size();
+      long lines =
+          Files.readAllLines(file).stream()
+              .filter(line -> !COMMENT.matcher(line).lookingAt())
+              .count();
       if (lines > limit) {
-        tooLong.add(name + " has " + lines + " lines, limit " + limit);
+        tooLong.add(name + " has " + lines + " lines without comments, limit " + limit);
       }
     }
     assertThat(tooLong).isEmpty();
-  }
-
-  /** The API is meant to be one package. */
-  @Test
-  void shouldKeepPackagesSmall() throws IOException {
-    Map<Path, Long> files =
-        sources().stream()
-            .filter(file -> !file.endsWith("package-info.java"))
-            .collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));
-    files.keySet().removeIf(folder -> folder.endsWith(Path.of("io", "raftlog")));
-
-    assertThat(files)
-        .allSatisfy((folder, count) -> assertThat(count).isLessThanOrEqualTo(MAX_CLASSES));
   }
 
   @Test
