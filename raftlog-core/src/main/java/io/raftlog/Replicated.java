@@ -149,11 +149,11 @@ public interface Replicated<S extends StateMachine> extends AutoCloseable {
    * four election timeouts.
    *
    * @param offset the command's offset
-   * @param overruled the members whose confirmation is not needed
+   * @param overruled the ids of the members whose confirmation is not needed
    * @return completes when the decision is committed, and this node accepts calls again
    * @throws IllegalArgumentException when one of them is no member
    */
-  default CompletableFuture<Void> skip(long offset, Set<NodeId> overruled) {
+  default CompletableFuture<Void> skip(long offset, Set<String> overruled) {
     throw new UnsupportedOperationException("skip");
   }
 

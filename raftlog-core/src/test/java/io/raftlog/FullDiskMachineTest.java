@@ -19,7 +19,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A state machine's log on full disks. It keeps everything, so only the tests begin snapshots. */
+/** A state machine's log on full disks. Without a retention, only the tests begin snapshots. */
 @Execution(ExecutionMode.CONCURRENT)
 class FullDiskMachineTest {
   private static final int LINES = 20;
@@ -91,6 +91,17 @@ class FullDiskMachineTest {
     snapshotAndTrim(writer);
 
     nodes.running().forEach(this::awaitCommandsDeleted);
+    assertCommandsGoOnWithRoom();
+  }
+
+  @Test
+  void shouldFreeTheDisksByItselfWhenTheLogHasARetention() {
+    submitLines();
+    get(nodes.log("n1").changeRetention(Retention.NEEDED));
+    fill(nodes.running(), Level.FULL);
+
+    nodes.running().forEach(this::awaitCommandsDeleted);
+
     assertCommandsGoOnWithRoom();
   }
 

@@ -52,6 +52,16 @@ final class MachineCluster implements AutoCloseable {
     startMachine(id);
   }
 
+  /** Makes these nodes' ledgers, and no others, throw at a command, "save" or "load". */
+  void throwAt(String event, String... ids) {
+    hook =
+        (node, seen) -> {
+          if (seen.equals(event) && List.of(ids).contains(node)) {
+            throw new ArithmeticException("a bug");
+          }
+        };
+  }
+
   Replicated<Ledger> on(String id) {
     return machines.get(id);
   }

@@ -10,6 +10,7 @@ import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 /** Commands, requests, queries and timers. */
@@ -150,6 +152,22 @@ class StateMachineContractTest {
       cluster.nodes.stop("n1");
       failure(waiting, NodeClosedException.class);
       failure(machine.submit(bytes("a")), NodeClosedException.class);
+    }
+  }
+
+  @Test
+  void shouldSleepWhileItIsIdle() {
+    try (MachineCluster cluster = new MachineCluster(1, TestCluster.fast(), StateOptions.DEFAULT)) {
+      Replicated<Ledger> machine = cluster.on("n1");
+      @SuppressWarnings("deprecation") // threadId() needs Java 19
+      long thread = get(machine.query(Consistency.LOCAL, ledger -> Thread.currentThread())).getId();
+      LongSupplier sleeps =
+          () -> ManagementFactory.getThreadMXBean().getThreadInfo(thread).getWaitedCount();
+      long before = sleeps.getAsLong();
+
+      get(machine.await(ledger -> Optional.empty(), Duration.ofSeconds(1)));
+
+      assertThat(sleeps.getAsLong() - before).as("in 20 heartbeat intervals").isLessThan(10);
     }
   }
 

@@ -8,22 +8,12 @@ import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Exceptions of the application's code, skips, and states that differ. */
+/** Exceptions of the application's code, and states that differ. */
 class StateMachineFailureTest {
-  private static void poison(MachineCluster cluster, String event, String... nodes) {
-    cluster.hook =
-        (node, seen) -> {
-          if (seen.equals(event) && List.of(nodes).contains(node)) {
-            throw new ArithmeticException("a bug");
-          }
-        };
-  }
-
   private static long stoppedAt(CompletableFuture<?> call) {
     assertThat(thrown(call))
         .isInstanceOf(StateMachineStoppedException.class)
@@ -34,7 +24,7 @@ class StateMachineFailureTest {
   @Test
   void shouldStopVisiblyAndGoOnWithCorrectedCode() {
     try (MachineCluster cluster = new MachineCluster(1, TestCluster.fast(), StateOptions.DEFAULT)) {
-      poison(cluster, "pill", "n1");
+      cluster.throwAt("pill", "n1");
       var waiting = cluster.on("n1").await(ledger -> Optional.empty(), Duration.ofHours(1));
       cluster.submit("n1", "a");
 
@@ -47,7 +37,7 @@ class StateMachineFailureTest {
       stoppedAt(cluster.on("n1").submit(bytes("refused")));
       stoppedAt(cluster.on("n1").snapshot());
       assertThat(cluster.nodes.node("n1").isReady()).isFalse();
-      poison(cluster, "pill");
+      cluster.throwAt("pill");
       cluster.restartMachine("n1");
       cluster.assertLines("a", "pill");
       until(cluster.nodes.node("n1")::isReady);
@@ -55,46 +45,16 @@ class StateMachineFailureTest {
   }
 
   @Test
-  void shouldSkipACommandOnAllNodesAlsoOnOneWithCorrectedCode() {
-    try (MachineCluster cluster = new MachineCluster(StateOptions.DEFAULT)) {
-      poison(cluster, "pill", "n1", "n2");
-      cluster.submit("n1", "a");
-      cluster.on("n3").close();
-      long offset = stoppedAt(cluster.on("n1").submit("r", bytes("pill")));
-      assertThat(thrown(cluster.on("n1").skip(offset - 1)))
-          .hasMessageContaining("only the command");
+  void shouldRecommendMoreHeapAndNoSkipWhenMemoryRunsOut() {
+    try (MachineCluster cluster = new MachineCluster(1, TestCluster.fast(), StateOptions.DEFAULT)) {
       cluster.hook =
-          cluster.hook.andThen(
-              (node, event) ->
-                  assertThat(event).as("n3 shall find no snapshot").isNotEqualTo("save"));
+          (node, event) -> {
+            throw new OutOfMemoryError();
+          };
 
-      get(cluster.on("n1").skip(offset));
-      cluster.startMachine("n3");
-
-      assertThat(thrown(cluster.on("n1").submit("r", bytes("pill"))))
-          .isInstanceOfSatisfying(
-              CommandSkippedException.class, e -> assertThat(e.offset()).isEqualTo(offset))
-          .hasMessageContaining("was skipped");
-      cluster.submit("n1", "b");
-      cluster.assertLines("a", "b");
-    }
-  }
-
-  @Test
-  void shouldRefuseToSkipACommandThatAnotherNodeHasApplied() {
-    try (MachineCluster cluster =
-        new MachineCluster(
-            3, TestCluster.fast().electionTimeout(Duration.ofSeconds(1)), StateOptions.DEFAULT)) {
-      poison(cluster, "pill", "n1");
-      long offset = cluster.submit("n2", "pill").offset();
-      cluster.awaitPhase("n1", StateStatus.Phase.STOPPED);
-
-      assertThat(thrown(cluster.on("n1").skip(offset)))
-          .hasMessageContaining("another node has applied");
-
-      until(() -> cluster.on("n1").status().snapshotOffset() > offset);
-      cluster.restartMachine("n1");
-      cluster.assertLines("pill");
+      assertThat(thrown(cluster.on("n1").submit(bytes("a"))))
+          .hasMessageContaining("more heap")
+          .hasMessageNotContaining("skip");
     }
   }
 
@@ -102,11 +62,11 @@ class StateMachineFailureTest {
   void shouldGiveUpASnapshotThatFailsAndStopAtOneThatCannotBeLoaded() {
     try (MachineCluster cluster = new MachineCluster(1, TestCluster.fast(), StateOptions.DEFAULT)) {
       cluster.submit("n1", "a");
-      poison(cluster, "save", "n1");
+      cluster.throwAt("save", "n1");
       assertThat(thrown(cluster.on("n1").snapshot())).isInstanceOf(ArithmeticException.class);
       assertThat(cluster.on("n1").status().snapshotOffset()).isZero();
 
-      poison(cluster, "load", "n1");
+      cluster.throwAt("load", "n1");
       long offset = get(cluster.on("n1").snapshot());
       cluster.restartMachine("n1");
 
@@ -132,6 +92,23 @@ class StateMachineFailureTest {
       assertThat(cluster.on("n1").status().difference()).isEmpty();
       cluster.restartMachine("n2");
       assertThat(cluster.lines("n2")).isEqualTo(cluster.lines("n3")).doesNotContain("only here");
+    }
+  }
+
+  @Test
+  void shouldReportThatTwoNodesDifferWhileTheThirdIsDown() {
+    try (MachineCluster cluster =
+        new MachineCluster(StateOptions.DEFAULT.withCompareInterval(Duration.ofMillis(50)))) {
+      cluster.assertLines();
+      cluster.nodes.stop("n3");
+      get(cluster.on("n2").query(Consistency.LOCAL, ledger -> ledger.lines.add("only here")));
+
+      cluster.submit("n1", "a");
+
+      for (String id : cluster.nodes.running()) {
+        until(() -> cluster.on(id).status().difference().isPresent());
+        assertThat(cluster.on(id).status().failure()).isEmpty();
+      }
     }
   }
 

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -76,6 +77,36 @@ class StateSnapshotTest {
           .containsExactly("a");
       release.complete(true);
       assertThat(text(get(own))).isEqualTo("3");
+    }
+  }
+
+  @Test
+  void shouldGetItsShareOfTheLogUnderLoad() {
+    try (MachineCluster cluster = new MachineCluster(3, TestCluster.calm(), StateOptions.DEFAULT)) {
+      String leader = cluster.nodes.awaitLeader();
+      for (int i = 0; i < 4 * LINES; i++) {
+        cluster.submit(leader, "x".repeat(60_000));
+      }
+      String writer = cluster.nodes.other(leader);
+      cluster.lines(writer);
+      cluster.on(leader).close();
+      cluster.nodes.others(leader).stream()
+          .filter(id -> !id.equals(writer))
+          .forEach(id -> cluster.on(id).close());
+      Producer load = get(cluster.nodes.log(leader).producer("load"));
+      ArrayDeque<CompletableFuture<AppendResult>> inFlight = new ArrayDeque<>();
+      CompletableFuture<Long> snapshot = cluster.on(writer).snapshot();
+      cluster.awaitPhase(writer, StateStatus.Phase.SAVING);
+
+      int sent = 0;
+      for (; sent < 40 * LINES && !snapshot.isDone(); sent++) {
+        inFlight.add(load.append(new byte[60_000]));
+        if (inFlight.size() == 32) {
+          get(inFlight.remove());
+        }
+      }
+
+      assertThat(sent).as("commands during a snapshot of 80").isLessThan(4 * 4 * LINES);
     }
   }
 

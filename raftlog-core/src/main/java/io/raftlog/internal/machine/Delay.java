@@ -1,6 +1,7 @@
 package io.raftlog.internal.machine;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures how long work waits for a machine. Under load some records always wait, so it times how
@@ -8,51 +9,46 @@ import java.time.Duration;
  * reports its rounds; any thread asks, also while a round does not end.
  */
 final class Delay {
-  private boolean isInRound;
-  private long roundNanos;
+  /**
+   * An open measurement.
+   *
+   * @param target the offset to reach
+   * @param tookNanos the result of the one before, if records have waited ever since
+   */
+  private record Measurement(long target, long sinceNanos, long tookNanos) {}
 
-  /** The open measurement: whether there is one, the offset to reach, and since when. */
-  private boolean isMeasuring;
+  private volatile @Nullable Measurement open;
+  private volatile long roundNanos;
+  private volatile boolean isInRound;
 
-  private long target;
-  private long sinceNanos;
-
-  /** The result of the last measurement, if more records have waited since. */
-  private long tookNanos;
-
-  synchronized void beginRound(long endOffset, long nowNanos) {
-    isInRound = true;
+  void beginRound(long endOffset, long nowNanos) {
     roundNanos = nowNanos;
-    if (!isMeasuring) {
-      measure(endOffset, nowNanos);
+    isInRound = true;
+    if (open == null) {
+      open = new Measurement(endOffset, nowNanos, 0);
     }
   }
 
   /** A machine that is held, by a save or a restore, would not take a new command. */
-  synchronized void endRound(boolean isHeld, long nextOffset, long endOffset, long nowNanos) {
+  void endRound(boolean isHeld, long nextOffset, long endOffset, long nowNanos) {
     isInRound = false;
-    if (!isHeld && nextOffset >= target) {
-      tookNanos = nowNanos - sinceNanos;
-      measure(endOffset, nowNanos);
-      if (nextOffset >= endOffset) {
-        isMeasuring = false;
-        tookNanos = 0;
-      }
+    Measurement last = open;
+    if (last != null && !isHeld && nextOffset >= last.target()) {
+      open =
+          nextOffset >= endOffset
+              ? null
+              : new Measurement(endOffset, nowNanos, nowNanos - last.sinceNanos());
     }
   }
 
-  private void measure(long endOffset, long nowNanos) {
-    isMeasuring = true;
-    target = endOffset;
-    sinceNanos = nowNanos;
-  }
-
-  synchronized Duration at(long nowNanos) {
-    return Duration.ofNanos(isMeasuring ? Math.max(tookNanos, nowNanos - sinceNanos) : 0);
+  Duration at(long nowNanos) {
+    Measurement last = open;
+    return Duration.ofNanos(
+        last == null ? 0 : Math.max(last.tookNanos(), nowNanos - last.sinceNanos()));
   }
 
   /** Whether the present round has lasted this long. */
-  synchronized boolean isStuck(long forNanos, long nowNanos) {
+  boolean isStuck(long forNanos, long nowNanos) {
     return isInRound && nowNanos - roundNanos >= forNanos;
   }
 }

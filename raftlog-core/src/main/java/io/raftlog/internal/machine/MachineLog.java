@@ -83,9 +83,9 @@ public final class MachineLog {
     return config.core().self();
   }
 
-  /** This node and its peers. */
-  List<NodeId> members() {
-    return Stream.concat(Stream.of(self()), peers().stream()).sorted().toList();
+  /** The ids of this node and its peers. */
+  List<String> members() {
+    return Stream.concat(Stream.of(self()), peers().stream()).map(NodeId::value).sorted().toList();
   }
 
   /** The peers that are not known to understand the signals of level 5. */

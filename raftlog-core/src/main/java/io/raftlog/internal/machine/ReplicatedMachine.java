@@ -7,7 +7,6 @@ import io.raftlog.LogFailedException;
 import io.raftlog.LogRecord;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeClosedException;
-import io.raftlog.NodeId;
 import io.raftlog.RaftLogException;
 import io.raftlog.ReadOptions;
 import io.raftlog.Replicated;
@@ -207,9 +206,9 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   }
 
   @Override
-  public CompletableFuture<Void> skip(long offset, Set<NodeId> overruled) {
-    Set<NodeId> named = Set.copyOf(overruled);
-    List<NodeId> members = log.members();
+  public CompletableFuture<Void> skip(long offset, Set<String> overruled) {
+    Set<String> named = Set.copyOf(overruled);
+    List<String> members = log.members();
     if (!members.containsAll(named)) {
       throw new IllegalArgumentException(
           log.message("cannot overrule " + named + ": the members are " + members));

@@ -1,6 +1,5 @@
 package io.raftlog.internal.machine;
 
-import io.raftlog.NodeId;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
@@ -19,11 +18,7 @@ final class SkipVote {
    * @param commandOffset the command to skip; {@link #NO_COMMAND} if the vote has ended
    * @param confirmed the ids of the members that have confirmed
    */
-  record Poll(long offset, long commandOffset, Set<String> confirmed) {
-    boolean hasConfirmed(NodeId member) {
-      return confirmed.contains(member.value());
-    }
-  }
+  record Poll(long offset, long commandOffset, Set<String> confirmed) {}
 
   private final MachineLog log;
   private final SignalSender signals;
@@ -85,7 +80,8 @@ final class SkipVote {
   /** Confirms the open skip if this node has not got past its command. Returns whether it must. */
   boolean confirm(long stoppedOffset, long nowNanos) {
     Poll open = poll;
-    boolean isDue = stoppedOffset <= open.commandOffset() && !open.hasConfirmed(log.self());
+    boolean isDue =
+        stoppedOffset <= open.commandOffset() && !open.confirmed().contains(log.self().value());
     if (isDue && signals.isIdle() && mayVote(nowNanos)) {
       signals.send(Signal.ofText(Signal.Kind.CONFIRMATION, open.offset(), log.self().value()));
     }

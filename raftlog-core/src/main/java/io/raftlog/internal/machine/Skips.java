@@ -1,7 +1,6 @@
 package io.raftlog.internal.machine;
 
 import io.raftlog.AppendResult;
-import io.raftlog.NodeId;
 import io.raftlog.ProducerFencedException;
 import io.raftlog.internal.port.Completions;
 import io.raftlog.internal.port.Futures;
@@ -34,7 +33,7 @@ final class Skips {
 
   private record Call(
       long offset,
-      Set<NodeId> overruled,
+      Set<String> overruled,
       CompletableFuture<Void> future,
       CompletableFuture<?> job) {}
 
@@ -50,7 +49,7 @@ final class Skips {
   }
 
   void request(
-      long offset, Set<NodeId> overruled, boolean hasStoppedThere, CompletableFuture<Void> future) {
+      long offset, Set<String> overruled, boolean hasStoppedThere, CompletableFuture<Void> future) {
     if (vote.isSkipped(offset)) {
       calls.add(new Call(offset, overruled, future, future));
     } else if (hasStoppedThere) {
@@ -72,7 +71,7 @@ final class Skips {
   }
 
   /** Runs on the background thread. */
-  private AppendResult agree(long offset, Set<NodeId> overruled) {
+  private AppendResult agree(long offset, Set<String> overruled) {
     try {
       SnapshotLease lease = new SnapshotLease(log);
       if (lease.snapshotOffset() > offset) {
@@ -89,7 +88,7 @@ final class Skips {
     }
   }
 
-  private void awaitConfirmations(long offset, long intentOffset, Set<NodeId> overruled) {
+  private void awaitConfirmations(long offset, long intentOffset, Set<String> overruled) {
     long beganNanos = log.ports.nowNanos();
     while (true) {
       log.checkOpen();
@@ -97,8 +96,8 @@ final class Skips {
       if (poll.offset() > intentOffset) {
         throw objection(offset);
       }
-      Set<NodeId> silent = new TreeSet<>(log.members());
-      silent.removeIf(member -> poll.offset() == intentOffset && poll.hasConfirmed(member));
+      Set<String> silent = new TreeSet<>(log.members());
+      silent.removeIf(member -> poll.offset() == intentOffset && poll.confirmed().contains(member));
       long timeouts = (log.ports.nowNanos() - beganNanos) / log.electionNanos();
       if (silent.isEmpty() || (overruled.containsAll(silent) && timeouts >= OBJECTION_TIMEOUTS)) {
         return;
@@ -126,7 +125,7 @@ final class Skips {
             + " To drop it all the same, overrule those members with skip(offset, members)");
   }
 
-  private IllegalStateException unconfirmed(long offset, Set<NodeId> silent) {
+  private IllegalStateException unconfirmed(long offset, Set<String> silent) {
     return refusal(
         "the members "
             + silent

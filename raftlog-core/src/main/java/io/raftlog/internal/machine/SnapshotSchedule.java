@@ -109,7 +109,7 @@ final class SnapshotSchedule {
   private boolean freesFullDisk(LogStatus status) {
     Optional<DiskSpace> disk = status.disk();
     return (!status.fullDisks().isEmpty() || (disk.isPresent() && disk.get().level().isFull()))
-        && (disk.isEmpty() || snapshotBytes < disk.get().freeBytes() / 2)
+        && (disk.isEmpty() || snapshotBytes <= disk.get().freeBytes() / 2)
         && log.replica.trims().retention().bytes() < Long.MAX_VALUE;
   }
 

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Appends this node's commands, and finds the submitter of each applied one. Any thread submits.
- * The other methods are synchronized, so that another thread can end the calls while the machine's
+ * The other methods take a lock, so that another thread can end the calls while the machine's
  * thread hangs in the application's code.
  *
  * <p>Commands are numbered under a producer id that was never used. When one fails, those behind it
@@ -94,6 +94,11 @@ final class Submissions {
   private final Patience patience;
   private final Completions completions;
 
+  /**
+   * Guards the fields up to {@link #lock}. Submitters do not take it, so it is hardly contended.
+   */
+  private final ReentrantLock answering = new ReentrantLock();
+
   /** The submissions that were collected, in order. */
   private final ArrayDeque<Submission> waiting = new ArrayDeque<>();
 
@@ -102,7 +107,7 @@ final class Submissions {
   private @Nullable CompletableFuture<ControlOutcome> registering;
   private volatile String producerName = "";
 
-  /** Guards the fields below. Taken after this object's monitor. */
+  /** Guards the fields below. Taken after {@link #answering}. */
   private final ReentrantLock lock = new ReentrantLock();
 
   private final List<Submission> added = new ArrayList<>();
@@ -214,17 +219,22 @@ final class Submissions {
     }
   }
 
-  private synchronized void answer(long sequence, Outcome outcome) {
-    if (waiting.isEmpty() || waiting.getLast().sequence < sequence) {
-      collect();
-    }
-    while (!waiting.isEmpty() && waiting.element().sequence <= sequence) {
-      Submission first = release(waiting.remove());
-      if (first.sequence == sequence) {
-        completions.add(() -> outcome.complete(first.answer));
-      } else {
-        completions.fail(first.answer, covered());
+  private void answer(long sequence, Outcome outcome) {
+    answering.lock();
+    try {
+      if (waiting.isEmpty() || waiting.getLast().sequence < sequence) {
+        collect();
       }
+      while (!waiting.isEmpty() && waiting.element().sequence <= sequence) {
+        Submission first = release(waiting.remove());
+        if (first.sequence == sequence) {
+          completions.add(() -> outcome.complete(first.answer));
+        } else {
+          completions.fail(first.answer, covered());
+        }
+      }
+    } finally {
+      answering.unlock();
     }
   }
 
@@ -244,13 +254,25 @@ final class Submissions {
    * Hands over the answers, sends what waits, and ends the commands that will get no answer from
    * the records at and after an offset. Returns whether any command has no answer yet.
    */
-  synchronized boolean work(long nextOffset, Gate gate, long nowNanos) {
-    lock.lock();
+  boolean work(long nextOffset, Gate gate, long nowNanos) {
+    answering.lock();
     try {
       collect();
       while (!waiting.isEmpty() && isOver(waiting.element(), nextOffset, gate, nowNanos)) {
         release(waiting.remove());
       }
+      send(gate);
+      completions.flush();
+      return !waiting.isEmpty();
+    } finally {
+      answering.unlock();
+    }
+  }
+
+  private void send(Gate gate) {
+    lock.lock();
+    try {
+      collect();
       RaftLogException failure = waiting.isEmpty() ? null : waiting.element().failure;
       if (failure != null) {
         isDirect = false;
@@ -262,8 +284,6 @@ final class Submissions {
     } finally {
       lock.unlock();
     }
-    completions.flush();
-    return !waiting.isEmpty();
   }
 
   private boolean isOver(Submission first, long nextOffset, Gate gate, long nowNanos) {
@@ -395,16 +415,21 @@ final class Submissions {
   }
 
   /** Refuses new commands, and fails those that wait. */
-  synchronized void refuse(RuntimeException notAppended, RuntimeException maybeAppended) {
-    lock.lock();
+  void refuse(RuntimeException notAppended, RuntimeException maybeAppended) {
+    answering.lock();
     try {
-      refusal = notAppended;
-      collect();
-      failAll(notAppended, maybeAppended);
+      lock.lock();
+      try {
+        refusal = notAppended;
+        collect();
+        failAll(notAppended, maybeAppended);
+      } finally {
+        lock.unlock();
+      }
+      completions.flush();
     } finally {
-      lock.unlock();
+      answering.unlock();
     }
-    completions.flush();
   }
 
   void acceptAgain() {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Watches a node's state machines with one task of its timer, while there are any. It ends the
@@ -18,22 +19,36 @@ final class MachineWatch {
 
   private final NodeTimer timer;
   private final Set<MachineThreads> machines = ConcurrentHashMap.newKeySet();
+
+  /** Held for each change of the machines, and guards the task. */
+  private final ReentrantLock lock = new ReentrantLock();
+
   private Runnable endTask = () -> {};
 
   MachineWatch(NodeTimer timer) {
     this.timer = timer;
   }
 
-  synchronized void add(MachineThreads machine) {
-    if (machines.isEmpty()) {
-      endTask = timer.repeat(() -> Callbacks.run(this::watch), ReplicatedMachine.WATCH_NANOS);
+  void add(MachineThreads machine) {
+    lock.lock();
+    try {
+      if (machines.isEmpty()) {
+        endTask = timer.repeat(() -> Callbacks.run(this::watch), ReplicatedMachine.WATCH_NANOS);
+      }
+      machines.add(machine);
+    } finally {
+      lock.unlock();
     }
-    machines.add(machine);
   }
 
-  synchronized void remove(MachineThreads machine) {
-    if (machines.remove(machine) && machines.isEmpty()) {
-      endTask.run();
+  void remove(MachineThreads machine) {
+    lock.lock();
+    try {
+      if (machines.remove(machine) && machines.isEmpty()) {
+        endTask.run();
+      }
+    } finally {
+      lock.unlock();
     }
   }
 

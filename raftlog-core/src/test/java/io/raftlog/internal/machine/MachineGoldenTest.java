@@ -95,6 +95,27 @@ class MachineGoldenTest {
   }
 
   @Test
+  void shouldSaveAndLoadVersionTwoOnceRequestsHaveTheirOwnExpiries() throws IOException {
+    byte[] snapshot = hex("02" + SNAPSHOT.substring(2));
+    MachineState<OneByte> applied = new MachineState<>(OneByte::new);
+    applied.apply(record(7, "616263", request("72")), 3, false);
+    applied.requests().useOwnExpiries();
+    MachineState<OneByte> loaded = new MachineState<>(OneByte::new);
+    loaded.load(new ByteArrayInputStream(snapshot));
+
+    for (MachineState<OneByte> state : List.of(applied, loaded)) {
+      assertThat(saved(state)).isEqualTo(snapshot);
+    }
+  }
+
+  @Test
+  void shouldTakeAnUnknownSignalInATickForATick() {
+    Signal signal = Signal.decode(record(7, "01 0000000000000000 7f 0000000000000001"));
+
+    assertThat(signal.kind()).isEqualTo(Signal.Kind.TICK);
+  }
+
+  @Test
   void shouldWriteAndReadTheRequestHeader() {
     StateOptions limits =
         StateOptions.DEFAULT
@@ -120,7 +141,12 @@ class MachineGoldenTest {
     "SKIP_INTENT, 06",
     "SKIP, 07",
     "COMPARE, 08",
-    "CHECKSUM, 09"
+    "CHECKSUM, 09",
+    "CONFIRMATION, 01 0000000000000000 0a",
+    "SAVE_FAILED, 01 0000000000000000 0b",
+    "SAVE_HANGS, 01 0000000000000000 0c",
+    "RELOAD, 0d",
+    "OWN_EXPIRIES, 0e"
   })
   void shouldWriteAndReadEachKindOfSignal(Signal.Kind kind, String code) {
     for (String body : List.of("", "abcd")) {
