@@ -64,6 +64,17 @@ public final class TypedReplicated<S extends TypedStateMachine<C, A>, C, A>
   }
 
   /**
+   * Submits a command that this node repeats by itself; see {@link Replicated#submitUntilAnswered}.
+   *
+   * @param command encoded before this method returns
+   * @return the answer
+   * @throws IllegalArgumentException as {@link #submit(Object)} does
+   */
+  public CompletableFuture<TypedAnswer<A>> submitUntilAnswered(C command) {
+    return decoded(unchecked.submitUntilAnswered(encode(command)));
+  }
+
+  /**
    * The same machine with all its calls. Its methods that submit bytes refuse an undecodable
    * command too, with {@link IllegalArgumentException}. So they may be given the body of an HTTP
    * request.
