@@ -1,5 +1,6 @@
 package io.raftlog.simulation;
 
+import io.raftlog.Retention;
 import io.raftlog.internal.entry.LogSettings;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.Cluster;
@@ -43,27 +44,36 @@ public final class MachineTrial implements SeededRun {
 
   private static Settings settings(SeededRandom random) {
     Settings drawn = Settings.draw(random);
+    int nodes = random.pick(List.of(1, 2, 3, 3, 3, 3, 3, 3, 4, 5, 5));
     return new Settings(
-        random.pick(List.of(1, 2, 3, 3, 3, 3, 3, 3, 4, 5, 5)),
+        nodes,
         1,
-        replica(random),
+        replica(random, nodes),
         drawn.network(),
         drawn.disk(),
         MachineWorkload.CLOCK_DRIFT_PPM,
         drawn.workload(),
-        new TrimSettings(
-            random.chance(0.8) ? MachineWorkload.TIGHT : TrimSettings.drawRetention(random), 0, 0));
+        new TrimSettings(retention(random), 0, 0));
   }
 
-  private static Settings.ReplicaSettings replica(SeededRandom random) {
+  private static Retention retention(SeededRandom random) {
+    if (random.chance(0.35)) {
+      return Retention.FOREVER;
+    }
+    return random.chance(0.8) ? MachineWorkload.TIGHT : TrimSettings.drawRetention(random);
+  }
+
+  private static Settings.ReplicaSettings replica(SeededRandom random, int nodes) {
     // A part of a snapshot has half of this size.
     int maxBatchBytes = (int) random.logUniform(512, 4_096);
     boolean isTight = random.chance(0.3);
+    // A skip needs room for its own producer, and for that of each confirmation.
     LogSettings producers =
         random.chance(0.6)
             ? Settings.FORGETS_NOBODY
             : new LogSettings(
-                (int) random.between(2, 10), random.chance(0.5) ? Long.MAX_VALUE : 4 * SECOND);
+                nodes + (int) random.between(1, 6),
+                random.chance(0.5) ? Long.MAX_VALUE : 4 * SECOND);
     return new Settings.ReplicaSettings(
         300 * MILLI,
         75 * MILLI,

@@ -15,38 +15,75 @@ import java.util.TreeSet;
  */
 final class HashChain implements StateMachine {
   static final String POISON = "a poison pill";
+  static final String BAD_SNAPSHOT = "a bad snapshot";
 
-  /** Lets faults strike inside a save or a load. */
+  /** What a faulty {@code save} does to a snapshot. The snapshot's last byte has the code. */
+  enum Damage {
+    NONE(0),
+    /** The state loads, and is wrong from then on. Its snapshots have the same damage. */
+    SILENT(1),
+    /** A load throws. */
+    UNREADABLE(2);
+
+    final byte code;
+
+    Damage(int code) {
+      this.code = (byte) code;
+    }
+  }
+
+  /**
+   * A release of the application.
+   *
+   * @param nodeBit see {@link Command#poisons}; 0 for corrected code
+   * @param droppedBefore the offset of the snapshot after which an old command was removed. Every
+   *     command before that offset counts as the old one
+   * @param isLenient whether it loads an unreadable snapshot, as a damaged state
+   */
+  record Release(int nodeBit, long droppedBefore, boolean isLenient) {
+    /** Has no bug, knows all commands, and reads all snapshots. */
+    static final Release COMPLETE = new Release(0, 0, true);
+  }
+
+  /** Lets faults strike inside the application's code. */
   interface Listener {
-    default void onSave() throws IOException {}
+    default void onApply() {}
+
+    default Damage onSave() throws IOException {
+      return Damage.NONE;
+    }
 
     default void onLoad() {}
   }
 
-  private final int nodeBit;
+  private final Release release;
   private final int ballastWords;
   private final Listener listener;
   private final TreeSet<Long> timers = new TreeSet<>();
   private long hash;
   private long lastOffset = -1;
+  private boolean isDamaged;
 
   /**
    * Creates an empty state.
    *
-   * @param nodeBit see {@link Command#poisons}; 0 for corrected code
    * @param ballastWords makes a snapshot take several parts
    */
-  HashChain(int nodeBit, int ballastWords, Listener listener) {
-    this.nodeBit = nodeBit;
+  HashChain(Release release, int ballastWords, Listener listener) {
+    this.release = release;
     this.ballastWords = ballastWords;
     this.listener = listener;
   }
 
   @Override
   public byte[] apply(LogRecord record) {
+    if (record.offset() < release.droppedBefore()) {
+      return new byte[0]; // "bad command"
+    }
     Command command = Command.of(record);
     add(command.number());
-    if (command.poisons() == Command.ALL || (command.poisons() & nodeBit) != 0) {
+    listener.onApply();
+    if (command.poisons() == Command.ALL || (command.poisons() & release.nodeBit()) != 0) {
       throw new IllegalArgumentException(POISON); // leaves the state half changed
     }
     add(record.offset());
@@ -69,6 +106,10 @@ final class HashChain implements StateMachine {
     return lastOffset;
   }
 
+  boolean isDamaged() {
+    return isDamaged;
+  }
+
   @Override
   public long wakeAt() {
     return timers.isEmpty() ? NEVER : timers.first();
@@ -86,12 +127,13 @@ final class HashChain implements StateMachine {
     for (int i = 0; i < ballastWords; i++) {
       out.writeLong(hash + i);
     }
-    listener.onSave();
+    Damage damage = listener.onSave();
     out.writeLong(lastOffset);
     out.writeInt(timers.size());
     for (long timer : timers) {
       out.writeLong(timer);
     }
+    out.writeByte((isDamaged && damage == Damage.NONE ? Damage.SILENT : damage).code);
   }
 
   @Override
@@ -107,5 +149,10 @@ final class HashChain implements StateMachine {
     for (int left = in.readInt(); left > 0; left--) {
       timers.add(in.readLong());
     }
+    byte damage = in.readByte();
+    if (damage == Damage.UNREADABLE.code && !release.isLenient()) {
+      throw new IOException(BAD_SNAPSHOT);
+    }
+    isDamaged = damage != Damage.NONE.code;
   }
 }

@@ -1,7 +1,6 @@
 package io.raftlog.simulation.machines;
 
 import io.raftlog.RaftLogException;
-import io.raftlog.StateOptions;
 import io.raftlog.StateStatus;
 import io.raftlog.internal.machine.MachineLog;
 import io.raftlog.internal.machine.ReplicatedMachine;
@@ -17,79 +16,105 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One shipped state machine, from its start to its close or the end of its process. Owned by the
  * run's thread.
  */
 final class Host {
+  /** The machine has stopped at a record, at a time, when the committed log had this end. */
+  private record Stop(long offset, long nanos, long endOffset) {}
+
   final SimulatedNode node;
   final Life life;
   final Replica replica;
+  final HashChain.Release release;
   final SimulatedThreads threads;
   final ReplicatedMachine<HashChain> machine;
 
   private final World world;
+  private final Transcript log;
+  private final Hosts hosts;
   private final List<String> openCalls = new ArrayList<>();
-  private final Consumer<Host> onPhase;
+  private final List<Stop> stops = new ArrayList<>();
   private StateStatus.Phase phase = StateStatus.Phase.RESTORING;
 
-  /** The end of the replica's log when the last state was created. */
+  /** When the phase began, by the node's steady clock. */
+  private long phaseNanos;
+
+  /** The last state that was created, and the end of the replica's log at that time. */
+  private @Nullable HashChain state;
+
   private long knownOffset;
 
-  Host(
-      World world,
-      SimulatedNode node,
-      StateOptions options,
-      Function<Host, HashChain> factory,
-      Consumer<Host> onPhase) {
+  /** The committed log's end when the machine was closed, or its process ended. */
+  private long endedAtOffset = Long.MAX_VALUE;
+
+  Host(World world, Transcript log, Hosts hosts, SimulatedNode node, HashChain.Release release) {
     this.world = world;
+    this.log = log;
+    this.hosts = hosts;
     this.node = node;
-    this.onPhase = onPhase;
+    this.release = release;
     life = Objects.requireNonNull(node.life());
     replica = life.replica(MachineWorkload.LOG);
-    threads = new SimulatedThreads(world, node, life);
-    MachineLog log =
+    threads = new SimulatedThreads(world, node, life, () -> hosts.defects.mayHangRound(node));
+    MachineLog machineLog =
         new MachineLog(
             replica,
             replica.config().maxBatchBytes() / 2,
             Callbacks.onOneThread(threads::callBackLater),
             threads);
-    machine =
-        new ReplicatedMachine<>(
-            log,
-            () -> {
-              knownOffset = replica.reader().endOffset();
-              return factory.apply(this);
-            },
-            options);
+    machine = new ReplicatedMachine<>(machineLog, this::newState, hosts.optionsOf(node));
     threads.repeat(this::round);
+    threads.watch(this::watch);
     threads.wakeUp();
+  }
+
+  private HashChain newState() {
+    knownOffset = replica.reader().endOffset();
+    state = hosts.newState(this);
+    return state;
   }
 
   private long round() {
     long pauseNanos = machine.doWork();
-    StateStatus status = machine.status();
-    Violation.unless(status.difference().isEmpty(), "StatesAreEqual", this::toString);
-    if (status.isReady() && phase == StateStatus.Phase.RESTORING) {
-      checkRestored(status);
-    }
-    if (status.phase() != phase) {
-      world.counters.add("machine.phase." + phase + ".to." + status.phase());
-      phase = status.phase();
-      world.trace("machine", life.session(), status.nextOffset(), status::toString);
-      Violation.unless(
-          phase != StateStatus.Phase.STOPPED
-              || status.failure().orElse("").contains(HashChain.POISON),
-          "MachineStopsOnlyForCause",
-          this::toString);
-      onPhase.accept(this);
+    if (!threads.isUnwound()) {
+      observe(machine.status());
     }
     if (machine.hasEnded()) {
       threads.repeat(null);
     }
     return pauseNanos;
+  }
+
+  private void observe(StateStatus status) {
+    Violation.unless(
+        status.difference().isEmpty() || log.hasBadSnapshots(), "StatesAreEqual", this::toString);
+    if (status.phase() == phase) {
+      if (phase == StateStatus.Phase.SAVING) {
+        checkNotReadySince(phaseNanos);
+      }
+      return;
+    }
+    if (phase == StateStatus.Phase.RESTORING && status.phase() == StateStatus.Phase.RUNNING) {
+      checkRestored(status);
+    }
+    world.counters.add("machine.phase." + phase + ".to." + status.phase());
+    phase = status.phase();
+    phaseNanos = life.nowNanos();
+    world.trace("machine", life.session(), status.nextOffset(), status::toString);
+    if (phase == StateStatus.Phase.STOPPED) {
+      stops.add(new Stop(status.nextOffset(), world.now(), log.endOffset()));
+      Violation.unless(
+          failure().contains(HashChain.POISON)
+              || failure().contains(HashChain.BAD_SNAPSHOT)
+              || (status.difference().isPresent() && log.hasBadSnapshots()),
+          "MachineStopsOnlyForCause",
+          this::toString);
+    }
+    hosts.onPhase(this);
   }
 
   private void checkRestored(StateStatus status) {
@@ -98,14 +123,68 @@ final class Host {
     threads.callBackLater(
         () ->
             Violation.unless(
-                phase != StateStatus.Phase.RUNNING
-                    || openCalls.stream().noneMatch(call -> call.startsWith("skip")),
+                phase != StateStatus.Phase.RUNNING || !hasOpenCall("skip"),
                 "EveryCallCompletes",
                 this::toString));
   }
 
+  private void watch(long roundNanos) {
+    machine.watch();
+    checkNotReadySince(roundNanos);
+  }
+
+  private void checkNotReadySince(long busyNanos) {
+    Violation.unless(
+        life.nowNanos() - busyNanos < StateStatus.MAX_DELAY.toNanos()
+            || !machine.status().isReady(),
+        "ReadyMachineKeepsUp",
+        this::toString);
+  }
+
+  /** Closes the machine. That ends its calls, whatever the application's code does. */
+  void close() {
+    endedAtOffset = Math.min(endedAtOffset, log.endOffset());
+    machine.close();
+    threads.runCallbacks();
+    Violation.unless(
+        openCalls.stream().allMatch(call -> call.startsWith("read")),
+        "EveryCallCompletes",
+        () -> "closed: " + this);
+  }
+
+  /** Ends the real threads, because the process or the run has ended. */
+  void unwind() {
+    endedAtOffset = Math.min(endedAtOffset, log.lines.size());
+    threads.unwind();
+  }
+
+  /**
+   * Whether the machine has ended, or has stopped before a command, between a time and its skip.
+   */
+  boolean hasLost(Transcript.Skip skip, long sinceNanos) {
+    return endedAtOffset <= skip.offset()
+        || stops.stream()
+            .anyMatch(
+                stop ->
+                    stop.offset() <= skip.commandOffset()
+                        && stop.nanos() >= sinceNanos
+                        && stop.endOffset() <= skip.offset());
+  }
+
+  /** Whether the state comes from a bad snapshot, or the machine has stopped at one. */
+  boolean isDamaged() {
+    return phase == StateStatus.Phase.STOPPED
+        ? failure().contains(HashChain.BAD_SNAPSHOT)
+        : phase == StateStatus.Phase.RUNNING && state != null && state.isDamaged();
+  }
+
   StateStatus.Phase phase() {
     return phase;
+  }
+
+  /** Why the machine has stopped; empty if it has not. */
+  String failure() {
+    return machine.status().failure().orElse("");
   }
 
   /** Counts and traces a call, and hands its result or its failure to a check. */
@@ -133,17 +212,20 @@ final class Host {
   }
 
   <T> void track(String kind, CompletableFuture<T> call, Consumer<T> onResult) {
-    track(
-        kind,
-        call,
-        onResult,
-        thrown ->
-            Violation.unless(
-                thrown instanceof RaftLogException
-                    || thrown instanceof IllegalStateException
-                    || thrown instanceof IOException,
-                "FailsAsDocumented",
-                () -> kind + " failed with " + thrown));
+    track(kind, call, onResult, thrown -> checkDocumented(kind, thrown));
+  }
+
+  static void checkDocumented(String kind, Throwable thrown) {
+    Violation.unless(
+        thrown instanceof RaftLogException
+            || thrown instanceof IllegalStateException
+            || thrown instanceof IOException,
+        "FailsAsDocumented",
+        () -> kind + " failed with " + thrown);
+  }
+
+  boolean hasOpenCall(String kind) {
+    return openCalls.stream().anyMatch(call -> call.startsWith(kind));
   }
 
   boolean hasOpenCalls() {

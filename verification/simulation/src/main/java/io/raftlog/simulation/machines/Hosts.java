@@ -1,8 +1,11 @@
 package io.raftlog.simulation.machines;
 
+import io.raftlog.StateOptions;
 import io.raftlog.StateStatus;
 import io.raftlog.simulation.checkers.Violation;
+import io.raftlog.simulation.cluster.Cluster;
 import io.raftlog.simulation.cluster.Life;
+import io.raftlog.simulation.cluster.Links;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.SimulatedNode;
 import io.raftlog.simulation.cluster.World;
@@ -19,11 +22,25 @@ import java.util.TreeMap;
 final class Hosts {
   private static final long MILLI = 1_000_000;
 
+  /** The code that a machine starts with. */
+  enum Code {
+    /** The installed release, which throws at the commands that poison its node. */
+    FAULTY,
+    /** The same without that bug. */
+    CORRECTED,
+    /** Also knows the commands that the releases have dropped, and reads all snapshots. */
+    COMPLETE
+  }
+
+  final Defects defects;
+
   private final World world;
   private final List<SimulatedNode> nodes;
   private final MachineSettings settings;
   private final SeededRandom random;
-  private final Thread simulator = Thread.currentThread();
+  private final Transcript log;
+  private final Links links;
+  private final long electionNanos;
 
   /** Includes closed machines of running processes: their background jobs may go on. */
   private final List<Host> all = new ArrayList<>();
@@ -33,11 +50,19 @@ final class Hosts {
   /** The share of saves and loads that each kind of fault strikes. */
   private double faultShare;
 
-  private boolean failsNextSnapshot;
+  private boolean hasFaults = true;
+  private HashChain.Damage nextDamage = HashChain.Damage.NONE;
 
-  Hosts(World world, List<SimulatedNode> nodes, MachineSettings settings) {
+  /** That of the release which a starting machine runs. */
+  private long droppedBefore;
+
+  Hosts(World world, Cluster cluster, Transcript log, MachineSettings settings) {
+    this.log = log;
     this.world = world;
-    this.nodes = nodes;
+    this.nodes = cluster.nodes();
+    this.links = cluster.network().links();
+    this.electionNanos = world.settings.replica().electionTimeoutNanos();
+    this.defects = new Defects(world);
     this.settings = settings;
     this.random = world.newRandom();
     this.faultShare = random.chance(0.2) ? 0 : 0.4 * random.nextDouble();
@@ -47,7 +72,7 @@ final class Hosts {
   private void close(Life life) {
     for (Host host : all) {
       if (host.life == life) {
-        host.machine.close();
+        host.close();
         Violation.unless(!host.hasOpenCalls(), "EveryCallCompletes", () -> "closed: " + host);
       }
     }
@@ -58,39 +83,53 @@ final class Hosts {
     for (Host host : List.copyOf(all)) {
       if (!host.life.isAlive()) {
         world.counters.add("machine.killed." + host.phase());
-        host.threads.unwind();
+        host.unwind();
         all.remove(host);
         current.remove(host.node.number());
       }
     }
     for (SimulatedNode node : nodes) {
       if (node.life() != null && !current.containsKey(node.number())) {
-        start(node, false);
+        start(node, Code.FAULTY);
       }
     }
   }
 
   /** Closes a machine, and starts another in the same process. */
-  void restart(Host host, boolean isCorrected) {
+  Host restart(Host host, Code code) {
     world.counters.add("machine.restarts");
-    host.machine.close();
-    start(host.node, isCorrected);
+    host.close();
+    return start(host.node, code);
   }
 
-  private void start(SimulatedNode node, boolean isCorrected) {
-    int bit = isCorrected ? 0 : 1 << node.number();
-    Host host =
-        new Host(
-            world,
-            node,
-            settings.of(node.id().value()),
-            owner -> new HashChain(bit, settings.ballastWords(), new AimedFaults(owner)),
-            this::onPhase);
+  /** Installs a release on all nodes; each runs it from its next start. */
+  void install(long dropsBefore) {
+    world.counters.add("machine.releases");
+    droppedBefore = Math.max(droppedBefore, dropsBefore);
+  }
+
+  private Host start(SimulatedNode node, Code code) {
+    HashChain.Release release =
+        switch (code) {
+          case FAULTY -> new HashChain.Release(1 << node.number(), droppedBefore, false);
+          case CORRECTED -> new HashChain.Release(0, droppedBefore, false);
+          case COMPLETE -> HashChain.Release.COMPLETE;
+        };
+    Host host = new Host(world, log, this, node, release);
     all.add(host);
     current.put(node.number(), host);
+    return host;
   }
 
-  private void onPhase(Host host) {
+  StateOptions optionsOf(SimulatedNode node) {
+    return settings.of(node.id().value());
+  }
+
+  HashChain newState(Host host) {
+    return new HashChain(host.release, settings.ballastWords(), new AimedFaults(host));
+  }
+
+  void onPhase(Host host) {
     if (host.phase() == StateStatus.Phase.SAVING) {
       maybeCrash(random.chance(0.6) ? host.node : random.pick(nodes), "atSave");
     }
@@ -104,23 +143,32 @@ final class Hosts {
     }
 
     @Override
-    public void onSave() throws IOException {
-      // A comparison saves on the machine's thread, which is the simulator's.
-      boolean isSnapshot = !Thread.currentThread().equals(simulator);
-      if (random.chance(faultShare / 8) || (isSnapshot && failsNextSnapshot)) {
-        failsNextSnapshot = false;
+    public void onApply() {
+      defects.strike(Defects.Step.APPLY, host);
+    }
+
+    @Override
+    public HashChain.Damage onSave() throws IOException {
+      boolean isSnapshot = host.threads.isBackground();
+      defects.strike(isSnapshot ? Defects.Step.SNAPSHOT : Defects.Step.COMPARISON, host);
+      if (random.chance(faultShare / 8)) {
         world.counters.add("machine.saves.thrown");
         throw new IOException("the application cannot save");
       }
-      if (isSnapshot) {
-        maybeSleep();
+      if (!isSnapshot) {
+        return HashChain.Damage.NONE;
       }
+      maybeSleep();
+      HashChain.Damage damage = nextDamage;
+      nextDamage = HashChain.Damage.NONE;
+      return damage;
     }
 
     @Override
     public void onLoad() {
       world.counters.add("machine.loads");
       maybeCrash(host.node, "atLoad");
+      defects.strike(Defects.Step.LOAD, host);
       maybeSleep();
     }
 
@@ -147,16 +195,38 @@ final class Hosts {
         });
   }
 
-  void failNextSnapshot() {
-    failsNextSnapshot = true;
+  /** Stalls all other machines, so that they neither confirm a skip nor object to it. */
+  void stallOthers(Host host) {
+    callable().stream()
+        .filter(other -> other != host)
+        .forEach(other -> other.threads.stall(random.between(5, 20) * electionNanos));
   }
 
-  boolean failsNextSnapshot() {
-    return failsNextSnapshot;
+  /** Lets the log be trimmed past a skip before the machine that has asked for it reads it. */
+  void leaveBehind(Host host) {
+    world.queue.after(electionNanos, () -> host.threads.stall(23 * electionNanos));
+    world.queue.after(
+        5 * electionNanos,
+        () -> nodes.forEach(other -> links.cut(other.number(), host.node.number())));
+    world.queue.after(
+        20 * electionNanos,
+        () -> nodes.forEach(other -> links.heal(other.number(), host.node.number())));
+  }
+
+  /** Only for logs that keep everything: otherwise there may be no way back. */
+  void damageNextSnapshot() {
+    nextDamage = random.chance(0.5) ? HashChain.Damage.SILENT : HashChain.Damage.UNREADABLE;
+  }
+
+  boolean hasFaults() {
+    return hasFaults;
   }
 
   void endFaults() {
+    hasFaults = false;
     faultShare = 0;
+    nextDamage = HashChain.Damage.NONE;
+    defects.endAll();
   }
 
   /** The machines that a client can call now. */
@@ -168,15 +238,17 @@ final class Hosts {
 
   /** Whether all calls and background jobs have ended. */
   boolean areIdle() {
-    return all.stream().noneMatch(host -> host.hasOpenCalls() || host.threads.hasJobs());
+    return all.stream()
+        .noneMatch(
+            host -> host.hasOpenCalls() || (host.threads.isBusy() && !host.threads.isStuck()));
   }
 
   void unwind() {
-    all.forEach(host -> host.threads.unwind());
+    all.forEach(Host::unwind);
   }
 
   @Override
   public String toString() {
-    return all.toString();
+    return current.values().toString();
   }
 }

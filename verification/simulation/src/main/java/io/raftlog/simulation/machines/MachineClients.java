@@ -1,6 +1,9 @@
 package io.raftlog.simulation.machines;
 
+import io.raftlog.Answer;
+import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.BackpressureException;
+import io.raftlog.CommandSkippedException;
 import io.raftlog.Consistency;
 import io.raftlog.LogRecord;
 import io.raftlog.RaftLogException;
@@ -8,10 +11,12 @@ import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.SequenceReusedException;
 import io.raftlog.StateMachineStoppedException;
+import io.raftlog.StateStatus;
 import io.raftlog.internal.read.LogReader;
 import io.raftlog.simulation.checkers.Violation;
-import io.raftlog.simulation.cluster.Life;
 import io.raftlog.simulation.cluster.SeededRandom;
+import io.raftlog.simulation.cluster.Settings;
+import io.raftlog.simulation.cluster.SimulatedNode;
 import io.raftlog.simulation.cluster.World;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +24,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 
 /** Submits commands, asks questions and reads the log, on any node. Owned by the run's thread. */
 final class MachineClients {
@@ -30,10 +37,14 @@ final class MachineClients {
   private final SeededRandom random;
   private final double pillShare;
   private final double timerShare;
+
+  /** The share of the commands without a request id that are submitted until answered. */
+  private final double repeatShare;
+
   private final List<Command> requests = new ArrayList<>();
 
-  /** The offset after the last command that each process has answered. */
-  private final Map<Life, Long> answered = new HashMap<>();
+  /** The offset after the last command that each node has answered, in any life. */
+  private final Map<SimulatedNode, Long> answered = new HashMap<>();
 
   private int commands;
 
@@ -44,17 +55,13 @@ final class MachineClients {
     this.random = world.newRandom();
     this.pillShare = random.chance(0.5) ? 0 : 0.03 * random.nextDouble();
     this.timerShare = random.chance(0.2) ? 0 : 0.3 * random.nextDouble();
+    this.repeatShare = random.nextDouble();
   }
 
   /** Makes a random call. */
   void call(Host host) {
     switch (random.nextInt(10)) {
-      case 0 ->
-          query(
-              host,
-              "local",
-              ReadOptions.DEFAULT.withConsistency(Consistency.LOCAL),
-              answered.getOrDefault(host.life, 0L));
+      case 0 -> queryLocally(host);
       case 1 ->
           query(
               host,
@@ -67,7 +74,8 @@ final class MachineClients {
       case 4 -> read(host);
       default -> {
         for (long left = random.logUniform(1, 4); left > 0; left--) {
-          submit(host, nextCommand());
+          Command command = nextCommand();
+          submit(host, command, command.request() == 0 && random.chance(repeatShare));
         }
       }
     }
@@ -93,25 +101,55 @@ final class MachineClients {
 
   /** Submits a new command without a request id. */
   Observations.Submit submit(Host host, int timerMillis, int poisons) {
-    return submit(host, new Command(++commands, 0, timerMillis, poisons));
+    return submit(
+        host, new Command(++commands, 0, timerMillis, poisons), random.chance(repeatShare));
   }
 
-  private Observations.Submit submit(Host host, Command command) {
-    Observations.Submit call = new Observations.Submit(host, command, log.endOffset(), world.now());
+  private Observations.Submit submit(Host host, Command command, boolean repeats) {
+    Observations.Submit call =
+        new Observations.Submit(host, command, repeats, log.endOffset(), world.now());
     observations.submits.add(call);
     world.trace("command", host.life.session(), command.number(), command::toString);
+    CompletableFuture<Answer> future;
+    if (repeats) {
+      future = host.machine.submitUntilAnswered(command.encode());
+    } else if (command.request() == 0) {
+      future = host.machine.submit(command.encode());
+    } else {
+      future = host.machine.submit(command.requestId(), command.encode());
+    }
+    boolean isRefused = future.isDone();
     host.track(
-        "submit",
-        command.request() == 0
-            ? host.machine.submit(command.encode())
-            : host.machine.submit(command.requestId(), command.encode()),
+        repeats ? "submitUntilAnswered" : "submit",
+        future,
         answer -> {
           call.outcome = answer;
           call.completedNanos = world.now();
-          answered.merge(host.life, answer.offset() + 1, Math::max);
+          answered.merge(host.node, answer.offset() + 1, Math::max);
         },
-        thrown -> call.outcome = outcomeOf(thrown));
+        thrown -> {
+          call.outcome = outcomeOf(thrown);
+          Violation.unless(
+              !repeats || isRefused || mayGiveUp(host, thrown),
+              "RepeatsUntilAnswered",
+              () -> call + " failed with " + thrown);
+        });
     return call;
+  }
+
+  private boolean mayGiveUp(Host host, Throwable thrown) {
+    boolean hasEnded =
+        host.machine.status().phase() == StateStatus.Phase.CLOSED
+            || host.life.isClosing()
+            || host.life.hasFailed();
+    if (hasEnded
+        || thrown instanceof StateMachineStoppedException
+        || thrown instanceof CommandSkippedException) {
+      return true;
+    }
+    return thrown instanceof AppendOutcomeUnknownException
+        && (String.valueOf(thrown.getMessage()).contains("later snapshot")
+            || !world.settings.replica().log().equals(Settings.FORGETS_NOBODY));
   }
 
   private static Object outcomeOf(Throwable thrown) {
@@ -125,19 +163,29 @@ final class MachineClients {
     } else if (thrown instanceof StateMachineStoppedException stopped) {
       return stopped.fate();
     }
-    Violation.unless(message.contains("was skipped"), "FailsAsDocumented", thrown::toString);
+    Violation.unless(
+        thrown instanceof CommandSkippedException, "FailsAsDocumented", thrown::toString);
     return Model.Refusal.SKIPPED;
   }
 
+  void queryLocally(Host host) {
+    query(
+        host,
+        "local",
+        ReadOptions.DEFAULT.withConsistency(Consistency.LOCAL),
+        answered.getOrDefault(host.node, 0L));
+  }
+
   private void query(Host host, String kind, ReadOptions options, long atLeast) {
+    long calledNanos = world.now();
     host.track(
         "query." + kind,
         host.machine.query(options.withTimeout(timeout()), HashChain::hash),
-        hash -> saw(host, kind, hash, atLeast));
+        hash -> saw(host, kind, calledNanos, hash, atLeast));
   }
 
-  private void saw(Host host, String kind, long hash, long atLeast) {
-    observations.states.add(new Observations.Seen(kind, host.life.session(), hash, atLeast));
+  private void saw(Host host, String kind, long calledNanos, long hash, long atLeast) {
+    observations.states.add(new Observations.Seen(kind, host, calledNanos, hash, atLeast));
   }
 
   private Duration timeout() {
@@ -147,7 +195,8 @@ final class MachineClients {
   private void await(Host host) {
     long offset = log.endOffset() + random.nextInt(5);
     Duration limit = timeout();
-    long calledNanos = host.life.nowNanos();
+    long calledNanos = world.now();
+    long steadyNanos = host.life.nowNanos();
     host.track(
         "await",
         host.machine.await(
@@ -155,9 +204,9 @@ final class MachineClients {
                 state.lastOffset() >= offset ? Optional.of(state.hash()) : Optional.<Long>empty(),
             limit),
         result -> {
-          result.ifPresent(hash -> saw(host, "await", hash, offset + 1));
+          result.ifPresent(hash -> saw(host, "await", calledNanos, hash, offset + 1));
           Violation.unless(
-              result.isPresent() || host.life.nowNanos() - calledNanos >= limit.toNanos(),
+              result.isPresent() || host.life.nowNanos() - steadyNanos >= limit.toNanos(),
               "AwaitWaits",
               () -> "empty before " + limit + " on " + host);
         });
@@ -182,32 +231,15 @@ final class MachineClients {
         () -> "a read from " + from + " to " + result.nextOffset() + " has " + offsets);
   }
 
-  void snapshot(Host host) {
+  /** Asks for a snapshot, and hands its offset to an action. */
+  void snapshot(Host host, LongConsumer then) {
     long atLeast = log.endOffset();
     host.track(
         "snapshot",
         host.machine.snapshot(),
-        offset ->
-            observations.atEnd.add(
-                () ->
-                    Violation.unless(
-                        offset >= atLeast && log.hasSnapshotAt(offset),
-                        "AcknowledgedSnapshotIsThere",
-                        () -> "a call at offset " + atLeast + " returned " + offset)));
-  }
-
-  /** Asks to skip the command at which a machine has stopped. */
-  void skip(Host host) {
-    long offset = host.machine.status().nextOffset();
-    host.track(
-        "skip",
-        host.machine.skip(offset),
-        done ->
-            observations.atEnd.add(
-                () ->
-                    Violation.unless(
-                        log.isSkipped(offset),
-                        "AcknowledgedSkipIsThere",
-                        () -> "no skip of " + offset)));
+        offset -> {
+          observations.wasSaved(offset, atLeast);
+          then.accept(offset);
+        });
   }
 }

@@ -32,9 +32,10 @@ final class Model {
   }
 
   final Counters counters = new Counters();
-  final HashChain state = new HashChain(0, 0, new HashChain.Listener() {});
+  final HashChain state = new HashChain(HashChain.Release.COMPLETE, 0, new HashChain.Listener() {});
 
   private final MachineSettings settings;
+  private final long ownExpiriesOffset;
   private final Set<Long> skipped = new HashSet<>();
   private final ArrayDeque<Kept> kept = new ArrayDeque<>();
 
@@ -46,6 +47,7 @@ final class Model {
 
   Model(Transcript log, MachineSettings settings, int knownSkips) {
     this.settings = settings;
+    this.ownExpiriesOffset = log.ownExpiriesOffset();
     log.skips.subList(0, knownSkips).forEach(skip -> skipped.add(skip.commandOffset()));
     long end =
         knownSkips < log.skips.size() ? log.skips.get(knownSkips).offset() : log.lines.size();
@@ -60,6 +62,10 @@ final class Model {
     while (!kept.isEmpty() && kept.element().untilNanos() < line.logTimeNanos()) {
       counters.add("machine.requests.expired");
       kept.remove();
+    }
+    if (line.record().offset() > ownExpiriesOffset
+        && kept.removeIf(request -> request.untilNanos() < line.logTimeNanos())) {
+      counters.add("machine.requests.expiredOutOfOrder");
     }
     if (state.wakeAt() <= line.record().timestamp()) {
       counters.add("machine.timers.fired");

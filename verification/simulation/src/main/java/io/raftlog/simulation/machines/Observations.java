@@ -5,9 +5,12 @@ import io.raftlog.RaftLogException;
 import io.raftlog.simulation.checkers.Violation;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -20,6 +23,9 @@ final class Observations {
     final Host host;
     final Command command;
 
+    /** Whether it is a call of submitUntilAnswered. */
+    final boolean repeats;
+
     /** The committed log's end at the call. */
     final long fromOffset;
 
@@ -29,9 +35,10 @@ final class Observations {
     /** An {@link Answer}, a {@link Model.Refusal} or a fate. */
     Object outcome = RaftLogException.Fate.UNKNOWN;
 
-    Submit(Host host, Command command, long fromOffset, long calledNanos) {
+    Submit(Host host, Command command, boolean repeats, long fromOffset, long calledNanos) {
       this.host = host;
       this.command = command;
+      this.repeats = repeats;
       this.fromOffset = fromOffset;
       this.calledNanos = calledNanos;
     }
@@ -47,9 +54,17 @@ final class Observations {
   }
 
   /** A state that a question saw, which must have all records before an offset. */
-  record Seen(String kind, String session, long hash, long atLeast) {}
+  record Seen(String kind, Host host, long calledNanos, long hash, long atLeast) {
+    @Override
+    public String toString() {
+      return kind + " on " + host.life.session() + " saw " + hash + ", at least " + atLeast;
+    }
+  }
 
   private record Origin(Command command, String node) {}
+
+  /** The calls that keep their order among each other. */
+  private record Lane(Host host, boolean repeats) {}
 
   final List<Submit> submits = new ArrayList<>();
   final List<Seen> states = new ArrayList<>();
@@ -57,12 +72,36 @@ final class Observations {
   /** Checks that need the whole transcript. */
   final List<Runnable> atEnd = new ArrayList<>();
 
+  /** The nodes that an operator has overruled, by the offset of the command to skip. */
+  private final Map<Long, Set<String>> overruled = new HashMap<>();
+
+  /** The commands whose skip was asked for while the log did not show them as applied. */
+  private final Set<Long> unmarked = new HashSet<>();
+
   private final Transcript log;
   private final MachineSettings settings;
 
   Observations(Transcript log, MachineSettings settings) {
     this.log = log;
     this.settings = settings;
+  }
+
+  void askedToSkip(long offset, Set<String> members) {
+    if (!members.isEmpty()) {
+      overruled.computeIfAbsent(offset, command -> new HashSet<>()).addAll(members);
+    } else if (log.markedOffset() <= offset) {
+      unmarked.add(offset);
+    }
+  }
+
+  /** Notes that a call, made when the log had an end, has returned a snapshot's offset. */
+  void wasSaved(long offset, long atLeast) {
+    atEnd.add(
+        () ->
+            Violation.unless(
+                offset >= atLeast && log.hasSnapshotAt(offset),
+                "AcknowledgedSnapshotIsThere",
+                () -> "a call at offset " + atLeast + " returned " + offset));
   }
 
   void check() {
@@ -79,16 +118,28 @@ final class Observations {
       }
     }
     checkFates(offsets);
-    checkExpiries();
+    Set<Submit> takenBack = new HashSet<>();
     for (Submit call : submits) {
-      checkOutcome(
-          call, offsets.getOrDefault(new Origin(call.command, call.node()), List.of()), models);
+      List<Long> records = offsets.getOrDefault(new Origin(call.command, call.node()), List.of());
+      if (!(call.outcome instanceof RaftLogException.Fate)
+          && !checkOutcome(call, records, models)) {
+        takenBack.add(call);
+      }
     }
+    checkExpiries(takenBack);
     checkOrder();
     for (Seen seen : states) {
       long reach = models.stream().mapToLong(model -> model.reach(seen.hash())).max().orElseThrow();
       Violation.unless(reach >= 0, "StateFollowsFromTheLog", seen::toString);
       Violation.unless(reach >= seen.atLeast(), "QueryIsCurrent", () -> seen + " ends at " + reach);
+      checkKept(
+          seen, seen.host(), seen.calledNanos(), models, model -> model.reach(seen.hash()) >= 0);
+    }
+    for (Transcript.Skip skip : log.skips) {
+      Violation.unless(
+          unmarked.contains(skip.commandOffset()) || overruled.containsKey(skip.commandOffset()),
+          "MarkedCommandIsNotSkipped",
+          skip::toString);
     }
     atEnd.forEach(Runnable::run);
     atEnd.clear();
@@ -117,24 +168,49 @@ final class Observations {
                             .toList()));
   }
 
-  private static void checkOutcome(Submit call, List<Long> offsets, List<Model> models) {
+  /** Returns whether the outcome still holds after all skips. */
+  private boolean checkOutcome(Submit call, List<Long> offsets, List<Model> models) {
+    Predicate<Model> gives =
+        model ->
+            offsets.stream()
+                .anyMatch(offset -> offset >= call.fromOffset && model.gives(offset, call.outcome));
     Violation.unless(
-        call.outcome instanceof RaftLogException.Fate
-            || offsets.stream()
-                .filter(offset -> offset >= call.fromOffset)
-                .anyMatch(
-                    offset -> models.stream().anyMatch(model -> model.gives(offset, call.outcome))),
+        models.stream().anyMatch(gives),
         "AnswerFollowsFromTheLog",
         () -> call + ", its records are at " + offsets);
+    return checkKept(call, call.host, call.calledNanos, models, gives);
+  }
+
+  /**
+   * Checks that a skip takes a result back only if its machine has lost the state by itself, or was
+   * overruled. Returns whether the result still holds.
+   */
+  private boolean checkKept(
+      Object result, Host host, long calledNanos, List<Model> models, Predicate<Model> gives) {
+    int knownSkips = models.size() - 1;
+    while (!gives.test(models.get(knownSkips))) {
+      knownSkips--;
+    }
+    if (knownSkips < log.skips.size()) {
+      Transcript.Skip skip = log.skips.get(knownSkips);
+      Violation.unless(
+          host.hasLost(skip, calledNanos)
+              || overruled
+                  .getOrDefault(skip.commandOffset(), Set.of())
+                  .contains(host.node.id().value()),
+          "SkipTakesNothingBack",
+          () -> skip + " takes back " + result);
+    }
+    return knownSkips == log.skips.size();
   }
 
   /** The model expires requests by the log's time. This checks them by the clients' time. */
-  private void checkExpiries() {
+  private void checkExpiries(Set<Submit> takenBack) {
     Map<Command, Long> firstCalls = new HashMap<>();
     Map<Command, Submit> firstAnswered = new HashMap<>();
     for (Submit call : submits) {
       long calledNanos = firstCalls.computeIfAbsent(call.command, command -> call.calledNanos);
-      if (call.outcome instanceof Answer answer) {
+      if (call.outcome instanceof Answer answer && !takenBack.contains(call)) {
         Submit other = firstAnswered.computeIfAbsent(call.command, command -> call);
         long offset = Math.min(answer.offset(), ((Answer) other.outcome).offset());
         long expiryNanos =
@@ -142,25 +218,18 @@ final class Observations {
         long passedNanos = Math.max(call.completedNanos, other.completedNanos) - calledNanos;
         long driftNanos = passedNanos * MachineWorkload.CLOCK_DRIFT_PPM / 1_000_000;
         Violation.unless(
-            answer.equals(other.outcome)
-                || passedNanos + driftNanos >= expiryNanos
-                || isRewritten(offset),
+            answer.equals(other.outcome) || passedNanos + driftNanos >= expiryNanos,
             "RequestIsKept",
             () -> call + " after " + other);
       }
     }
   }
 
-  private boolean isRewritten(long offset) {
-    return log.skips.stream()
-        .anyMatch(skip -> skip.commandOffset() <= offset && offset < skip.offset());
-  }
-
   private void checkOrder() {
-    Map<Host, Long> lastOffsets = new HashMap<>();
+    Map<Lane, Long> lastOffsets = new HashMap<>();
     for (Submit call : submits) {
       if (call.command.request() == 0 && call.outcome instanceof Answer answer) {
-        Long last = lastOffsets.put(call.host, answer.offset());
+        Long last = lastOffsets.put(new Lane(call.host, call.repeats), answer.offset());
         Violation.unless(
             last == null || last < answer.offset(),
             "CommandsInCallOrder",

@@ -1,13 +1,17 @@
 package io.raftlog.simulation.machines;
 
 import io.raftlog.internal.machine.MachinePorts;
+import io.raftlog.internal.machine.ReplicatedMachine;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.Life;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.SimulatedNode;
 import io.raftlog.simulation.cluster.World;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +29,26 @@ final class SimulatedThreads implements MachinePorts {
   private final long latencyNanos;
   private final ArrayDeque<Coroutine> jobs = new ArrayDeque<>();
   private final ArrayDeque<Runnable> callbacks = new ArrayDeque<>();
+  private final BooleanSupplier mayHangRound;
   private @Nullable LongSupplier round;
+  private LongConsumer watch = sinceNanos -> {};
+
+  /** A round that has begun on a real thread, so that it can hang, and has not ended. */
+  private @Nullable Coroutine openRound;
+
+  /** The round or job that runs now; null on the simulator's thread. */
+  private @Nullable Coroutine running;
+
+  private boolean isWoken;
+  private boolean isStuck;
+  private boolean isGivenUp;
+  private boolean isUnwound;
   private long nextRoundNanos = Long.MAX_VALUE;
   private long stalledUntilNanos;
   private int roundsWithoutPause;
 
-  SimulatedThreads(World world, SimulatedNode node, Life life) {
+  SimulatedThreads(World world, SimulatedNode node, Life life, BooleanSupplier mayHangRound) {
+    this.mayHangRound = mayHangRound;
     this.world = world;
     this.node = node;
     this.life = life;
@@ -45,14 +63,41 @@ final class SimulatedThreads implements MachinePorts {
     round = work;
   }
 
+  /** Sets what the node's timer does while a round hangs. It gets the steady time of the round. */
+  void watch(LongConsumer action) {
+    watch = action;
+  }
+
   /** Keeps the machine's thread from running, as a slow command does. */
   void stall(long nanos) {
     world.counters.add("machine.stalls");
     stalledUntilNanos = world.now() + nanos;
   }
 
+  /** Blocks the calling round or job for a time, or for {@link Defects#NEVER}. */
+  void hang(long nanos) {
+    Coroutine hung = Objects.requireNonNull(running);
+    if (nanos == Defects.NEVER) {
+      isStuck = true;
+    } else {
+      later(nanos, hung == openRound ? this::resumeRound : this::resume);
+    }
+    hung.suspend();
+  }
+
+  /** Whether a round or a job will never end. */
+  boolean isStuck() {
+    return isStuck;
+  }
+
+  /** Whether the caller is a background job. */
+  boolean isBackground() {
+    return running != null && running != openRound;
+  }
+
   @Override
   public void wakeUp() {
+    isWoken = true;
     scheduleRound(0);
   }
 
@@ -65,15 +110,50 @@ final class SimulatedThreads implements MachinePorts {
   }
 
   private void runRound(long at) {
-    if (at == nextRoundNanos && round != null) {
-      nextRoundNanos = Long.MAX_VALUE;
-      long pause = round.getAsLong();
-      roundsWithoutPause = pause > 0 ? 0 : roundsWithoutPause + 1;
-      Violation.unless(
-          roundsWithoutPause < MAX_ROUNDS_WITHOUT_PAUSE,
-          "LoopRests",
-          () -> "the machine of " + life.session() + " spins");
-      scheduleRound(Math.max(0, pause));
+    if (at != nextRoundNanos) {
+      return;
+    }
+    nextRoundNanos = Long.MAX_VALUE;
+    LongSupplier work = round;
+    if (work == null || openRound != null) {
+      return;
+    }
+    if (mayHangRound.getAsBoolean()) {
+      openRound = new Coroutine(() -> world.watch(() -> runRound(work)));
+      resumeRound();
+      if (openRound != null) {
+        watchLater(openRound, nowNanos(), random.nextLong(ReplicatedMachine.WATCH_NANOS));
+      }
+    } else {
+      runRound(work); // spares the two switches of threads
+    }
+  }
+
+  private void runRound(LongSupplier work) {
+    isWoken = false;
+    long pause = work.getAsLong();
+    roundsWithoutPause = pause > 0 ? 0 : roundsWithoutPause + 1;
+    Violation.unless(
+        roundsWithoutPause < MAX_ROUNDS_WITHOUT_PAUSE,
+        "LoopRests",
+        () -> "the machine of " + life.session() + " spins");
+    scheduleRound(isWoken ? 0 : Math.max(0, pause));
+  }
+
+  private void watchLater(Coroutine hung, long sinceNanos, long afterNanos) {
+    later(
+        afterNanos,
+        () -> {
+          if (hung == openRound && !isGivenUp) {
+            watch.accept(sinceNanos);
+            watchLater(hung, sinceNanos, ReplicatedMachine.WATCH_NANOS);
+          }
+        });
+  }
+
+  private void resumeRound() {
+    if (resume(Objects.requireNonNull(openRound))) {
+      openRound = null;
     }
   }
 
@@ -98,7 +178,7 @@ final class SimulatedThreads implements MachinePorts {
     later(latency(), this::runCallbacks);
   }
 
-  private void runCallbacks() {
+  void runCallbacks() {
     while (!callbacks.isEmpty()) {
       callbacks.remove().run();
     }
@@ -106,8 +186,8 @@ final class SimulatedThreads implements MachinePorts {
 
   @Override
   public void awaitEnd() {
+    isGivenUp = true;
     runRound(nextRoundNanos);
-    runCallbacks();
   }
 
   @Override
@@ -134,9 +214,16 @@ final class SimulatedThreads implements MachinePorts {
   }
 
   private void resume() {
-    while (!jobs.isEmpty() && jobs.element().resume()) {
+    while (!jobs.isEmpty() && resume(jobs.element())) {
       jobs.remove();
     }
+  }
+
+  private boolean resume(Coroutine coroutine) {
+    running = coroutine;
+    boolean hasEnded = coroutine.resume();
+    running = null;
+    return hasEnded;
   }
 
   @Override
@@ -153,12 +240,21 @@ final class SimulatedThreads implements MachinePorts {
     jobs.element().suspend();
   }
 
-  boolean hasJobs() {
-    return !jobs.isEmpty();
+  /** Whether a job or a hanging round has not ended. */
+  boolean isBusy() {
+    return !jobs.isEmpty() || openRound != null;
+  }
+
+  boolean isUnwound() {
+    return isUnwound;
   }
 
   /** Ends the real threads, because the process or the run has ended. */
   void unwind() {
+    isUnwound = true;
+    if (openRound != null) {
+      openRound.unwind();
+    }
     while (!jobs.isEmpty()) {
       jobs.element().unwind();
       jobs.remove();

@@ -5,6 +5,7 @@ import io.raftlog.StateOptions;
 import io.raftlog.internal.entry.ControlRun;
 import io.raftlog.internal.entry.EntryKind;
 import io.raftlog.internal.entry.RunCursor;
+import io.raftlog.internal.entry.SubscriptionId;
 import io.raftlog.internal.log.LogEntry;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.Counters;
@@ -12,9 +13,12 @@ import io.raftlog.simulation.invariants.CommittedLog;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +34,17 @@ final class Transcript {
   private static final byte END = 4;
   private static final byte SKIP = 7;
   private static final byte CHECKSUM = 9;
+  private static final byte CONFIRMATION = 10;
+  private static final byte SAVE_FAILED = 11;
+  private static final byte SAVE_HANGS = 12;
+  private static final byte RELOAD = 13;
+  private static final byte OWN_EXPIRIES = 14;
+
+  /** What the format adds to the offset in the mark of applied commands. */
+  private static final long MARK_BASE = 1L << 62;
+
+  private static final String PARTS = "machine.log.snapshotParts";
+  private static final String SAVE_FAILURES = "machine.log.failedSaves";
 
   /** What a command counts for, see {@link StateOptions#snapshotBytes}. */
   private static final int COMMAND_BYTES = Command.BYTES + 64;
@@ -56,6 +71,12 @@ final class Transcript {
   /** The length of each complete snapshot, by its offset. */
   private final Map<Long, Long> lengths = new HashMap<>();
 
+  /** The complete snapshots that the application has damaged. */
+  private final Set<Long> damaged = new HashSet<>();
+
+  private byte lastPartByte;
+  private long ownExpiriesOffset = Long.MAX_VALUE;
+  private long markedOffset;
   private long index;
   private long beginOffset;
   private long snapshotOffset;
@@ -87,18 +108,39 @@ final class Transcript {
       lines.add(
           new Line(record, entry.header().logTimeNanos(), isInternal ? null : Command.of(record)));
       if (isInternal) {
-        ByteBuffer signal = record.payload();
-        addSignal(offset, signal.get(), signal.getLong());
+        addSignal(offset, record.payload());
       }
     }
   }
 
-  private void addSignal(long offset, byte code, long number) {
+  private void addSignal(long offset, ByteBuffer signal) {
+    byte code = signal.get();
+    long number = signal.getLong();
     switch (code) {
-      case TICK -> counters.add("machine.log.ticks");
-      case PART -> counters.add("machine.log.snapshotParts");
+      case TICK -> {
+        if (signal.hasRemaining()) {
+          addSignal(offset, signal);
+        } else {
+          counters.add("machine.log.ticks");
+        }
+      }
+      case PART -> {
+        counters.add(PARTS);
+        lastPartByte = signal.get(signal.limit() - 1);
+      }
+      case CONFIRMATION -> counters.add("machine.log.confirmations");
+      case SAVE_FAILED -> counters.add(SAVE_FAILURES);
+      case SAVE_HANGS -> counters.add("machine.log.hungSaves");
+      case RELOAD -> counters.add("machine.log.reloads");
+      case OWN_EXPIRIES -> ownExpiriesOffset = Math.min(ownExpiriesOffset, offset);
       case CHECKSUM -> counters.add("machine.log.checksums");
-      case END -> lengths.put(beginOffset, number);
+      case END -> {
+        lengths.put(beginOffset, number);
+        if (lastPartByte != HashChain.Damage.NONE.code) {
+          counters.add("machine.log.badSnapshots");
+          damaged.add(beginOffset);
+        }
+      }
       case BEGIN -> {
         counters.add("machine.log.snapshotsBegun");
         beginOffset = offset;
@@ -117,7 +159,14 @@ final class Transcript {
 
   private void addCommits(LogEntry entry) {
     for (RunCursor run = new RunCursor(entry.bytes().duplicate()); run.nextRun(); ) {
-      if (run.isControl() && run.control() instanceof ControlRun.Position commit) {
+      ControlRun control = run.isControl() ? run.control() : null;
+      if (control instanceof ControlRun.Claim claim
+          && claim.subscription().equals(SubscriptionId.APPLIED)) {
+        markedOffset = claim.position() - MARK_BASE;
+      } else if (control instanceof ControlRun.Position mark
+          && mark.subscription().equals(SubscriptionId.APPLIED)) {
+        markedOffset = Math.max(markedOffset, mark.position() - MARK_BASE);
+      } else if (control instanceof ControlRun.Position commit) {
         counters.add("machine.log.snapshotsCommitted");
         snapshotOffset = commit.position();
         Violation.unless(
@@ -152,6 +201,40 @@ final class Transcript {
 
   long snapshotOffset() {
     return snapshotOffset;
+  }
+
+  /** The offset before which a machine is known to have applied all commands. */
+  long markedOffset() {
+    return markedOffset;
+  }
+
+  /** The record after which each request expires at its own time. */
+  long ownExpiriesOffset() {
+    return ownExpiriesOffset;
+  }
+
+  long parts() {
+    return counters.of(PARTS);
+  }
+
+  long saveFailures() {
+    return counters.of(SAVE_FAILURES);
+  }
+
+  boolean isDamaged(long offset) {
+    return damaged.contains(offset);
+  }
+
+  boolean hasBadSnapshots() {
+    return !damaged.isEmpty();
+  }
+
+  /** The offsets of the complete snapshots without damage, and 0. */
+  List<Long> soundSnapshots() {
+    return Stream.concat(Stream.of(0L), lengths.keySet().stream())
+        .filter(offset -> !isDamaged(offset))
+        .sorted()
+        .toList();
   }
 
   long startOffset() {

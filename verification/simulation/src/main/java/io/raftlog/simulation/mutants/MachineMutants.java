@@ -14,19 +14,19 @@ public final class MachineMutants {
                   "a state's snapshot is committed before it is complete",
                   "a crash left half a snapshot as the newest one",
                   "machine/SnapshotWriter.java",
-                  "Frozen frozen = log.await(handedOver);",
-                  "Frozen frozen = log.await(handedOver); lease.commit(frozen.offset());"),
+                  "Frozen frozen = log.await(this.frozen);",
+                  "Frozen frozen = log.await(this.frozen); lease.commit(frozen.offset());"),
               Mutant.of(
                   "commands are applied while the state is saved",
                   "a snapshot had effects from after its index",
                   "machine/MachineFeed.java",
-                  ": !writer.isSaving();",
-                  ": true;"),
+                  ": !writer.isSaving());",
+                  ": true);"),
               Mutant.of(
                       "a writer takes another node's begin mark for its own",
                       "a snapshot was stored under the wrong index",
                       "machine/SnapshotWriter.java",
-                      "job.nonce() == nonce",
+                      "job.nonce == nonce",
                       "nonce != 0")
                   .andIsSlow(),
               Mutant.of(
@@ -69,25 +69,25 @@ public final class MachineMutants {
                   "an answer goes to another node's submitter",
                   "a caller got the result of another proposal",
                   "machine/Submissions.java",
-                  "!command.producerId().equals(producerName)",
-                  "producerName.isEmpty()"),
+                  "command.producerId().equals(producerName)",
+                  "!producerName.isEmpty()"),
               Mutant.of(
                   "a command with an unknown outcome is appended again",
                   "a retry under a new session was applied twice",
                   "machine/Submissions.java",
-                  "restart(isForgotten ? null : cause);",
-                  "restart(cause instanceof AppendOutcomeUnknownException || isForgotten ? null : cause);"),
+                  "failAll(cause, cause);",
+                  "if (cause instanceof AppendOutcomeUnknownException) { sendAllAgain(true); } else { failAll(cause, cause); }"),
               Mutant.of(
                   "a stopped machine reports its commands as not appended",
                   "an indefinite failure was reported as definite",
                   "machine/Submissions.java",
-                  "producer == null ? notAppended : maybeAppended",
+                  "first.sequence == NONE ? notAppended : maybeAppended",
                   "notAppended"),
               Mutant.of(
                   "a closed machine leaves its queries waiting",
                   "futures never completed after a shutdown",
                   "machine/ReplicatedMachine.java",
-                  "queries.failAll(cause);",
+                  "mailbox.failAll(cause, unknown());",
                   ""),
               Mutant.of(
                   "timers are lost in a load",
@@ -106,7 +106,7 @@ public final class MachineMutants {
                   "an exception in apply was logged, and the node went on",
                   "machine/MachineFeed.java",
                   "state = null; // first",
-                  "if (isOfCommand) { return; } // first"),
+                  "if (step == Step.COMMAND) { return; } // first"),
               Mutant.of(
                   "a command is skipped despite a later snapshot",
                   "replicas diverged after a repair by hand",
@@ -116,9 +116,9 @@ public final class MachineMutants {
               Mutant.of(
                   "a node does not object to the skip of a command that it has applied",
                   "a repair by hand undid an acknowledged write",
-                  "machine/MachineFeed.java",
-                  "objects = !skips.has(signal.number());",
-                  "objects = false;"),
+                  "machine/SkipVote.java",
+                  "isDue && objection.isDone()",
+                  "false"),
               Mutant.of(
                       "a skip that a snapshot covers never completes",
                       "a proposal that a snapshot covered got no outcome",
@@ -130,14 +130,92 @@ public final class MachineMutants {
                   "no node takes over an abandoned snapshot",
                   "the log grew for ever after a failed snapshot",
                   "machine/SnapshotSchedule.java",
-                  "if (!isDue ||",
-                  "if (!isDue || beginOffset >= 0 ||"),
+                  "boolean isDue = isDue(status)",
+                  "boolean isDue = beginOffset < 0 && isDue(status)"),
               Mutant.of(
                   "readers see internal records",
                   "control records reached consumers",
                   "log/LogEntry.java",
                   " && !isInternal(offset); offset++",
-                  "; offset++"))
+                  "; offset++"),
+              Mutant.of(
+                  "a start does not ask the cluster for its newest snapshot",
+                  "an emptied node replayed old commands with new code",
+                  "machine/Restore.java",
+                  "log.config.isOfUser() || log.startOffset()",
+                  "log.startOffset()"),
+              Mutant.of(
+                  "a silent member counts as consenting to a skip",
+                  "a timeout was taken for consent",
+                  "machine/Skips.java",
+                  "overruled.containsAll(silent) && timeouts",
+                  "timeouts"),
+              Mutant.of(
+                  "a machine confirms the skip of a command before its own stop",
+                  "a vote was given without checking the own state",
+                  "machine/SkipVote.java",
+                  "stoppedOffset <= open.commandOffset()",
+                  "open.commandOffset() != NO_COMMAND"),
+              Mutant.of(
+                  "a restarted machine answers while a skip is open",
+                  "a restart forgot a promise",
+                  "machine/MachineFeed.java",
+                  " || vote.isOpenBefore(readyOffset)",
+                  ""),
+              Mutant.of(
+                  "a command is skipped that an earlier release has answered",
+                  "a restart forgot what was acknowledged",
+                  "machine/Skips.java",
+                  "AppliedMark.offsetIn(log) > offset",
+                  "false"),
+              Mutant.of(
+                  "the other nodes do not load a rebuilt snapshot",
+                  "a repair reached only one replica",
+                  "machine/SnapshotWriter.java",
+                  "if (isRebuilt) {",
+                  "if (false) {"),
+              Mutant.of(
+                  "a save that hangs keeps its lease",
+                  "one stuck node stopped the snapshots of all",
+                  "machine/SnapshotWriter.java",
+                  "!job.hangs && nowNanos",
+                  "nowNanos"),
+              Mutant.of(
+                  "a save that failed writes into the log again",
+                  "failed snapshots filled the disk",
+                  "machine/SnapshotWriter.java",
+                  "if (needsTrial) {",
+                  "if (false) {"),
+              Mutant.of(
+                  "a machine is ready while it hangs",
+                  "a readiness probe did not see a stuck thread",
+                  "machine/Delay.java",
+                  "Math.max(last.tookNanos(), nowNanos - last.sinceNanos())",
+                  "last.tookNanos()"),
+              Mutant.of(
+                  "a close leaves the calls to a thread that hangs",
+                  "a shutdown waited for the application's code",
+                  "machine/ReplicatedMachine.java",
+                  "endCalls(Objects.requireNonNull(log.closed()));",
+                  ""),
+              Mutant.of(
+                  "a repeated command gets a new sequence",
+                  "a retry was applied twice",
+                  "machine/Submissions.java",
+                  "Math.min(submission.sequence, nextSequence)",
+                  "nextSequence"),
+              Mutant.of(
+                  "a command in doubt is repeated after its producer was evicted",
+                  "an expired session turned a retry into a new command",
+                  "machine/Submissions.java",
+                  "isForgotten ? !first.isDoubtful : repeats && mayPass",
+                  "isForgotten || (repeats && mayPass)"),
+              Mutant.of(
+                  "the rule of expiry is not in the snapshot",
+                  "a switch of behaviour was lost in a restore",
+                  "machine/MachineState.java",
+                  "requests.hasOwnExpiries() ? OWN_EXPIRIES : EXPIRY_IN_ORDER",
+                  "EXPIRY_IN_ORDER"))
           .map(Mutant::andRunsMachines)
           .toList();
 
