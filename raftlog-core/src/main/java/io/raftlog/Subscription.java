@@ -14,6 +14,10 @@ import java.util.concurrent.Flow;
  * were delivered but not committed are delivered again. Commit a record after its effect is
  * durable, or together with it.
  *
+ * <p>In the log of a {@link StateMachine}, snapshots and timers take offsets that no subscriber
+ * gets. When only such offsets follow the position, the owner's node commits them by itself, also
+ * after {@link #close}. So the position may be beyond the last offset that the owner has committed.
+ *
  * <p>A later claim of the same name, on any node, fences this owner. Its commits then fail with
  * {@link SubscriptionFencedException} and do not move the position. Its publishers end with that
  * exception when this node has learned of the claim and the next record is due.
@@ -34,7 +38,8 @@ public interface Subscription extends AutoCloseable {
   long position();
 
   /**
-   * How many records from the position on this node knows to be committed.
+   * How many records from the position on this node knows to be committed. The offsets of a state
+   * machine's snapshots and timers count only behind a record that is not done.
    *
    * @return the number of records that are not done
    */

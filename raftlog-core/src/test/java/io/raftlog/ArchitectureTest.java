@@ -98,7 +98,9 @@ class ArchitectureTest {
           Map.entry(
               APPEND,
               Set.of(API, ENTRY, MESSAGE, PRODUCER, POSITION, WIRE, CORE_STATE, CORE, PORT, LOG)),
-          Map.entry(READ, Set.of(API, SPI, ENTRY, MESSAGE, CORE_STATE, CORE, PORT, LOG, APPEND)),
+          Map.entry(
+              READ,
+              Set.of(API, SPI, ENTRY, MESSAGE, POSITION, CORE_STATE, CORE, PORT, LOG, APPEND)),
           Map.entry(
               REPLICA,
               Set.of(

@@ -4,7 +4,9 @@ import io.raftlog.internal.core.state.EntryLog;
 import io.raftlog.internal.core.state.InvariantViolation;
 import io.raftlog.internal.core.state.Invariants;
 import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.entry.RunCursor;
 import io.raftlog.internal.port.MachineLink;
+import io.raftlog.internal.position.HiddenRanges;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +21,12 @@ public final class LogApplier {
   private final EntryTail tail;
   private final ReplicatedTables tables;
   private final MachineLink machine = new MachineLink();
+  private final HiddenRanges hidden;
+  private volatile Runnable onHidden = () -> {};
   private volatile Marks marks;
+
+  /** Whether internal records were applied since the view was published. */
+  private boolean hasNewHidden;
 
   /** A snapshot whose index the log has not reached yet. */
   private @Nullable Checkpoint awaited;
@@ -34,6 +41,7 @@ public final class LogApplier {
   public LogApplier(EntryTail tail, Checkpoint from, TimeSteps timeSteps) {
     this.tail = tail;
     this.tables = from.tables();
+    this.hidden = new HiddenRanges(tables::positions);
     this.marks = from.marks();
     this.appliedIndex = from.appliedIndex();
     this.appliedTimestamp = from.timestamp();
@@ -64,6 +72,10 @@ public final class LogApplier {
     long start = Math.max(view.startOffset(), tables.trim().startOffset());
     view = new CommittedRange(start, Math.max(start, tail.appliedEndOffset()), timeSteps);
     machine.applied(appliedBytes);
+    if (hasNewHidden) {
+      hasNewHidden = false;
+      onHidden.run();
+    }
   }
 
   /** Continues from a snapshot, of whose entries the storage has those up to a place. */
@@ -110,9 +122,22 @@ public final class LogApplier {
     if (awaited == null) {
       feed(entry, listener);
     }
+    if (entry.holdsRecords() && (awaited != null || tables.positions().hasMachine())) {
+      noteHidden(entry);
+    }
     appliedIndex = entry.index();
     tail.applied(entry);
     takeTablesIfReached();
+  }
+
+  private void noteHidden(LogEntry entry) {
+    long offset = entry.header().firstOffset();
+    for (RunCursor run = entry.runs(); run.nextRun(); offset += run.count()) {
+      if (run.count() > 0 && run.producer().isInternal()) {
+        hidden.add(offset, offset + run.count());
+        hasNewHidden = true;
+      }
+    }
   }
 
   private void feed(LogEntry entry, CommitListener listener) {
@@ -167,6 +192,16 @@ public final class LogApplier {
   /** Any thread. */
   public MachineLink machine() {
     return machine;
+  }
+
+  /** Any thread. */
+  public HiddenRanges hidden() {
+    return hidden;
+  }
+
+  /** Sets a task that the loop thread runs when more internal records are in the view. */
+  public void onHidden(Runnable task) {
+    onHidden = task;
   }
 
   public Marks marks() {

@@ -67,6 +67,7 @@ final class NodeLog implements RaftLog, ProducerLog {
   private final HeapShares heap;
   private final NodeTimer timer;
   private final Room room;
+  private final PositionMover positions;
   private volatile @Nullable RaftLogException dropped;
 
   /**
@@ -93,7 +94,9 @@ final class NodeLog implements RaftLog, ProducerLog {
     this.heap = heap;
     this.timer = timer;
     this.room = room;
+    this.positions = new PositionMover(replica, this::sendLater);
     replica.appends().onRelease(room::freed);
+    positions.readPositions();
   }
 
   @Override
@@ -308,9 +311,14 @@ final class NodeLog implements RaftLog, ProducerLog {
     return replica.positions().get(subscription);
   }
 
-  /** How many records are committed from a position on. */
+  PositionMover positions() {
+    return positions;
+  }
+
+  /** How many offsets are committed from the first record on that a subscriber has yet to get. */
   long lag(long position) {
-    return Math.max(0, endOffset() - position);
+    long endOffset = endOffset(); // first: internal records may follow meanwhile
+    return Math.max(0, endOffset - replica.reader().afterInternal(position));
   }
 
   @Override

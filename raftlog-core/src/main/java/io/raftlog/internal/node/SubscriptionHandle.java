@@ -145,6 +145,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
 
   /** Moves a new subscription to the earliest record, if a trim has overtaken its claim. */
   private CompletableFuture<Subscription> begin(boolean isNew, RecordSource start) {
+    log.positions().claimed(id, this);
     return isNew && start.beginsAtEarliest()
         ? start.firstOffset().thenCompose(this::commit).thenApply(done -> this)
         : CompletableFuture.completedFuture(this);
@@ -293,6 +294,31 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     return told;
   }
 
+  /** The subscription as this node knows it; null when it has another owner, or was removed. */
+  @Nullable Subscribed owned() {
+    Subscribed known = log.subscribed(id);
+    return known != null && known.generation() == generation ? known : null;
+  }
+
+  /**
+   * Commits an offset up to which only internal records follow the committed position, also after
+   * {@link #close}. The owner's own commits go first, and so do results that it has to repeat.
+   */
+  void passInternal(long nextOffset) {
+    Wave wave;
+    lock.lock();
+    try {
+      if (underWay != null || !refusedOffsets.isEmpty()) {
+        return;
+      }
+      var unused = queue(nextOffset, null);
+      wave = Objects.requireNonNull(nextWave());
+    } finally {
+      lock.unlock();
+    }
+    send(wave);
+  }
+
   /** Makes the first waiting wave the one under way, which the caller must send. */
   private @Nullable Wave nextWave() {
     underWay = waiting.poll();
@@ -370,6 +396,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     log.room().freed();
     tell(wave, failure != null && wave.doubtful ? unknown(failure) : failure);
     dropped.forEach(unsent -> tell(unsent, over));
+    log.positions().moveSoon();
   }
 
   private AppendOutcomeUnknownException unknown(Throwable cause) {

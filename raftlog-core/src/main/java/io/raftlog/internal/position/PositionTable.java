@@ -81,6 +81,17 @@ public final class PositionTable {
         .orElse(Long.MAX_VALUE);
   }
 
+  /** Whether a position is between two offsets, both inclusive. */
+  public boolean hasPositionIn(long fromOffset, long toOffset) {
+    return subscriptions.values().stream()
+        .anyMatch(known -> known.position() >= fromOffset && known.position() <= toOffset);
+  }
+
+  /** Whether a state machine has claimed the log, which may then get internal records. */
+  public boolean hasMachine() {
+    return subscriptions.containsKey(SubscriptionId.SNAPSHOT);
+  }
+
   /**
    * The latest start offset that keeps a state machine's newest snapshot and the commands after it.
    */

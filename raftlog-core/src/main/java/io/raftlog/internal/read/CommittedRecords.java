@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -128,20 +129,31 @@ final class CommittedRecords {
     if (offset == END) {
       return CompletableFuture.completedFuture(result(view.endOffset(), List.of(), view));
     }
-    if (offset < view.startOffset()) {
+    // Before the check: a reader misses nothing if only internal records were trimmed.
+    long from = afterInternal(offset, view);
+    if (from < view.startOffset()) {
       return CompletableFuture.failedFuture(new OffsetTrimmedException(offset, view.startOffset()));
     }
     if (offset > view.endOffset()) {
       return CompletableFuture.failedFuture(
           new OffsetOutOfRangeException(offset, view.startOffset(), view.endOffset()));
     }
-    if (offset == view.endOffset()) {
-      return CompletableFuture.completedFuture(result(offset, List.of(), view));
+    if (from == view.endOffset()) {
+      return CompletableFuture.completedFuture(result(from, List.of(), view));
     }
-    ReadResult found = collect(inMemory(offset), offset, maxRecords, view);
+    ReadResult found = collect(inMemory(from), from, maxRecords, view);
     return needsStorage(found)
         ? readStored(found.nextOffset(), maxRecords, view)
         : CompletableFuture.completedFuture(found);
+  }
+
+  /** The end of the internal records from an offset on, as far as it is known without a read. */
+  long afterInternal(long offset, CommittedRange view) {
+    return Math.max(offset, Math.min(applier.hidden().endOf(offset), view.endOffset()));
+  }
+
+  void onInternalRecords(Runnable task) {
+    applier.onHidden(task);
   }
 
   private static boolean needsStorage(ReadResult found) {
@@ -175,6 +187,7 @@ final class CommittedRecords {
       boolean hasRoom = records.size() < most && bytes < MAX_RESULT_BYTES;
       entry = hasRoom && next > from && next < view.endOffset() ? inMemory(next) : null;
     }
+    applier.hidden().add(offset, records.isEmpty() ? next : records.get(0).offset());
     return result(next, records, view);
   }
 
@@ -188,13 +201,30 @@ final class CommittedRecords {
     return onReadingThread(
         "offset " + offset,
         () -> {
-          ReadResult found = result(offset, List.of(), view);
-          do {
-            checkOpen();
-            found = collect(loaded(found.nextOffset(), true), found.nextOffset(), maxRecords, view);
-          } while (needsStorage(found));
-          return found;
+          ReadResult found = collectStored(offset, maxRecords, view);
+          return needsStorage(found)
+              ? collectStored(firstVisible(found.nextOffset(), view), maxRecords, view)
+              : found;
         });
+  }
+
+  private ReadResult collectStored(long offset, int maxRecords, CommittedRange view) {
+    return collect(
+        offset < view.endOffset() ? loaded(offset, true) : null, offset, maxRecords, view);
+  }
+
+  /** Passes a long series of internal records. An empty result would mean the end of the log. */
+  private long firstVisible(long offset, CommittedRange view) {
+    LongFunction<LogEntry> entries =
+        at -> {
+          checkOpen();
+          return entryHolding(at);
+        };
+    long visible =
+        new InternalRecordSearch(entries, view.endOffset())
+            .firstVisible(afterInternal(offset, view));
+    applier.hidden().add(offset, visible);
+    return visible;
   }
 
   private void checkOpen() {

@@ -89,6 +89,16 @@ public final class LogReader {
     return records.entry(offset);
   }
 
+  /** The end of the internal records from an offset on, as far as it is known without a read. */
+  public long afterInternal(long offset) {
+    return records.afterInternal(offset, records.view());
+  }
+
+  /** Sets a task that the loop thread runs when more internal records are committed. */
+  public void onInternalRecords(Runnable task) {
+    records.onInternalRecords(task);
+  }
+
   /**
    * The first record that can be read.
    *

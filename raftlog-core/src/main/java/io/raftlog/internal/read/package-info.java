@@ -3,7 +3,8 @@
  * CommittedRecords} if it can. Otherwise it waits in {@code WaitingReads}, for a record or for
  * {@code ReadRounds}, which confirm with a leader what is committed.
  *
- * <p>Depends on log, append (for the exceptions), port, core and message; replica depends on it.
+ * <p>Depends on log, append (for the exceptions), position, port, core and message; replica depends
+ * on it.
  */
 @NullMarked
 package io.raftlog.internal.read;
