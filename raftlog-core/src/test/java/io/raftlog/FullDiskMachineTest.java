@@ -24,9 +24,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FullDiskMachineTest {
   private static final int LINES = 20;
 
+  /** No election by accident: a new leader takes records until it knows of the exhausted disks. */
   private final MachineCluster cluster =
       new MachineCluster(
-          3, TestCluster.fast().appendTimeout(Duration.ofSeconds(3)), StateOptions.DEFAULT);
+          3,
+          TestCluster.fast()
+              .electionTimeout(Duration.ofSeconds(1))
+              .appendTimeout(Duration.ofSeconds(3)),
+          StateOptions.DEFAULT);
+
   private final TestCluster nodes = cluster.nodes;
 
   @AfterEach
