@@ -193,6 +193,17 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <!-- So would japicmp, although it has nothing to compare. -->
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>compare-api</id>
+            <phase>none</phase>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 </project>

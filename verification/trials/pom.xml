@@ -103,32 +103,6 @@
 
   <profiles>
     <profile>
-      <!-- MixedBuildsIT takes these jars unless -Dearlier names others. -->
-      <id>earlier-build</id>
-      <activation>
-        <file>
-          <exists>${basedir}/../../../shared/compat/2d1e0f0-jars</exists>
-        </file>
-      </activation>
-      <properties>
-        <earlier>${project.basedir}/../../../shared/compat/2d1e0f0-jars</earlier>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <earlier>${earlier}</earlier>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-
-    <profile>
       <id>failover</id>
       <properties>
         <compile.phase>compile</compile.phase>

@@ -17,16 +17,14 @@ import io.raftlog.Subscription;
 import io.raftlog.examples.shop.ShopMachine;
 import io.raftlog.trials.FreePorts;
 import io.raftlog.trials.Waiting;
-import java.io.IOException;
-import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -34,104 +32,208 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Updates a cluster of the earlier build node by node under load, takes it back, and updates it
- * again. An updated cluster can grow.
+ * Updates a cluster of an earlier build node by node under load, takes it back, and updates it
+ * again. What the earlier build has works throughout, and what it lacks waits for the last node.
  */
 @EnabledIfSystemProperty(
     named = "earlier",
     matches = ".+",
-    disabledReason = "-Dearlier=DIRECTORY does not name the jars of an earlier build")
+    disabledReason = EarlierBuild.NONE_GIVEN)
 class RollingUpdateIT {
   private static final List<String> IDS = List.of("n1", "n2", "n3");
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   @TempDir Path directory;
+  private URLClassLoader earlier;
   private final ClassLoader present = getClass().getClassLoader();
   private final Map<String, String> addresses = FreePorts.addressesFor(IDS);
   private final Map<String, AutoCloseable> nodes = new TreeMap<>();
+  private final Map<String, Ledger> ledgers = new TreeMap<>();
 
-  @Test
-  void shouldGoForwardAndBackAndTrimOnlyWhenAllAreUpdated() throws Exception {
-    try (URLClassLoader earlier = earlierBuild()) {
-      for (String id : IDS) {
-        start(id, earlier, 0);
-      }
-      awaitLoad();
-      // The leader goes last, and hands over: so each build leads the other one.
-      for (ClassLoader build : List.of(present, earlier)) {
-        for (String id : leaderLast()) {
-          restart(id, build);
-        }
-      }
-      restart("n1", present);
-      restart("n2", present);
-      if (leads("n3")) {
-        restart("n3", earlier);
-      }
+  /** The request ids that were submitted to the ledger, in their order. */
+  private final List<String> requests = new ArrayList<>();
 
-      assertMachinesAndResultsWait(updated("n1"));
-      CompletableFuture<Long> trim = updated("n1").log().trimBefore(1);
+  static Stream<EarlierBuild> withCatalog() {
+    return EarlierBuild.given().filter(EarlierBuild::hasCatalog);
+  }
 
-      assertThatThrownBy(() -> trim.get(500, TimeUnit.MILLISECONDS))
-          .isInstanceOf(TimeoutException.class);
-      restart("n3", present);
-      assertThat(trim.get()).isEqualTo(1);
-      IDS.forEach(id -> updated(id).stopLoad());
-      IDS.forEach(id -> assertWhole(updated(id).log()));
-    } finally {
-      closeAll();
+  static Stream<EarlierBuild> withoutCatalog() {
+    return EarlierBuild.given().filter(build -> !build.hasCatalog());
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("withCatalog")
+  void shouldKeepAMachineAndCreatedLogsForwardAndBack(EarlierBuild jars) throws Exception {
+    earlier = jars.classLoader();
+    for (String id : IDS) {
+      start(id, earlier, 0);
+    }
+    for (String id : IDS) {
+      openLedger(id);
+    }
+    addOnEachNode();
+    for (ClassLoader build : List.of(present, earlier)) {
+      List<String> order = leaderLast();
+      moveLedger(order.get(0), build);
+      assertLogsComeAndGo(order.get(0), order.get(1));
+      moveLedger(order.get(1), build);
+      moveLedger(order.get(2), build);
+    }
+    for (String id : leaderLast()) {
+      restart(id, present);
+    }
+
+    assertThat(await(updated("n1").log().trimBefore(1))).isEqualTo(1);
+    IDS.forEach(id -> updated(id).stopLoad());
+    IDS.forEach(id -> assertWhole(updated(id).log()));
+  }
+
+  /** The node's next build loads a snapshot of its last one, and the commands after it. */
+  private void moveLedger(String id, ClassLoader build) throws Exception {
+    ledgers.get(id).snapshot();
+    addOnEachNode();
+    restart(id, build);
+    Ledger moved = openLedger(id);
+
+    assertThat(moved.wasLoaded()).isTrue();
+    for (int i = 0; i < requests.size(); i++) {
+      if (!requests.get(i).startsWith(ReplicatedLedger.FORGETFUL)) {
+        assertThat(moved.add(requests.get(i))).as("the first answer").isEqualTo(i + 1);
+      }
+    }
+    addOnEachNode();
+    assertLedgersAgree();
+  }
+
+  private Ledger openLedger(String id) throws Exception {
+    Object node = nodes.get(id);
+    ledgers.put(
+        id, (Ledger) create(node.getClass().getClassLoader(), ReplicatedLedger.class, node));
+    return ledgers.get(id);
+  }
+
+  private void addOnEachNode() {
+    for (String id : IDS) {
+      String request = id + "-" + requests.size();
+      requests.add(request);
+      assertThat(ledgers.get(id).add(request)).isEqualTo(requests.size());
     }
   }
 
-  @Test
-  @Tag("long")
-  void shouldGrowOnlyWhenAllAreUpdated() throws Exception {
-    try (URLClassLoader earlier = earlierBuild()) {
-      // given
-      for (String id : IDS) {
-        start(id, earlier, 0);
-      }
-      awaitLoad();
-      String address = FreePorts.addressesFor(List.of("n4")).get("n4");
-      restart("n1", present);
-      restart("n2", present);
-      Members members = updated("n1").node().members();
-      // when, then
-      assertThatThrownBy(() -> await(members.add("n4", address)))
-          .hasCauseInstanceOf(IllegalStateException.class)
-          .hasMessageContaining("n3");
-      awaitLoad();
-      // when
-      restart("n3", present);
-      RaftLogNode added =
-          LoadedNode.start("n4", Map.of("n4", address, "n2", addresses.get("n2")), directory);
-      nodes.put("n4", added);
-      await(members.add("n4", address));
-      awaitLoad();
-      // then: three of four voters commit, so the new one counts
-      IDS.forEach(id -> updated(id).stopLoad());
-      nodes.get("n3").close();
-      assertThat(await(added.log("log").trimBefore(1))).isEqualTo(1);
-      assertWhole(added.log("log"));
-    } finally {
-      closeAll();
+  private void assertLedgersAgree() throws InterruptedException {
+    for (Ledger ledger : ledgers.values()) {
+      Waiting.until("a comparison", LIMIT, () -> ledger.hasSaved(requests.size()));
     }
+    // Each node has sent its checksum. Its next command follows that in the log.
+    addOnEachNode();
+    for (Ledger ledger : ledgers.values()) {
+      Waiting.until("the timers", LIMIT, () -> ledger.settled().size() >= requests.size());
+      assertThat(ledger.settled()).isEqualTo(requests);
+      assertThat(ledger.troubles()).isEmpty();
+    }
+  }
+
+  /** Each of two nodes creates a log, which the other one deletes. */
+  private void assertLogsComeAndGo(String one, String other) throws InterruptedException {
+    ledgers.get(one).createLog(one);
+    ledgers.get(other).createLog(other);
+    awaitLogs(Set.of("log", ReplicatedLedger.LOG, one, other));
+    ledgers.get(one).deleteLog(other);
+    ledgers.get(other).deleteLog(one);
+    awaitLogs(Set.of("log", ReplicatedLedger.LOG));
+  }
+
+  private void awaitLogs(Set<String> names) throws InterruptedException {
+    for (Ledger ledger : ledgers.values()) {
+      Waiting.until("the logs " + names, LIMIT, () -> ledger.logs().equals(names));
+    }
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("withoutCatalog")
+  void shouldGoForwardAndBackAndTrimOnlyWhenAllAreUpdated(EarlierBuild jars) throws Exception {
+    earlier = jars.classLoader();
+    for (String id : IDS) {
+      start(id, earlier, 0);
+    }
+    awaitLoad();
+    // The leader goes last, and hands over: so each build leads the other one.
+    for (ClassLoader build : List.of(present, earlier)) {
+      for (String id : leaderLast()) {
+        restart(id, build);
+      }
+    }
+    restart("n1", present);
+    restart("n2", present);
+    if (leads("n3")) {
+      restart("n3", earlier);
+    }
+
+    assertMachinesAndResultsWait(updated("n1"));
+    CompletableFuture<Long> trim = updated("n1").log().trimBefore(1);
+
+    assertThatThrownBy(() -> trim.get(500, TimeUnit.MILLISECONDS))
+        .isInstanceOf(TimeoutException.class);
+    restart("n3", present);
+    assertThat(trim.get()).isEqualTo(1);
+    IDS.forEach(id -> updated(id).stopLoad());
+    IDS.forEach(id -> assertWhole(updated(id).log()));
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("withoutCatalog")
+  @Tag("long")
+  void shouldGrowOnlyWhenAllAreUpdated(EarlierBuild jars) throws Exception {
+    earlier = jars.classLoader();
+    // given
+    for (String id : IDS) {
+      start(id, earlier, 0);
+    }
+    awaitLoad();
+    String address = FreePorts.addressesFor(List.of("n4")).get("n4");
+    restart("n1", present);
+    restart("n2", present);
+    Members members = updated("n1").node().members();
+    // when, then
+    assertThatThrownBy(() -> await(members.add("n4", address)))
+        .hasCauseInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("n3");
+    awaitLoad();
+    // when
+    restart("n3", present);
+    RaftLogNode added =
+        LoadedNode.start("n4", Map.of("n4", address, "n2", addresses.get("n2")), directory);
+    nodes.put("n4", added);
+    await(members.add("n4", address));
+    awaitLoad();
+    // then: three of four voters commit, so the new one counts
+    IDS.forEach(id -> updated(id).stopLoad());
+    nodes.get("n3").close();
+    assertThat(await(added.log("log").trimBefore(1))).isEqualTo(1);
+    assertWhole(added.log("log"));
   }
 
   private static <T> T await(CompletableFuture<T> future) throws Exception {
     return future.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
   }
 
-  private void closeAll() throws Exception {
+  /**
+   * Not in a {@code finally}: the last node's appends fail, which would hide the test's failure.
+   */
+  @AfterEach
+  void closeAll() throws Exception {
     for (AutoCloseable node : nodes.values()) {
       node.close();
     }
+    earlier.close();
   }
 
   private static void assertMachinesAndResultsWait(LoadedNode on) throws InterruptedException {
@@ -163,12 +265,13 @@ class RollingUpdateIT {
   }
 
   private void start(String id, ClassLoader build, long sequence) throws Exception {
-    Object node =
-        build
-            .loadClass(LoadedNode.class.getName())
-            .getConstructors()[0]
-            .newInstance(id, addresses, directory, sequence);
-    nodes.put(id, (AutoCloseable) node);
+    nodes.put(
+        id, (AutoCloseable) create(build, LoadedNode.class, id, addresses, directory, sequence));
+  }
+
+  private static Object create(ClassLoader build, Class<?> type, Object... arguments)
+      throws Exception {
+    return build.loadClass(type.getName()).getConstructors()[0].newInstance(arguments);
   }
 
   private void restart(String id, ClassLoader build) throws Exception {
@@ -198,27 +301,5 @@ class RollingUpdateIT {
 
   private LoadedNode updated(String id) {
     return (LoadedNode) nodes.get(id);
-  }
-
-  /** Loads raftlog from the earlier jars, and shares all other libraries with this test. */
-  private URLClassLoader earlierBuild() throws IOException {
-    List<URL> urls = new ArrayList<>();
-    try (Stream<Path> jars = Files.list(Path.of(System.getProperty("earlier")))) {
-      for (Path jar : jars.toList()) {
-        urls.add(jar.toUri().toURL());
-      }
-    }
-    urls.add(LoadedNode.class.getProtectionDomain().getCodeSource().getLocation());
-    ClassLoader libraries =
-        new ClassLoader(null) {
-          @Override
-          protected Class<?> findClass(String name) throws ClassNotFoundException {
-            if (name.startsWith("io.raftlog.")) {
-              throw new ClassNotFoundException(name);
-            }
-            return present.loadClass(name);
-          }
-        };
-    return new URLClassLoader(urls.toArray(URL[]::new), libraries);
   }
 }

@@ -1,0 +1,87 @@
+package io.raftlog.trials.update;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.ZipFile;
+
+/**
+ * The jars of an earlier build. {@code .ci/earlier} makes them from git.
+ *
+ * @param directory has a jar for each module of a node, such as {@code raftlog-core.jar}
+ */
+public record EarlierBuild(Path directory) {
+  /** Why a test is skipped without the system property {@code earlier}. */
+  public static final String NONE_GIVEN =
+      "-Dearlier names no jars of an earlier build; .ci/earlier makes them";
+
+  private static final List<String> MODULES =
+      List.of("raftlog-core", "raftlog-transport-netty", "raftlog-storage-rocksdb");
+
+  /** The builds that {@code -Dearlier=DIRECTORY,DIRECTORY} names. */
+  public static Stream<EarlierBuild> given() {
+    return Stream.of(System.getProperty("earlier").split(",", -1))
+        .map(directory -> new EarlierBuild(Path.of(directory)));
+  }
+
+  /** Whether the build has state machines, created logs and changes of members. */
+  boolean hasCatalog() {
+    try (ZipFile core = new ZipFile(jars().get(0).toFile())) {
+      return core.getEntry("io/raftlog/Members.class") != null;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** This test's class path, with the earlier jars in the place of this build's modules. */
+  public String classPath() {
+    Stream<String> others =
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+            .filter(entry -> MODULES.stream().noneMatch(entry::contains));
+    return Stream.concat(jars().stream().map(Path::toString), others)
+        .collect(Collectors.joining(File.pathSeparator));
+  }
+
+  /**
+   * Loads raftlog from the earlier jars, and the test's classes anew. Shares {@link Ledger} and all
+   * other libraries with the test.
+   */
+  URLClassLoader classLoader() throws IOException {
+    List<URL> urls = new ArrayList<>();
+    for (Path jar : jars()) {
+      urls.add(jar.toUri().toURL());
+    }
+    urls.add(LoadedNode.class.getProtectionDomain().getCodeSource().getLocation());
+    ClassLoader shared =
+        new ClassLoader(null) {
+          @Override
+          protected Class<?> findClass(String name) throws ClassNotFoundException {
+            if (name.startsWith("io.raftlog.") && !name.equals(Ledger.class.getName())) {
+              throw new ClassNotFoundException(name);
+            }
+            return EarlierBuild.class.getClassLoader().loadClass(name);
+          }
+        };
+    return new URLClassLoader(urls.toArray(URL[]::new), shared);
+  }
+
+  private List<Path> jars() {
+    List<Path> jars = MODULES.stream().map(module -> directory.resolve(module + ".jar")).toList();
+    jars.forEach(jar -> assertThat(jar).isRegularFile());
+    return jars;
+  }
+
+  @Override
+  public String toString() {
+    return String.valueOf(directory.getFileName());
+  }
+}
