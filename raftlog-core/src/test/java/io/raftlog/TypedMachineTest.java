@@ -56,6 +56,7 @@ class TypedMachineTest {
       TypedAnswer<Long> first = get(sum.submit("r", 2L));
 
       assertThat(get(sum.submit(3L)).value()).isEqualTo(5);
+      assertThat(get(sum.submitUntilAnswered(4L)).value()).isEqualTo(9);
       assertThat(get(sum.submit("r", 2L))).isEqualTo(first);
       assertThat(get(sum.machine().submit("r", bytes("2"))))
           .isEqualTo(new Answer(first.offset(), bytes("2")));
@@ -74,6 +75,8 @@ class TypedMachineTest {
       assertRefused(() -> sum.submit(null), "cannot be encoded", "it is null");
       assertRefused(() -> sum.submit(-1L), "cannot be decoded", "minus sign");
       assertRefused(() -> sum.submit("r", -1L), "cannot be decoded", "minus sign");
+      assertRefused(() -> sum.submitUntilAnswered(-1L), "cannot be decoded", "minus sign");
+      assertRefused(() -> sum.machine().submitUntilAnswered(bytes("two")), "cannot be decoded");
       assertRefused(() -> sum.machine().submit(bytes("two")), "cannot be decoded", "two");
       assertRefused(() -> sum.machine().submit("r", new byte[] {-1}), "MalformedInput");
       assertRefused(() -> sum.machine().submit("", bytes("1")), "id");
