@@ -105,7 +105,7 @@ final class Submissions {
   private long releasedBytes;
   private int releasedCount;
   private @Nullable CompletableFuture<ControlOutcome> registering;
-  private volatile String producerName = "";
+  private String producerName = "";
 
   /** Guards the fields below. Taken after {@link #answering}. */
   private final ReentrantLock lock = new ReentrantLock();
@@ -214,27 +214,27 @@ final class Submissions {
 
   /** Answers a command if it was submitted here. */
   void applied(LogRecord command, Outcome outcome) {
-    if (command.producerId().equals(producerName)) {
-      answer(command.sequence(), outcome);
+    answering.lock();
+    try {
+      if (command.producerId().equals(producerName)) {
+        answer(command.sequence(), outcome);
+      }
+    } finally {
+      answering.unlock();
     }
   }
 
   private void answer(long sequence, Outcome outcome) {
-    answering.lock();
-    try {
-      if (waiting.isEmpty() || waiting.getLast().sequence < sequence) {
-        collect();
+    if (waiting.isEmpty() || waiting.getLast().sequence < sequence) {
+      collect();
+    }
+    while (!waiting.isEmpty() && waiting.element().sequence <= sequence) {
+      Submission first = release(waiting.remove());
+      if (first.sequence == sequence) {
+        completions.add(() -> outcome.complete(first.answer));
+      } else {
+        completions.fail(first.answer, covered());
       }
-      while (!waiting.isEmpty() && waiting.element().sequence <= sequence) {
-        Submission first = release(waiting.remove());
-        if (first.sequence == sequence) {
-          completions.add(() -> outcome.complete(first.answer));
-        } else {
-          completions.fail(first.answer, covered());
-        }
-      }
-    } finally {
-      answering.unlock();
     }
   }
 
