@@ -84,7 +84,7 @@ class StateSnapshotTest {
   void shouldGetItsShareOfTheLogUnderLoad() {
     try (MachineCluster cluster = new MachineCluster(3, TestCluster.calm(), StateOptions.DEFAULT)) {
       String leader = cluster.nodes.awaitLeader();
-      for (int i = 0; i < 4 * LINES; i++) {
+      for (int i = 0; i < 2 * LINES; i++) {
         cluster.submit(leader, "x".repeat(60_000));
       }
       String writer = cluster.nodes.other(leader);
@@ -94,19 +94,21 @@ class StateSnapshotTest {
           .filter(id -> !id.equals(writer))
           .forEach(id -> cluster.on(id).close());
       Producer load = get(cluster.nodes.log(leader).producer("load"));
+      // The links limit both the snapshot and the load, however busy the processors are.
+      cluster.nodes.others(leader).forEach(id -> cluster.nodes.network.slow(leader, id, 10 << 20));
       ArrayDeque<CompletableFuture<AppendResult>> inFlight = new ArrayDeque<>();
       CompletableFuture<Long> snapshot = cluster.on(writer).snapshot();
       cluster.awaitPhase(writer, StateStatus.Phase.SAVING);
 
       int sent = 0;
-      for (; sent < 40 * LINES && !snapshot.isDone(); sent++) {
+      for (; sent < 10 * LINES && !snapshot.isDone(); sent++) {
         inFlight.add(load.append(new byte[60_000]));
-        if (inFlight.size() == 32) {
+        if (inFlight.size() == 12) {
           get(inFlight.remove());
         }
       }
 
-      assertThat(sent).as("commands during a snapshot of 80").isLessThan(4 * 4 * LINES);
+      assertThat(sent).as("commands during a snapshot of 40").isLessThan(4 * 2 * LINES);
     }
   }
 

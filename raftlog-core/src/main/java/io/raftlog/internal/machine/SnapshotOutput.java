@@ -115,7 +115,9 @@ final class SnapshotOutput extends OutputStream {
     log.await(oldest.append());
     long others = appliedBytes() - oldest.logBytes();
     long most = log.config.maxInFlightBytes() / IN_FLIGHT_SHARES;
-    windowParts = Math.max(MIN_PARTS_IN_FLIGHT, Math.min(others, most) / part.capacity());
+    // Commits come in bursts, so one quiet round trip must not close the window.
+    long wanted = Math.max(windowParts - 1, Math.min(others, most) / part.capacity());
+    windowParts = Math.max(MIN_PARTS_IN_FLIGHT, wanted);
   }
 
   private long appliedBytes() {

@@ -105,7 +105,7 @@ final class SnapshotSchedule {
         || (uncoveredBytes >= FULL_DISK_BYTES && freesFullDisk(status));
   }
 
-  /** The snapshot goes into the disks' reserve, and must leave room there for the trim. */
+  /** A snapshot may use half of the reserve. One that fails there would only exhaust the disks. */
   private boolean freesFullDisk(LogStatus status) {
     Optional<DiskSpace> disk = status.disk();
     return (!status.fullDisks().isEmpty() || (disk.isPresent() && disk.get().level().isFull()))
