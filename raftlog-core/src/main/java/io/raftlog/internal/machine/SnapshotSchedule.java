@@ -128,7 +128,7 @@ final class SnapshotSchedule {
       isWaiting = true;
       quietNanos = nowNanos;
     }
-    long pause = SILENT_TIMEOUTS << Math.min(Math.max(0, failures - 1), MAX_DOUBLINGS);
+    long pause = (long) SILENT_TIMEOUTS << Math.min(Math.max(0, failures - 1), MAX_DOUBLINGS);
     long turn = Math.floorMod(rank(status.leader().get()) - failures, log.peers().size() + 1L);
     long timeouts = (beginOffset < 0 ? 0 : pause) + TURN_TIMEOUTS * turn;
     return nowNanos - quietNanos >= timeouts * log.electionNanos();
