@@ -49,7 +49,7 @@ public final class RequestRoom {
     if (isUsed == table.isEmpty()) {
       isUsed = !table.isEmpty();
     }
-    if (table.needsOwnExpiries() && nowNanos - checkedNanos >= log.electionNanos()) {
+    if (table.needsOwnExpiries(limits) && nowNanos - checkedNanos >= log.electionNanos()) {
       checkedNanos = nowNanos;
       if (signals.isIdle() && log.olderPeers().isEmpty()) {
         signals.send(new Signal(Signal.Kind.OWN_EXPIRIES, 0));

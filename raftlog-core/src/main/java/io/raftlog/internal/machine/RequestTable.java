@@ -4,6 +4,7 @@ import io.raftlog.Answer;
 import io.raftlog.BackpressureException;
 import io.raftlog.LogRecord;
 import io.raftlog.SequenceReusedException;
+import io.raftlog.StateOptions;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -66,15 +67,22 @@ final class RequestTable {
         byExpiry.remove();
       }
     }
+    isOutOfOrder = false;
+    latestExpiryNanos = Long.MIN_VALUE;
   }
 
   boolean isEmpty() {
     return requests.isEmpty();
   }
 
-  /** Whether a request has had to wait for the expiry of an older one. */
-  boolean needsOwnExpiries() {
-    return isOutOfOrder && byExpiry == null;
+  /**
+   * Whether expiry in order may cost room: requests wait for older ones, and half of the room is
+   * taken. Not sooner, because an earlier version cannot follow the change.
+   */
+  boolean needsOwnExpiries(StateOptions limits) {
+    return isOutOfOrder
+        && byExpiry == null
+        && (requests.size() >= limits.maxRequests() / 2 || bytes >= limits.maxRequestBytes() / 2);
   }
 
   boolean hasOwnExpiries() {
