@@ -40,8 +40,12 @@ public final class Failure {
 
   private final Throwable cause;
 
-  private Failure(Throwable cause) {
+  /** Whether the exception came through a future. */
+  private final boolean wasWrapped;
+
+  private Failure(Throwable cause, boolean wasWrapped) {
     this.cause = cause;
+    this.wasWrapped = wasWrapped;
   }
 
   /**
@@ -57,7 +61,7 @@ public final class Failure {
         && cause.getCause() != null) {
       cause = cause.getCause();
     }
-    return new Failure(cause);
+    return new Failure(cause, !cause.equals(thrown));
   }
 
   /**
@@ -85,9 +89,10 @@ public final class Failure {
     if (cause instanceof UnreadableAnswerException) {
       return Effect.CERTAIN;
     }
-    // raftlog refuses arguments with this very class. A subclass, such as NumberFormatException,
-    // is from the caller's code, which may have run after the call had succeeded.
-    boolean isRefused = cause.getClass() == IllegalArgumentException.class;
+    // A call throws this very class when it refuses its arguments. A subclass, or one from a
+    // future,
+    // may be from the caller's code, which ran after the call had succeeded.
+    boolean isRefused = cause.getClass() == IllegalArgumentException.class && !wasWrapped;
     return isRefused || cause instanceof CommandSkippedException ? Effect.NONE : Effect.POSSIBLE;
   }
 

@@ -199,7 +199,8 @@ public final class RaftLogNode implements AutoCloseable {
   /**
    * Removes a log's state machine from the cluster, so that its retention applies to all records
    * again. The snapshots count no more, and the state is lost once the log is trimmed. Machines
-   * that still run on the log close. Does not block.
+   * that still run on the log close with {@link LogFailedException}, and so does one that starts on
+   * a node which has missed the removal. Does not block.
    *
    * <p>First stop starting the machine: a later {@link #replicated} creates a new one from offset
    * 0. The future fails as an append does; calling again is safe.

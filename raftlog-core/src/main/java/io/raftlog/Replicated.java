@@ -164,9 +164,9 @@ public interface Replicated<S extends StateMachine> extends AutoCloseable {
    * meanwhile. Correct {@link StateMachine#save} first, and have code for all those commands.
    *
    * <p>The future fails with {@link IllegalArgumentException} when the log was trimmed beyond the
-   * offset. It fails with {@link IllegalStateException} when a member may run an older raftlog, or
-   * when {@code load} or {@code apply} throws; and as that of {@link #snapshot}. This node then
-   * continues from the newest snapshot, and calling again is safe.
+   * offset. It fails with {@link IllegalStateException} when all members are up and one runs an
+   * older raftlog, or when {@code load} or {@code apply} throws; and as that of {@link #snapshot}.
+   * This node then continues from the newest snapshot, and calling again is safe.
    *
    * @param offset the rebuild begins with the last snapshot at or before it, or else with the first
    *     command. One less than {@link StateStatus#snapshotOffset} selects the previous snapshot

@@ -51,7 +51,6 @@ class FailureTest {
         new Case(new OffsetTrimmedException(0, 1), NONE, NEVER),
         new Case(new NodeStartException(NodeStartException.Reason.OTHER, "", null), NONE, NEVER),
         new Case(new CommandSkippedException(0), NONE, NEVER),
-        new Case(new IllegalArgumentException(), NONE, NEVER),
         new Case(new UnreadableAnswerException(0, new IllegalArgumentException()), CERTAIN, NEVER),
         new Case(new NumberFormatException(), POSSIBLE, NEVER),
         new Case(new IllegalStateException(new NoLeaderException("")), POSSIBLE, NEVER),
@@ -71,6 +70,15 @@ class FailureTest {
 
       assertThat(new Case(failure.cause(), failure.effect(), failure.retry())).isEqualTo(expected);
     }
+  }
+
+  @Test
+  void shouldNotTakeALaterStagesExceptionForARefusal() {
+    Throwable refusal = new IllegalArgumentException();
+
+    assertThat(Failure.of(refusal).effect()).isEqualTo(NONE);
+    assertThat(Failure.of(refusal).retry()).isEqualTo(NEVER);
+    assertThat(Failure.of(new CompletionException(refusal)).effect()).isEqualTo(POSSIBLE);
   }
 
   @Test

@@ -96,6 +96,22 @@ class StateMachineFailureTest {
   }
 
   @Test
+  void shouldReplaceTheSnapshotOfANodeThatTheMajorityOutvotes() {
+    try (MachineCluster cluster =
+        new MachineCluster(StateOptions.DEFAULT.withCompareInterval(Duration.ofMillis(50)))) {
+      cluster.assertLines();
+      get(cluster.on("n2").query(Consistency.LOCAL, ledger -> ledger.lines.add("only here")));
+      long bad = get(cluster.on("n2").snapshot());
+
+      cluster.submit("n1", "a");
+
+      until(() -> cluster.on("n1").status().snapshotOffset() > bad);
+      cluster.nodes.members().forEach(cluster::restartMachine);
+      cluster.assertLines("a");
+    }
+  }
+
+  @Test
   void shouldReportThatTwoNodesDifferWhileTheThirdIsDown() {
     try (MachineCluster cluster =
         new MachineCluster(StateOptions.DEFAULT.withCompareInterval(Duration.ofMillis(50)))) {

@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import static io.raftlog.MachineCluster.text;
 import static io.raftlog.MachineCluster.thrown;
 import static io.raftlog.MachineCluster.until;
 import static io.raftlog.TestCluster.bytes;
@@ -57,6 +58,34 @@ class StateRebuildTest {
       get(cluster.on("n1").rebuildFrom(0));
 
       cluster.assertLines("a", "b");
+    }
+  }
+
+  @Test
+  void shouldAnswerEveryCommandOfItsNodeMeanwhile() {
+    try (MachineCluster cluster = new MachineCluster(StateOptions.DEFAULT)) {
+      int count = 0;
+      for (int round = 0; round < 3; round++) {
+        var rebuild = cluster.on("n1").rebuildFrom(0);
+        while (!rebuild.isDone()) {
+          assertThat(text(get(cluster.on("n1").submitUntilAnswered(bytes("a")))))
+              .isEqualTo("" + ++count);
+        }
+        get(rebuild);
+      }
+    }
+  }
+
+  @Test
+  void shouldNotWaitForTheVersionOfALostMember() {
+    try (ElasticCluster cluster = new ElasticCluster()) { // its transport reports connections
+      cluster.form("a", "b", "c");
+      get(cluster.node("a").replicated(TestCluster.LOG, () -> new Ledger(event -> {})).snapshot());
+      List.of("a", "b", "c").forEach(cluster::stop);
+      cluster.start("b");
+      var machine = cluster.start("a").replicated(TestCluster.LOG, () -> new Ledger(event -> {}));
+
+      assertThat(get(machine.rebuildFrom(0))).isEqualTo(machine.status().snapshotOffset());
     }
   }
 

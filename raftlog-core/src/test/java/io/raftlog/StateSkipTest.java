@@ -13,6 +13,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A skip takes back no answer, unless an operator overrules a member. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -65,7 +67,7 @@ class StateSkipTest {
     until(gate::hasQueuedThreads);
 
     assertThat(thrown(cluster.on("n1").skip(offset)))
-        .hasMessageMatching(".*(\\[n3] have not confirmed|another node has applied).*");
+        .hasMessageContaining("[n3] have not confirmed");
 
     gate.release();
     assertThat(get(cluster.on("n3").submit("r", bytes("pill")))).isEqualTo(answer);
@@ -92,14 +94,17 @@ class StateSkipTest {
     cluster.assertLines("b");
   }
 
-  @Test
-  void shouldLetAnOverruledMemberObjectThatHasAppliedTheCommand() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldLetAMemberObjectThatHasAppliedTheCommand(boolean isOverruled) {
     try (MachineCluster calm = new MachineCluster(3, TestCluster.calm(), StateOptions.DEFAULT)) {
       calm.throwAt("pill", "n1", "n2");
       long offset = calm.submit("n3", "pill").offset();
+      calm.restartMachine("n3"); // records what it has applied
+      calm.lines("n3");
       calm.awaitPhase("n1", StateStatus.Phase.STOPPED);
 
-      assertThat(thrown(calm.on("n1").skip(offset, N3)))
+      assertThat(thrown(calm.on("n1").skip(offset, isOverruled ? N3 : Set.of())))
           .hasMessageContaining("another node has applied");
 
       until(() -> calm.on("n1").status().snapshotOffset() > offset);

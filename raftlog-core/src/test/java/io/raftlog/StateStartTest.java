@@ -1,12 +1,15 @@
 package io.raftlog;
 
+import static io.raftlog.MachineCluster.thrown;
 import static io.raftlog.MachineCluster.until;
 import static io.raftlog.TestCluster.LOG;
 import static io.raftlog.TestCluster.bytes;
 import static io.raftlog.TestCluster.failure;
 import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlog.memory.StateMachineCheck;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -79,11 +82,45 @@ class StateStartTest {
       get(cluster.nodes.node("n1").removeStateMachine(LOG));
 
       cluster.awaitPhase("n2", StateStatus.Phase.CLOSED);
-      assertThat(failure(cluster.on("n2").snapshot(), NodeClosedException.class))
-          .hasMessageContaining("removed");
+      assertThat(cluster.on("n2").status().failure().orElseThrow()).contains("was removed");
+      assertThat(Failure.of(thrown(cluster.on("n2").snapshot())).retry())
+          .isEqualTo(Failure.Retry.NEVER);
       until(() -> cluster.nodes.log("n3").status().startOffset() > last);
       get(cluster.nodes.node("n3").removeStateMachine(LOG));
       until(cluster.nodes.node("n2")::isReady);
+    }
+  }
+
+  @Test
+  void shouldUndoARemovalWhileTheLogHasASnapshot() {
+    try (MachineCluster cluster = new MachineCluster(1, TestCluster.fast(), StateOptions.DEFAULT)) {
+      cluster.submit("n1", "a");
+      get(cluster.nodes.log("n1").trimBefore(get(cluster.on("n1").snapshot())));
+      cluster.submit("n1", "b");
+      get(cluster.nodes.node("n1").removeStateMachine(LOG));
+      cluster.restartMachine("n1");
+      cluster.awaitPhase("n1", StateStatus.Phase.STOPPED);
+
+      get(cluster.on("n1").rebuildFrom(Long.MAX_VALUE));
+
+      cluster.assertLines("a", "b");
+    }
+  }
+
+  @Test
+  void shouldStopRatherThanApplyCommandsTwiceToAnInstanceThatTheFactoryRepeats() {
+    try (TestCluster cluster = TestCluster.started(1)) {
+      Ledger bean = new Ledger(event -> {});
+      try (Replicated<Ledger> first = cluster.node("n1").replicated(LOG, () -> bean)) {
+        get(first.submit(bytes("a")));
+      }
+
+      Replicated<Ledger> second = cluster.node("n1").replicated(LOG, () -> bean);
+
+      assertThat(thrown(second.submit(bytes("b")))).hasMessageContaining("was used before");
+      assertThat(bean.lines).containsExactly("a");
+      assertThatThrownBy(StateMachineCheck.of(() -> bean)::run)
+          .hasMessageContaining("one instance");
     }
   }
 

@@ -67,6 +67,15 @@ public final class StateMachineCheck {
     this.factory = Objects.requireNonNull(factory, "factory must not be null");
   }
 
+  @SuppressWarnings("ReferenceEquality") // equal empty states are fine
+  private void checkFactory() {
+    StateMachine first = factory.get();
+    if (first != null && first == factory.get()) {
+      throw new AssertionError(
+          "the factory returns one instance twice; it must create a new, empty one each time");
+    }
+  }
+
   /**
    * Begins a check.
    *
@@ -185,6 +194,7 @@ public final class StateMachineCheck {
     Locale format = Locale.getDefault(Locale.Category.FORMAT);
     TimeZone zone = TimeZone.getDefault();
     try {
+      checkFactory();
       CheckRun first = new CheckRun(factory, steps);
       List<byte[]> answers = first.run();
       long endNanos = System.nanoTime() + clockGapNanos;

@@ -261,7 +261,11 @@ final class MachineFeed<S extends StateMachine> {
           comparison.onCompare(offset, state);
         }
       }
-      case CHECKSUM -> comparison.onChecksum(signal);
+      case CHECKSUM -> {
+        if (comparison.onChecksum(signal)) {
+          schedule.replaceUpTo(offset); // the newest snapshot may be the other node's
+        }
+      }
       case OWN_EXPIRIES -> state.requests().useOwnExpiries();
       default -> {}
     }

@@ -2,10 +2,11 @@ package io.raftlog.internal.machine;
 
 import io.raftlog.BackpressureException;
 import io.raftlog.Consistency;
-import io.raftlog.NodeClosedException;
+import io.raftlog.LogFailedException;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLogException;
 import io.raftlog.ReadOptions;
+import io.raftlog.TooManySubscriptionsException;
 import io.raftlog.internal.entry.ControlRun;
 import io.raftlog.internal.entry.SubscriptionId;
 import io.raftlog.internal.log.ControlOutcome;
@@ -13,7 +14,9 @@ import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.port.Callbacks;
 import io.raftlog.internal.port.FeatureLevels;
 import io.raftlog.internal.port.Futures;
+import io.raftlog.internal.port.LogDroppedException;
 import io.raftlog.internal.port.ReplicaConfig;
+import io.raftlog.internal.position.PositionTable;
 import io.raftlog.internal.position.Subscribed;
 import io.raftlog.internal.replica.Replica;
 import java.util.List;
@@ -71,12 +74,27 @@ public final class MachineLog {
     boolean hadClaim = wasClaimed;
     Subscribed snapshot = replica.positions().get(SubscriptionId.SNAPSHOT);
     if (snapshot == null && hadClaim && !isClosed()) {
+      LogDroppedException removal = new LogDroppedException("its state machine was removed");
       close(
-          new NodeClosedException(message("its state machine was removed; nothing was appended")));
+          new LogFailedException(
+              RaftLogException.Fate.NOT_APPENDED,
+              message(String.valueOf(removal.getMessage())),
+              removal));
+      warn("was removed from the cluster, and closes", null);
     } else if (snapshot != null && !hadClaim) {
       wasClaimed = true;
     }
     return snapshot == null ? UNCLAIMED : snapshot.position();
+  }
+
+  /** What a start that does not get on is waiting for. */
+  String startNeeds() {
+    List<NodeId> older = replica.machine().olderMembers();
+    return snapshotOffset() == UNCLAIMED && !older.isEmpty()
+        ? "its first start needs all members, in a version that has state machines; one of "
+            + older
+            + " is missing"
+        : "its start needs a leader";
   }
 
   NodeId self() {
@@ -164,6 +182,17 @@ public final class MachineLog {
   /** Appends a control run, and waits for its outcome. Background thread. */
   ControlOutcome decide(ControlRun run) {
     return await(whenRoom(() -> replica.appends().append(run)));
+  }
+
+  /**
+   * Keeps the log from being trimmed beyond an offset, unless it has a machine. Background thread.
+   */
+  void claim(long offset) {
+    ControlOutcome outcome =
+        decide(new ControlRun.Claim(SubscriptionId.SNAPSHOT, 0, ports.nonce(), offset));
+    if (outcome.answer() == PositionTable.Answer.FULL) {
+      throw new TooManySubscriptionsException("snapshot", PositionTable.MAX_SUBSCRIPTIONS);
+    }
   }
 
   void close(RaftLogException cause) {

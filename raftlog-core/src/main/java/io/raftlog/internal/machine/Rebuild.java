@@ -1,6 +1,6 @@
 package io.raftlog.internal.machine;
 
-import io.raftlog.NodeId;
+import io.raftlog.PeerStatus;
 import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.port.Completions;
 import io.raftlog.internal.port.Futures;
@@ -15,12 +15,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>A background job searches the log for the snapshot to begin with, and for the skips.
+ *   <li>This node's commands that are under way get their answers; new ones wait.
  *   <li>The feed loads that snapshot, and applies all commands after it. No caller sees that state.
  *   <li>The writer saves it, and appends {@link Signal.Kind#RELOAD} before it commits the snapshot.
  *   <li>Every machine that reads this signal loads the new snapshot, this one too.
  * </ol>
  *
- * <p>After a failure in step 2 or 3, the feed returns to the newest snapshot.
+ * <p>After a failure in step 3 or 4, the feed returns to the newest snapshot.
  */
 final class Rebuild {
   /** Election timeouts in which the members' levels must be known. */
@@ -86,26 +87,43 @@ final class Rebuild {
                   + "; nothing was changed. The oldest snapshots are at "
                   + snapshots.stream().limit(10).toList()));
     }
+    if (log.snapshotOffset() == MachineLog.UNCLAIMED) {
+      log.checkOpen();
+      log.claim(chosen); // the machine was removed by mistake
+    }
     return new Start(chosen, skipped);
   }
 
+  /**
+   * A member that is down may never tell its level, and hides those of the others. It must not
+   * block the rebuild. If an older version does read the signal, its machine stops and says why.
+   */
   private static void awaitLevels(MachineLog log) {
     long deadline = log.ports.nowNanos() + LEVEL_TIMEOUTS * log.electionNanos();
-    for (List<NodeId> older = log.olderPeers(); !older.isEmpty(); older = log.olderPeers()) {
+    while (!log.olderPeers().isEmpty()
+        && log.replica.status().peers().stream().allMatch(PeerStatus::connected)) {
       if (log.ports.nowNanos() - deadline >= 0) {
         throw new IllegalStateException(
             log.message(
-                "the members "
-                    + older
-                    + " are not known to run a version that can rebuild a state; nothing was changed."
-                    + " Start, update or remove them"));
+                "one of the members "
+                    + log.olderPeers()
+                    + " runs a version that cannot rebuild a state; nothing was changed. Update it, and call again"));
       }
       log.ports.sleep(log.heartbeatNanos());
     }
   }
 
-  /** Takes the next step. Returns whether the call has ended. */
-  boolean work() {
+  /** Whether new commands must wait. */
+  boolean holdsCommands() {
+    return search.isDone();
+  }
+
+  /**
+   * Takes the next step. Returns whether the call has ended.
+   *
+   * @param isQuiet whether commands wait, and none of this node's is under way
+   */
+  boolean work(boolean isQuiet) {
     if (!search.isDone()) {
       return false;
     }
@@ -114,6 +132,9 @@ final class Rebuild {
       feed.endRebuild();
       completions.add(() -> call.completeExceptionally(failure));
       return true;
+    }
+    if (!hasBegun && !isQuiet) {
+      return false;
     }
     if (!hasBegun) {
       hasBegun = true;

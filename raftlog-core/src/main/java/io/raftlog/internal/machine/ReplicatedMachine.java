@@ -84,7 +84,8 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   private boolean hasEnded;
 
   /** Attaches a machine to its replica, and begins to restore it. */
-  public ReplicatedMachine(MachineLog log, Supplier<S> factory, StateOptions options) {
+  public ReplicatedMachine(
+      MachineLog log, Supplier<S> factory, StateOptions options, RequestHeap heap) {
     this.log = log;
     completions = new Completions(log.callbacks);
     mailbox = new Mailbox(log);
@@ -92,7 +93,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     untilAnswered = new Submissions(log, Submissions.Patience.UNTIL_ANSWERED);
     queries = new Queries<>(log, completions);
     SignalSender signals = new SignalSender(log);
-    requests = new RequestRoom(log, signals, options);
+    requests = new RequestRoom(log, signals, options, heap);
     writer = new SnapshotWriter(log, signals, completions);
     SkipVote vote = new SkipVote(log, signals, writer);
     skips = new Skips(log, vote, completions);
@@ -163,7 +164,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
         log.message(
             "this node's state has not caught up within "
                 + timeout
-                + (published.gate() == Submissions.Gate.CUT_OFF ? ": its start needs a leader" : "")
+                + (published.gate() == Submissions.Gate.CUT_OFF ? ": " + log.startNeeds() : "")
                 + "; ask again, here or on another node: "
                 + status()),
         published.nextOffset());
@@ -272,11 +273,6 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
         && !log.replica.machine().olderMembers().isEmpty();
   }
 
-  /** The limits for request ids. Any thread. */
-  public RequestRoom requests() {
-    return requests;
-  }
-
   /** Records in the log what this machine has applied, before its replica closes. Any thread. */
   public void markApplied() {
     var unused = mark.write();
@@ -352,6 +348,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
       if (closed != null) {
         feed.discard();
         endCalls(closed);
+        requests.close();
         hasEnded = true;
       }
       return pauseNanos;
@@ -372,7 +369,11 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
       return 0;
     }
     mailbox.run();
-    if (rebuild != null && rebuild.work()) {
+    if (rebuild != null
+        && rebuild.work(
+            published.gate() != Submissions.Gate.OPEN
+                && timed.isQuiet()
+                && untilAnswered.isQuiet())) {
       rebuild = null;
     }
     showStop(feed.stop());
@@ -490,7 +491,10 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     Submissions.Gate gate;
     if (feed.readyState() != null) {
       phase = writer.isSaving() ? StateStatus.Phase.SAVING : StateStatus.Phase.RUNNING;
-      gate = Submissions.Gate.OPEN;
+      gate =
+          rebuild != null && rebuild.holdsCommands()
+              ? Submissions.Gate.RESTORING
+              : Submissions.Gate.OPEN;
     } else {
       phase = stopped == null ? StateStatus.Phase.RESTORING : StateStatus.Phase.STOPPED;
       boolean isInTouch = feed.loadedOffset() >= 0 && logStatus.leader().isPresent();

@@ -4,7 +4,6 @@ import io.raftlog.Answer;
 import io.raftlog.BackpressureException;
 import io.raftlog.LogRecord;
 import io.raftlog.SequenceReusedException;
-import io.raftlog.StateOptions;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -71,18 +70,18 @@ final class RequestTable {
     latestExpiryNanos = Long.MIN_VALUE;
   }
 
-  boolean isEmpty() {
-    return requests.isEmpty();
+  int size() {
+    return requests.size();
   }
 
-  /**
-   * Whether expiry in order may cost room: requests wait for older ones, and half of the room is
-   * taken. Not sooner, because an earlier version cannot follow the change.
-   */
-  boolean needsOwnExpiries(StateOptions limits) {
-    return isOutOfOrder
-        && byExpiry == null
-        && (requests.size() >= limits.maxRequests() / 2 || bytes >= limits.maxRequestBytes() / 2);
+  /** The bytes of the ids and answers. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** Whether requests may have to wait for the expiry of older ones. */
+  boolean isHeldBack() {
+    return isOutOfOrder && byExpiry == null;
   }
 
   boolean hasOwnExpiries() {

@@ -7,11 +7,6 @@ import io.raftlog.NodeClosedException;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.StaleReadException;
 import io.raftlog.StateMachine;
-import io.raftlog.TooManySubscriptionsException;
-import io.raftlog.internal.entry.ControlRun;
-import io.raftlog.internal.entry.SubscriptionId;
-import io.raftlog.internal.log.ControlOutcome;
-import io.raftlog.internal.position.PositionTable;
 import java.io.IOException;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
@@ -78,7 +73,7 @@ final class Restore<S extends StateMachine> {
     }
   }
 
-  /** Keeps the log from being trimmed. Another node may have done so first. */
+  /** Another node may have claimed the log first. */
   private void claim() {
     log.awaitCurrent();
     long start = log.startOffset();
@@ -87,11 +82,7 @@ final class Restore<S extends StateMachine> {
     }
     log.checkOpen();
     checkRetained(start, 0);
-    ControlOutcome outcome =
-        log.decide(new ControlRun.Claim(SubscriptionId.SNAPSHOT, 0, log.ports.nonce(), 0));
-    if (outcome.answer() == PositionTable.Answer.FULL) {
-      throw new TooManySubscriptionsException("snapshot", PositionTable.MAX_SUBSCRIPTIONS);
-    }
+    log.claim(0);
   }
 
   private MachineState<S> load() throws IOException {
@@ -119,7 +110,7 @@ final class Restore<S extends StateMachine> {
               + start
               + (log.snapshotOffset() > from
                   ? " were trimmed"
-                  : " were trimmed before the log had a state machine; use a new log"));
+                  : " were trimmed before the log had a state machine; use a new log. If its machine was removed by mistake, call Replicated.rebuildFrom with the log's end"));
     }
   }
 }

@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
  * Carries out the calls of {@link io.raftlog.Replicated#skip}. Owned by the machine's thread.
  *
  * <ol>
- *   <li>A background job takes the {@link SnapshotLease}, checks that the newest snapshot and the
- *       {@link AppliedMark} are before the command, and appends its intent.
+ *   <li>A background job takes the {@link SnapshotLease}, checks that the newest snapshot is before
+ *       the command, and appends its intent.
  *   <li>Each member confirms, or objects by taking the lease away ({@link SkipVote}).
- *   <li>When all have confirmed or are overruled, the job appends the skip under the lease.
+ *   <li>When all have confirmed or are overruled, the job checks the {@link AppliedMark}, and
+ *       appends the skip under the lease.
  * </ol>
  *
  * <p>So no snapshot between a command and its skip is ever committed, and every machine that
@@ -77,11 +78,11 @@ final class Skips {
       if (lease.snapshotOffset() > offset) {
         throw objection(offset);
       }
+      long intent = log.await(lease.append(new Signal(Signal.Kind.SKIP_INTENT, offset))).offset();
+      awaitConfirmations(offset, intent, overruled);
       if (overruled.isEmpty() && AppliedMark.offsetIn(log) > offset) {
         throw answered(offset);
       }
-      long intent = log.await(lease.append(new Signal(Signal.Kind.SKIP_INTENT, offset))).offset();
-      awaitConfirmations(offset, intent, overruled);
       return log.await(lease.append(new Signal(Signal.Kind.SKIP, offset)));
     } catch (ProducerFencedException e) {
       throw objection(offset);
@@ -119,10 +120,10 @@ final class Skips {
 
   private IllegalStateException answered(long offset) {
     return refusal(
-        "another node has applied the command at offset "
+        "all members have stopped, but an earlier release has applied the command at offset "
             + offset
-            + ", or an earlier release has. A skip would take back answers, so start code that can apply it."
-            + " To drop it all the same, overrule those members with skip(offset, members)");
+            + ". A skip would take back answers, so start code that can apply it."
+            + " To drop it all the same, overrule any member with skip(offset, members)");
   }
 
   private IllegalStateException unconfirmed(long offset, Set<String> silent) {

@@ -45,8 +45,8 @@ final class SnapshotSchedule {
   /** Its length; 0 before its end. */
   private long length;
 
-  /** A snapshot after this skip saves each start from failing first. */
-  private long skipOffset = -1;
+  /** A snapshot after this offset is due, whatever the bytes. */
+  private long outdatedOffset = -1;
 
   /** The failed attempts since the newest snapshot, and the nodes whose saves have hung. */
   private int failures;
@@ -76,7 +76,7 @@ final class SnapshotSchedule {
         length = 0;
       }
       case END -> length = signal.number();
-      case SKIP -> skipOffset = offset;
+      case SKIP -> replaceUpTo(offset); // saves each start from failing first
       case SAVE_FAILED -> failures++;
       case SAVE_HANGS -> hung.add(signal.text());
       case PART, SAVING, SKIP_INTENT, CONFIRMATION, RELOAD -> {}
@@ -86,6 +86,11 @@ final class SnapshotSchedule {
       }
     }
     quietNanos = log.ports.nowNanos();
+  }
+
+  /** Makes a snapshot due until there is one after an offset. */
+  void replaceUpTo(long offset) {
+    outdatedOffset = offset;
   }
 
   private void noteCommit() {
@@ -101,7 +106,7 @@ final class SnapshotSchedule {
 
   boolean isDue(LogStatus status) {
     return uncoveredBytes >= Math.max(intervalBytes, snapshotBytes)
-        || skipOffset >= log.snapshotOffset()
+        || outdatedOffset >= log.snapshotOffset()
         || (uncoveredBytes >= FULL_DISK_BYTES && freesFullDisk(status));
   }
 

@@ -88,14 +88,14 @@ final class StateComparison {
   }
 
   /**
-   * Notes a node's checksum.
+   * Notes a node's checksum. Returns whether this node is in a majority from which another differs.
    *
    * @throws IllegalStateException when a majority agrees on another state; this node must not
    *     spread its own by a snapshot
    */
-  void onChecksum(Signal signal) {
+  boolean onChecksum(Signal signal) {
     if (signal.number() != offset) {
-      return;
+      return false;
     }
     long reported = signal.body().getLong();
     checksums.put(StandardCharsets.UTF_8.decode(signal.body()).toString(), reported);
@@ -111,6 +111,7 @@ final class StateComparison {
       isUnsettled = true;
       unsettledNanos = log.ports.nowNanos();
     }
+    return 2 * agreeing > members && agreeing < checksums.size();
   }
 
   /** Without a majority, no node knows whose state is right. So all go on. */

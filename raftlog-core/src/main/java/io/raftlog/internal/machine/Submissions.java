@@ -119,7 +119,7 @@ final class Submissions {
   private @Nullable RuntimeException refusal;
 
   /** Whether a new command goes to the log at once, because no other waits to be sent. */
-  private boolean isDirect;
+  private volatile boolean isDirect;
 
   Submissions(MachineLog log, Patience patience) {
     this.log = log;
@@ -269,6 +269,16 @@ final class Submissions {
     }
   }
 
+  /** Whether new commands wait, and none that was sent lacks its answer. */
+  boolean isQuiet() {
+    answering.lock();
+    try {
+      return !isDirect && (waiting.isEmpty() || !waiting.element().isSent);
+    } finally {
+      answering.unlock();
+    }
+  }
+
   private void send(Gate gate) {
     lock.lock();
     try {
@@ -301,7 +311,8 @@ final class Submissions {
           first.answer,
           new NoLeaderException(
               log.message(
-                  "the state machine cannot start on this node; nothing was appended. Each start needs a leader, and the log's first start needs all members, in a version that has state machines")));
+                  "nothing was appended, because the state machine does not run yet: "
+                      + log.startNeeds())));
     }
     return isLate;
   }

@@ -10,6 +10,7 @@ import io.raftlog.internal.machine.MachineLog;
 import io.raftlog.internal.machine.ReplicatedMachine;
 import io.raftlog.internal.port.Callbacks;
 import io.raftlog.internal.replica.Replica;
+import java.lang.ref.WeakReference;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -22,6 +23,7 @@ final class LocalLog {
   final LogOptions options;
   final ErasableLog storage;
   private final AtomicReference<@Nullable MachineThreads> machine = new AtomicReference<>();
+  private volatile WeakReference<@Nullable StateMachine> lastState = new WeakReference<>(null);
 
   LocalLog(NodeLog api, Replica replica, LogOptions options, ErasableLog storage) {
     this.api = api;
@@ -51,7 +53,19 @@ final class LocalLog {
     }
     watch.add(threads);
     MachineLog log = new MachineLog(replica, options.maxPayloadBytes(), callbacks, threads);
-    return threads.start(new ReplicatedMachine<>(log, factory, stateOptions));
+    return threads.start(
+        new ReplicatedMachine<>(log, () -> checkNew(factory.get()), stateOptions, watch.requests));
+  }
+
+  /** A used state would get its commands a second time. */
+  @SuppressWarnings("ReferenceEquality") // equal empty states are fine
+  private <S extends StateMachine> S checkNew(S state) {
+    if (state != null && state == lastState.get()) {
+      throw new IllegalStateException(
+          "the factory has returned an instance that was used before; it must create a new, empty one each time");
+    }
+    lastState = new WeakReference<>(state);
+    return state;
   }
 
   Optional<MachineThreads> machine() {

@@ -4,6 +4,7 @@ import io.raftlog.RaftLogException;
 import io.raftlog.StateStatus;
 import io.raftlog.internal.machine.MachineLog;
 import io.raftlog.internal.machine.ReplicatedMachine;
+import io.raftlog.internal.machine.RequestHeap;
 import io.raftlog.internal.port.Callbacks;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.simulation.checkers.Violation;
@@ -66,7 +67,9 @@ final class Host {
             replica.config().maxBatchBytes() / 2,
             Callbacks.onOneThread(threads::callBackLater),
             threads);
-    machine = new ReplicatedMachine<>(machineLog, this::newState, hosts.optionsOf(node));
+    machine =
+        new ReplicatedMachine<>(
+            machineLog, this::newState, hosts.optionsOf(node), new RequestHeap(Long.MAX_VALUE));
     threads.repeat(this::round);
     threads.watch(this::watch);
     threads.wakeUp();
