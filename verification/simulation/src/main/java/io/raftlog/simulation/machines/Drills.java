@@ -5,6 +5,7 @@ import io.raftlog.Retention;
 import io.raftlog.StateStatus;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.Cluster;
+import io.raftlog.simulation.cluster.Links;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.World;
 import io.raftlog.simulation.machines.Defects.Defect;
@@ -26,6 +27,7 @@ final class Drills {
   private final MachineClients clients;
   private final Operator operator;
   private final SeededRandom random;
+  private final long electionNanos;
 
   Drills(World world, Cluster cluster, MachineWorkload workload) {
     this.world = world;
@@ -36,6 +38,7 @@ final class Drills {
     this.clients = workload.clients;
     this.operator = workload.operator;
     this.random = world.newRandom();
+    this.electionNanos = world.settings.replica().electionTimeoutNanos();
   }
 
   /** Runs one of the drills that this cluster allows. */
@@ -51,6 +54,10 @@ final class Drills {
     if (cluster.nodes().size() > 1) {
       drills.add(this::hangASave);
     }
+    if (cluster.nodes().size() > 2) {
+      drills.add(this::repeatAndFallBehind);
+      drills.add(this::correctDuringASkip);
+    }
     if (world.settings.trims().retention().equals(Retention.FOREVER)) {
       drills.add(this::replaceABadSnapshot);
       drills.add(this::releaseWhileANodeIsAway);
@@ -63,6 +70,10 @@ final class Drills {
 
   private Host anyHost() {
     return random.pick(hosts.callable());
+  }
+
+  private List<Host> othersThan(Host host) {
+    return hosts.callable().stream().filter(other -> other != host).toList();
   }
 
   private void failADueSnapshot() {
@@ -97,13 +108,12 @@ final class Drills {
             log.saveFailures() > failures
                 && hosts.callable().stream()
                     .allMatch(host -> host.machine.status().snapshotFailure().isPresent()));
-    long parts = log.parts();
     long shown = log.saveFailures();
     workload.waitFor("FailedSaveIsTriedAgain", () -> log.saveFailures() > shown);
     Violation.unless(
-        log.parts() == parts,
+        log.parts() == 0,
         "FailedSavesDoNotFillTheLog",
-        () -> "the second attempt has appended " + (log.parts() - parts) + " parts");
+        () -> "the second attempt has appended " + log.parts() + " parts");
   }
 
   private void closeWhileApplyHangs() {
@@ -122,22 +132,65 @@ final class Drills {
     Host host = anyHost();
     clients.submit(host, 0, Command.ALL);
     workload.waitForCalls();
-    operator.skip(host);
+    othersThan(host).forEach(other -> other.threads.stall(5 * electionNanos));
+    operator.overruleOthers(host);
     hosts.leaveBehind(host);
-    long endNanos = world.now() + 29 * world.settings.replica().electionTimeoutNanos();
-    while (world.now() < endNanos) {
+    submitFor(29 * electionNanos, hosts.callable());
+  }
+
+  /** The log may drop the command's record and its producer before the node hears of them. */
+  private void repeatAndFallBehind() {
+    Host host = anyHost();
+    clients.submitUntilAnswered(host); // registers the producer
+    workload.waitForCalls();
+    clients.submitUntilAnswered(host);
+    Links links = cluster.network().links();
+    links.cutWhere((from, to) -> to == host.node.number()); // the command still leaves
+    world.queue.after(electionNanos / 2, () -> hosts.cutOff(host.node, 25 * electionNanos));
+    submitFor(26 * electionNanos, othersThan(host));
+  }
+
+  /** Trimmed entries are deleted only at checkpoints, which take further entries. */
+  private void submitFor(long nanos, List<Host> submitters) {
+    for (long endNanos = world.now() + nanos; world.now() < endNanos; workload.step()) {
       if (random.chance(0.2)) {
-        clients.submit(anyHost(), 0, 0); // entries are deleted at checkpoints
+        clients.submit(random.pick(submitters), 0, 0);
       }
-      workload.step();
     }
+  }
+
+  /** A node confirms a skip, starts with code that applies the command, and cannot object. */
+  private void correctDuringASkip() {
+    takeSnapshot();
+    restartAll(Hosts.Code.FAULTY);
+    workload.waitForRest();
+    Host host = anyHost();
+    clients.submit(host, 0, allNodeBits());
+    workload.waitForCalls();
+    List<Host> others = othersThan(host);
+    others.get(0).threads.stall(10 * electionNanos);
+    operator.skip(host);
+    world.queue.after(
+        2 * electionNanos,
+        () ->
+            world.watch(
+                () -> {
+                  Host corrected = hosts.restart(others.get(1), Hosts.Code.CORRECTED);
+                  corrected.atNextState(() -> hosts.cutOff(corrected.node, 15 * electionNanos));
+                  clients.queryLocally(corrected);
+                }));
+    workload.waitForCalls();
+  }
+
+  private int allNodeBits() {
+    return (1 << cluster.nodes().size()) - 1;
   }
 
   /** A release throws on all nodes at a command that the one before has answered. */
   private void skipAnAnsweredCommand() {
     restartAll(Hosts.Code.CORRECTED);
     workload.waitForRest();
-    Observations.Submit call = clients.submit(anyHost(), 0, (1 << cluster.nodes().size()) - 1);
+    Observations.Submit call = clients.submit(anyHost(), 0, allNodeBits());
     workload.waitForCalls();
     if (call.outcome instanceof Answer answer) {
       workload.waitFor("AppliedCommandIsMarked", () -> log.markedOffset() > answer.offset());
@@ -181,7 +234,7 @@ final class Drills {
     if (cluster.nodes().size() > 2) {
       away.node.crash();
     }
-    workload.submitUntilAnswered(anyHost());
+    workload.waitForAnAnswer(anyHost());
     hosts.install(takeSnapshot());
     away.node.crash();
     if (isEmptied) {
@@ -214,8 +267,7 @@ final class Drills {
     takeSnapshot(); // the faulty code must not meet an earlier command
     Host host = hosts.restart(anyHost(), Hosts.Code.FAULTY);
     workload.waitForRest();
-    Host other = random.pick(hosts.callable().stream().filter(one -> one != host).toList());
-    clients.submit(other, 0, 1 << host.node.number());
+    clients.submit(random.pick(othersThan(host)), 0, 1 << host.node.number());
     workload.waitForCalls();
     int skips = log.skips.size();
     if (random.chance(0.5)) {

@@ -48,6 +48,7 @@ final class Host {
   private @Nullable HashChain state;
 
   private long knownOffset;
+  private Runnable onState = () -> {};
 
   /** The committed log's end when the machine was closed, or its process ended. */
   private long endedAtOffset = Long.MAX_VALUE;
@@ -77,8 +78,15 @@ final class Host {
 
   private HashChain newState() {
     knownOffset = replica.reader().endOffset();
+    onState.run();
+    onState = () -> {};
     state = hosts.newState(this);
     return state;
+  }
+
+  /** Runs an action once, when a restore has chosen its snapshot. */
+  void atNextState(Runnable action) {
+    onState = action;
   }
 
   private long round() {
@@ -95,6 +103,12 @@ final class Host {
   private void observe(StateStatus status) {
     Violation.unless(
         status.difference().isEmpty() || log.hasBadSnapshots(), "StatesAreEqual", this::toString);
+    Violation.unless(
+        status.phase() != StateStatus.Phase.RUNNING
+            || log.reloadOffset() < knownOffset
+            || log.reloadOffset() >= status.nextOffset(),
+        "RebuildReachesAllNodes",
+        this::toString);
     if (status.phase() == phase) {
       if (phase == StateStatus.Phase.SAVING) {
         checkNotReadySince(phaseNanos);

@@ -205,12 +205,14 @@ final class Hosts {
   /** Lets the log be trimmed past a skip before the machine that has asked for it reads it. */
   void leaveBehind(Host host) {
     world.queue.after(electionNanos, () -> host.threads.stall(23 * electionNanos));
+    world.queue.after(5 * electionNanos, () -> cutOff(host.node, 15 * electionNanos));
+  }
+
+  /** Cuts a node off from all others for a time. */
+  void cutOff(SimulatedNode node, long nanos) {
+    nodes.forEach(other -> links.cutBothWays(other.number(), node.number()));
     world.queue.after(
-        5 * electionNanos,
-        () -> nodes.forEach(other -> links.cut(other.number(), host.node.number())));
-    world.queue.after(
-        20 * electionNanos,
-        () -> nodes.forEach(other -> links.heal(other.number(), host.node.number())));
+        nanos, () -> nodes.forEach(other -> links.heal(other.number(), node.number())));
   }
 
   /** Only for logs that keep everything: otherwise there may be no way back. */

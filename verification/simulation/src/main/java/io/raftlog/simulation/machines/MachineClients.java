@@ -105,6 +105,10 @@ final class MachineClients {
         host, new Command(++commands, 0, timerMillis, poisons), random.chance(repeatShare));
   }
 
+  void submitUntilAnswered(Host host) {
+    submit(host, new Command(++commands, 0, 0, 0), true);
+  }
+
   private Observations.Submit submit(Host host, Command command, boolean repeats) {
     Observations.Submit call =
         new Observations.Submit(host, command, repeats, log.endOffset(), world.now());

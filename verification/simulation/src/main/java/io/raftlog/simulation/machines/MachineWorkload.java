@@ -115,7 +115,7 @@ public final class MachineWorkload implements AutoCloseable {
     Drills drills = new Drills(world, cluster, this);
     drills.runOne();
     waitForRest();
-    hosts.callable().forEach(this::submitUntilAnswered);
+    hosts.callable().forEach(this::waitForAnAnswer);
     waitFor("TimersFire", () -> model().state.wakeAt() == StateMachine.NEVER);
     waitForDueSnapshot();
     if (world.settings.trims().retention().equals(TIGHT)) {
@@ -173,7 +173,7 @@ public final class MachineWorkload implements AutoCloseable {
     waitFor("DueSnapshotIsWritten", () -> !isSnapshotDue());
   }
 
-  void submitUntilAnswered(Host host) {
+  void waitForAnAnswer(Host host) {
     waitFor(
         "EveryNodeAnswers",
         () -> {

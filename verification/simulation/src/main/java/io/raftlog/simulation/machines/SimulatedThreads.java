@@ -118,7 +118,9 @@ final class SimulatedThreads implements MachinePorts {
     if (work == null || openRound != null) {
       return;
     }
-    if (mayHangRound.getAsBoolean()) {
+    if (world.now() < stalledUntilNanos && !isGivenUp) {
+      scheduleRound(0);
+    } else if (mayHangRound.getAsBoolean()) {
       openRound = new Coroutine(() -> world.watch(() -> runRound(work)));
       resumeRound();
       if (openRound != null) {

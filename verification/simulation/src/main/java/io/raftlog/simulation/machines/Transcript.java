@@ -43,7 +43,6 @@ final class Transcript {
   /** What the format adds to the offset in the mark of applied commands. */
   private static final long MARK_BASE = 1L << 62;
 
-  private static final String PARTS = "machine.log.snapshotParts";
   private static final String SAVE_FAILURES = "machine.log.failedSaves";
 
   /** What a command counts for, see {@link StateOptions#snapshotBytes}. */
@@ -74,8 +73,10 @@ final class Transcript {
   /** The complete snapshots that the application has damaged. */
   private final Set<Long> damaged = new HashSet<>();
 
+  private int parts;
   private byte lastPartByte;
   private long ownExpiriesOffset = Long.MAX_VALUE;
+  private long reloadOffset = -1;
   private long markedOffset;
   private long index;
   private long beginOffset;
@@ -113,6 +114,7 @@ final class Transcript {
     }
   }
 
+  /** A snapshot at offset 0 has the empty state, and no node loads it. */
   private void addSignal(long offset, ByteBuffer signal) {
     byte code = signal.get();
     long number = signal.getLong();
@@ -125,18 +127,22 @@ final class Transcript {
         }
       }
       case PART -> {
-        counters.add(PARTS);
+        counters.add("machine.log.snapshotParts");
+        parts++;
         lastPartByte = signal.get(signal.limit() - 1);
       }
       case CONFIRMATION -> counters.add("machine.log.confirmations");
       case SAVE_FAILED -> counters.add(SAVE_FAILURES);
       case SAVE_HANGS -> counters.add("machine.log.hungSaves");
-      case RELOAD -> counters.add("machine.log.reloads");
+      case RELOAD -> {
+        counters.add("machine.log.reloads");
+        reloadOffset = number > 0 ? offset : reloadOffset;
+      }
       case OWN_EXPIRIES -> ownExpiriesOffset = Math.min(ownExpiriesOffset, offset);
       case CHECKSUM -> counters.add("machine.log.checksums");
       case END -> {
         lengths.put(beginOffset, number);
-        if (lastPartByte != HashChain.Damage.NONE.code) {
+        if (beginOffset > 0 && lastPartByte != HashChain.Damage.NONE.code) {
           counters.add("machine.log.badSnapshots");
           damaged.add(beginOffset);
         }
@@ -144,6 +150,7 @@ final class Transcript {
       case BEGIN -> {
         counters.add("machine.log.snapshotsBegun");
         beginOffset = offset;
+        parts = 0;
       }
       case SKIP -> {
         counters.add("machine.log.skips");
@@ -213,8 +220,14 @@ final class Transcript {
     return ownExpiriesOffset;
   }
 
-  long parts() {
-    return counters.of(PARTS);
+  /** The last record that tells all nodes to load a rebuilt snapshot; -1 for none. */
+  long reloadOffset() {
+    return reloadOffset;
+  }
+
+  /** The parts of the snapshot that was begun last. */
+  int parts() {
+    return parts;
   }
 
   long saveFailures() {

@@ -171,9 +171,9 @@ public final class MachineMutants {
               Mutant.of(
                   "the other nodes do not load a rebuilt snapshot",
                   "a repair reached only one replica",
-                  "machine/SnapshotWriter.java",
-                  "if (isRebuilt) {",
-                  "if (false) {"),
+                  "machine/MachineFeed.java",
+                  "? snapshotOffset > loadedOffset()",
+                  "? false"),
               Mutant.of(
                   "a save that hangs keeps its lease",
                   "one stuck node stopped the snapshots of all",
