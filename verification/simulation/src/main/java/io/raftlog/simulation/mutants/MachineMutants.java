@@ -72,11 +72,12 @@ public final class MachineMutants {
                   "command.producerId().equals(producerName)",
                   "!producerName.isEmpty()"),
               Mutant.of(
-                  "a command with an unknown outcome is appended again",
-                  "a retry under a new session was applied twice",
-                  "machine/Submissions.java",
-                  "failAll(cause, cause);",
-                  "if (cause instanceof AppendOutcomeUnknownException) { sendAllAgain(true); } else { failAll(cause, cause); }"),
+                      "a command with an unknown outcome is appended again",
+                      "a retry under a new session was applied twice",
+                      "machine/Submissions.java",
+                      "failAll(cause, cause);",
+                      "if (cause instanceof AppendOutcomeUnknownException) { sendAllAgain(true); } else { failAll(cause, cause); }")
+                  .andIsSlow(),
               Mutant.of(
                   "a stopped machine reports its commands as not appended",
                   "an indefinite failure was reported as definite",
@@ -151,11 +152,12 @@ public final class MachineMutants {
                   "overruled.containsAll(silent) && timeouts",
                   "timeouts"),
               Mutant.of(
-                  "a machine confirms the skip of a command before its own stop",
-                  "a vote was given without checking the own state",
-                  "machine/SkipVote.java",
-                  "stoppedOffset <= open.commandOffset()",
-                  "open.commandOffset() != NO_COMMAND"),
+                      "a machine confirms the skip of a command before its own stop",
+                      "a vote was given without checking the own state",
+                      "machine/SkipVote.java",
+                      "stoppedOffset <= open.commandOffset()",
+                      "open.commandOffset() != NO_COMMAND")
+                  .andIsSlow(),
               Mutant.of(
                   "a restarted machine answers while a skip is open",
                   "a restart forgot a promise",
@@ -163,11 +165,12 @@ public final class MachineMutants {
                   " || vote.isOpenBefore(readyOffset)",
                   ""),
               Mutant.of(
-                  "a command is skipped that an earlier release has answered",
-                  "a restart forgot what was acknowledged",
-                  "machine/Skips.java",
-                  "AppliedMark.offsetIn(log) > offset",
-                  "false"),
+                      "a command is skipped that an earlier release has answered",
+                      "a restart forgot what was acknowledged",
+                      "machine/Skips.java",
+                      "AppliedMark.offsetIn(log) > offset",
+                      "false")
+                  .andIsSlow(),
               Mutant.of(
                   "the other nodes do not load a rebuilt snapshot",
                   "a repair reached only one replica",
@@ -181,11 +184,12 @@ public final class MachineMutants {
                   "!job.hangs && nowNanos",
                   "nowNanos"),
               Mutant.of(
-                  "a save that failed writes into the log again",
-                  "failed snapshots filled the disk",
-                  "machine/SnapshotWriter.java",
-                  "if (needsTrial) {",
-                  "if (false) {"),
+                      "a save that failed writes into the log again",
+                      "failed snapshots filled the disk",
+                      "machine/SnapshotWriter.java",
+                      "if (needsTrial) {",
+                      "if (false) {")
+                  .andIsSlow(),
               Mutant.of(
                   "a machine is ready while it hangs",
                   "a readiness probe did not see a stuck thread",
@@ -193,23 +197,26 @@ public final class MachineMutants {
                   "Math.max(last.tookNanos(), nowNanos - last.sinceNanos())",
                   "last.tookNanos()"),
               Mutant.of(
-                  "a close leaves the calls to a thread that hangs",
-                  "a shutdown waited for the application's code",
-                  "machine/ReplicatedMachine.java",
-                  "endCalls(Objects.requireNonNull(log.closed()));",
-                  ""),
+                      "a close leaves the calls to a thread that hangs",
+                      "a shutdown waited for the application's code",
+                      "machine/ReplicatedMachine.java",
+                      "endCalls(Objects.requireNonNull(log.closed()));",
+                      "")
+                  .andIsSlow(),
               Mutant.of(
-                  "a repeated command gets a new sequence",
-                  "a retry was applied twice",
-                  "machine/Submissions.java",
-                  "Math.min(submission.sequence, nextSequence)",
-                  "nextSequence"),
+                      "a repeated command gets a new sequence",
+                      "a retry was applied twice",
+                      "machine/Submissions.java",
+                      "Math.min(submission.sequence, nextSequence)",
+                      "nextSequence")
+                  .andIsSlow(),
               Mutant.of(
-                  "a command in doubt is repeated after its producer was evicted",
-                  "an expired session turned a retry into a new command",
-                  "machine/Submissions.java",
-                  "isForgotten ? !first.isDoubtful : repeats && mayPass",
-                  "isForgotten || (repeats && mayPass)"),
+                      "a command in doubt is repeated after its producer was evicted",
+                      "an expired session turned a retry into a new command",
+                      "machine/Submissions.java",
+                      "isForgotten ? !first.isDoubtful : repeats && mayPass",
+                      "isForgotten || (repeats && mayPass)")
+                  .andIsSlow(),
               Mutant.of(
                   "the rule of expiry is not in the snapshot",
                   "a switch of behaviour was lost in a restore",
