@@ -88,8 +88,8 @@ class FailingSaveTest {
 
     until(() -> cluster.on(other).status().snapshotOffset() > 0);
 
-    assertThat(failureOn(get(hung)).orElseThrow()).contains("save hangs on node " + get(hung));
-    assertThat(cluster.on(get(hung)).status().isReady()).isFalse();
+    until(() -> failureOn(get(hung)).orElse("").contains("save hangs on node " + get(hung)));
+    until(() -> !cluster.on(get(hung)).status().isReady());
     until(() -> failureOn(other).isEmpty());
     gate.release();
     until(() -> cluster.on(get(hung)).status().isReady() && failureOn(get(hung)).isEmpty());
