@@ -331,8 +331,7 @@ final class Submissions {
     if (isForgotten ? !first.isDoubtful : repeats && mayPass) {
       sendAllAgain(isForgotten);
     } else if (first.isDoubtful) {
-      failAll(
-          cause,
+      failNumbered(
           new AppendOutcomeUnknownException(
               log.message(
                   "the command may be in the log, and is not sent again: " + cause.getMessage())));
@@ -414,6 +413,14 @@ final class Submissions {
       }
     }
     return true;
+  }
+
+  /** The commands that were never sent stay, and go out under the next producer id. */
+  private void failNumbered(RuntimeException maybeAppended) {
+    while (!waiting.isEmpty() && waiting.element().sequence != NONE) {
+      completions.fail(release(waiting.remove()).answer, maybeAppended);
+    }
+    producer = null;
   }
 
   private void failAll(RuntimeException notAppended, RuntimeException maybeAppended) {
