@@ -64,6 +64,21 @@ class FullDiskContractTest {
   }
 
   @Test
+  void shouldFindLogsButCreateNoneUntilThereIsRoom() {
+    RaftLogNode node = nodes.node(cluster.follower());
+    RaftLog earlier = get(node.createLog("earlier"));
+    fill(nodes.running(), Level.FULL);
+    awaitFullDisks(nodes.running());
+
+    failure(node.createLog("later"), BackpressureException.class);
+    assertThat(get(node.createLog("earlier"))).isSameAs(earlier);
+
+    fill(nodes.running(), Level.OK);
+    awaitFullDisks(List.of());
+    get(node.createLog("later"));
+  }
+
+  @Test
   void shouldRefuseRecordsOnAllNodesUntilThereIsRoom() {
     Producer producer = get(nodes.log(cluster.follower()).producer("handle"));
     fill(nodes.running(), Level.FULL);

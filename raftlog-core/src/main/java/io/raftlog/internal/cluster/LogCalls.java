@@ -1,6 +1,7 @@
 package io.raftlog.internal.cluster;
 
 import io.raftlog.AppendOutcomeUnknownException;
+import io.raftlog.BackpressureException;
 import io.raftlog.LogFailedException;
 import io.raftlog.LogOptions;
 import io.raftlog.RaftLog;
@@ -38,6 +39,12 @@ public final class LogCalls {
     if (name.startsWith(ReplicaConfig.RESERVED_PREFIX)) {
       throw new IllegalArgumentException(
           "log ids that begin with \"" + ReplicaConfig.RESERVED_PREFIX + "\" are reserved");
+    }
+    if (node.logs().replica(name).isEmpty()
+        && node.logs().replicas().anyMatch(log -> !log.status().fullDisks().isEmpty())) {
+      return CompletableFuture.failedFuture(
+          new BackpressureException(
+              "log " + name + " was not created: disks are full. Make room on them, then retry"));
     }
     return client.call(
         () ->
