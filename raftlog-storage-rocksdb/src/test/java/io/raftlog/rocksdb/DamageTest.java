@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlog.CorruptedLogException;
+import io.raftlog.LogBackup;
 import io.raftlog.NodeStartException;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
@@ -90,6 +91,17 @@ class DamageTest {
         .hasCauseInstanceOf(CorruptedLogException.class);
 
     await().atMost(SOON).until(() -> !nodes.get("n1").isAlive());
+  }
+
+  @Test
+  void shouldRepairWhatAnExportMeets() throws IOException {
+    restartAll();
+    flip("n1", 3);
+
+    LogBackup.export(nodes.get("n1"), "log", directory.resolve("backup"));
+
+    assertThat(LogBackup.verify(directory.resolve("backup")).endOffset()).isEqualTo(RECORDS);
+    assertThat(find("n1", 3)).isNotNull();
   }
 
   @Test

@@ -35,7 +35,7 @@ public final class LogExport {
   private static final long POLL_MILLIS = 100;
 
   private interface Entries {
-    List<LogEntry> from(long index);
+    List<LogEntry> from(long index) throws IOException;
   }
 
   private LogExport() {}
@@ -43,27 +43,50 @@ public final class LogExport {
   /** See {@link LogBackup#export}. */
   public static LogBackup ofRunning(
       Holds holds, BooleanSupplier isRunning, String logId, BackupTarget file) throws IOException {
-    try (HeldLog log = await(holds.hold(), isRunning, logId)) {
+    try (HeldLog log = hold(holds, isRunning, logId)) {
       BackupHeader header =
           new BackupHeader(logId, log.lastIndex(), log.lastIndex(), log.checkpoint());
-      return write(header, index -> log.read(index, READ_BYTES), file);
+      return write(header, index -> readOrRepair(log, index, holds, isRunning, logId), file);
     } catch (StorageException | MalformedEntryException e) {
       throw failure(logId, e.getMessage() + "; export again, or on another node", e);
     }
   }
 
-  private static HeldLog await(
-      CompletableFuture<HeldLog> hold, BooleanSupplier isRunning, String logId) throws IOException {
+  private static HeldLog hold(Holds holds, BooleanSupplier isRunning, String logId)
+      throws IOException {
+    CompletableFuture<HeldLog> hold = holds.hold();
+    try {
+      return await(hold, isRunning, logId);
+    } catch (InterruptedIOException e) {
+      var unused = hold.thenAccept(HeldLog::close);
+      throw e;
+    }
+  }
+
+  private static List<LogEntry> readOrRepair(
+      HeldLog log, long index, Holds holds, BooleanSupplier isRunning, String logId)
+      throws IOException {
+    try {
+      return log.read(index, READ_BYTES);
+    } catch (StorageException | MalformedEntryException e) {
+      if (await(holds.repair(index, e), isRunning, logId)) {
+        return log.read(index, READ_BYTES);
+      }
+      throw failure(logId, e.getMessage() + "; it was not repaired, export on another node", e);
+    }
+  }
+
+  private static <T> T await(CompletableFuture<T> answer, BooleanSupplier isRunning, String logId)
+      throws IOException {
     while (isRunning.getAsBoolean()) {
       try {
-        return hold.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        return answer.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
       } catch (TimeoutException e) {
         // The replica may have stopped, and then never answers.
       } catch (ExecutionException e) {
         Throwable cause = Objects.requireNonNull(e.getCause());
         throw failure(logId, cause.getMessage() + "; export later, or on another node", cause);
       } catch (InterruptedException e) {
-        var unused = hold.thenAccept(HeldLog::close);
         Thread.currentThread().interrupt();
         throw new InterruptedIOException("the export of log " + logId + " was interrupted");
       }

@@ -108,9 +108,35 @@ public final class Marks {
     return marks.get(at);
   }
 
-  /** Makes a later mark the base. */
+  /**
+   * The place before an applied entry after the base. Unless a mark is there, its bytes are
+   * estimated from the marks around it.
+   */
+  public Mark before(EntryHeader entry) {
+    long index = entry.index() - 1;
+    Mark low = floor(Mark::index, index);
+    if (low.index() >= index) {
+      return low;
+    }
+    Mark high = marks.get(marks.indexOf(low) + 1);
+    double share = (double) (index - low.index()) / (high.index() - low.index());
+    long bytes = low.bytes() + (long) Math.ceil(share * (high.bytes() - low.bytes()));
+    return new Mark(
+        index, entry.firstOffset(), bytes, Math.max(low.logTimeNanos(), entry.logTimeNanos()));
+  }
+
+  /** Whether entries without marks may lie between an offset and the last mark before it. */
+  public boolean hasGapAt(long offset) {
+    Mark low = floor(Mark::endOffset, offset);
+    return low.endOffset() < offset
+        && low.index() < last().index()
+        && floor(Mark::index, low.index() + 1).equals(low);
+  }
+
+  /** Makes a later place the base. */
   public void trimTo(Mark base, long term) {
-    marks.removeIf(mark -> mark.index() < base.index());
+    marks.removeIf(mark -> mark.index() <= base.index());
+    marks.add(0, base);
     baseTerm = term;
     isMeasured = true;
     publish();
@@ -121,14 +147,15 @@ public final class Marks {
     return isMeasured ? 0 : marks.get(1).index();
   }
 
-  /** Adds the marks of the entries up to {@link #unmeasuredIndex}. */
+  /** Adds the marks of the entries up to {@link #unmeasuredIndex}; damaged ones may lack. */
   public void prepend(Marks measured) {
     long shift = marks.get(1).bytes() - measured.last().bytes();
     List<Mark> all = new ArrayList<>();
     for (Mark mark : measured.marks) {
       all.add(new Mark(mark.index(), mark.endOffset(), mark.bytes() + shift, mark.logTimeNanos()));
     }
-    all.addAll(marks.subList(2, marks.size()));
+    boolean hasLast = measured.last().index() == marks.get(1).index();
+    all.addAll(marks.subList(hasLast ? 2 : 1, marks.size()));
     marks = all;
     isMeasured = true;
     publish();

@@ -133,6 +133,11 @@ public final class ReplicaLogger {
     LOG.warn("node={} log={} {}", node, logId, problem);
   }
 
+  /** Something that an operator must act on. */
+  public void error(String problem) {
+    LOG.error("node={} log={} {}", node, logId, problem);
+  }
+
   public void notice(Effects.Notice notice) {
     switch (notice.kind()) {
       case AWAITING_READMISSION ->

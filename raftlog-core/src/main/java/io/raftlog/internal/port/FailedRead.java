@@ -8,6 +8,6 @@ import java.util.function.Consumer;
  *
  * @param index the entry that could not be read
  * @param retry called when the entry has been repaired, or is trimmed
- * @param giveUp called otherwise; must stop the replica
+ * @param giveUp called otherwise; must stop the replica if it cannot go on without the entry
  */
 public record FailedRead(long index, Throwable cause, Runnable retry, Consumer<Throwable> giveUp) {}

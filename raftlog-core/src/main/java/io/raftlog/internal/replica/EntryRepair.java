@@ -4,7 +4,6 @@ import io.raftlog.NodeId;
 import io.raftlog.internal.append.AppendFailures;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.entry.MalformedEntryException;
-import io.raftlog.internal.log.BackgroundRead;
 import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.log.ReplicaParts;
 import io.raftlog.internal.message.RepairRequest;
@@ -40,7 +39,7 @@ final class EntryRepair {
   private final ReplicaParts parts;
   private final RaftCore core;
   private final Executor disk;
-  private final BackgroundRead scan;
+  private final EntryScan scan;
 
   /** Bounded by the limits on reads from the storage. */
   private final ArrayDeque<FailedRead> waiting = new ArrayDeque<>();
@@ -49,19 +48,11 @@ final class EntryRepair {
   private int requests;
   private long requestedNanos;
 
-  /**
-   * The entries that the check of the whole log has yet to read; the end is exclusive, and 0
-   * without a check.
-   */
-  private long scanFrom;
-
-  private long scanTo;
-
-  EntryRepair(ReplicaParts parts, Executor disk) {
+  EntryRepair(ReplicaParts parts, Executor disk, long nowNanos) {
     this.parts = parts;
     this.core = parts.core();
     this.disk = disk;
-    this.scan = new BackgroundRead(parts, disk);
+    this.scan = new EntryScan(parts, disk, nowNanos);
   }
 
   void add(FailedRead read) {
@@ -77,9 +68,7 @@ final class EntryRepair {
   }
 
   void work(long nowNanos) {
-    if (scanTo > 0) {
-      scan();
-    }
+    scan.work(nowNanos);
     FailedRead first = waiting.peek();
     if (first == null || state == State.STORING) {
       return;
@@ -179,10 +168,7 @@ final class EntryRepair {
                 + from
                 + "; check this node's disk");
     retry(first, last);
-    if (scanTo == 0) {
-      scanFrom = 0;
-      scanTo = Math.min(core.commitIndex(), core.durableIndex()) + 1;
-    }
+    scan.checkAll();
   }
 
   private void notStored(long index, Throwable cause) {
@@ -212,22 +198,11 @@ final class EntryRepair {
     read.giveUp().accept(read.cause());
   }
 
-  /** Damage rarely comes alone, and the rest can be repaired only while another member has it. */
-  private void scan() {
-    scanFrom = Math.max(scanFrom, core.baseIndex() + 1);
-    if (scanFrom < scanTo) {
-      scan.tryRead(scanFrom, entries -> scanFrom = entries.get(entries.size() - 1).index() + 1);
-    } else {
-      parts.log().info("has checked its entries before " + scanTo + ": all are intact now");
-      scanTo = 0;
-    }
-  }
-
   private static List<ByteBuffer> bytes(List<LogEntry> entries) {
     return entries.stream().map(entry -> entry.bytes().duplicate()).toList();
   }
 
   boolean isIdle() {
-    return scanTo == 0 && waiting.isEmpty();
+    return !scan.isUrgent() && waiting.isEmpty();
   }
 }

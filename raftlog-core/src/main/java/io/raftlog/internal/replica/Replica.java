@@ -137,7 +137,7 @@ public final class Replica {
         new ReplicaParts(
             config, core, tail, applier, journal, storage, levels, replicator, loop, log);
     this.trimming = new Trimming(parts, pending, completions, ports.catchUpReads(), nowNanos);
-    this.repair = new EntryRepair(parts, ports.catchUpReads());
+    this.repair = new EntryRepair(parts, ports.catchUpReads(), nowNanos);
     this.messages =
         new MessageIntake(
             parts, pending, leadership, forwarded, dispatcher, readRounds, disks, trimming, repair);

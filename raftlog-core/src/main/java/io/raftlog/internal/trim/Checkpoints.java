@@ -27,10 +27,17 @@ final class Checkpoints {
    */
   private static final int PATIENCE_TIMEOUTS = 120;
 
+  /** A log is quiet when it has applied nothing for this many election timeouts. */
+  private static final int QUIET_TIMEOUTS = 2;
+
+  /** No entry stays without a checkpoint for more election timeouts: an hour by default. */
+  private static final int UNCOVERED_TIMEOUTS = 7200;
+
   private final ReplicaParts parts;
   private final RaftCore core;
   private final LogApplier applier;
   private final Holds holds;
+  private final StartPlace start;
 
   /** {@link LogApplier#appliedBytes} at the last checkpoint. */
   private long writtenBytes;
@@ -38,10 +45,19 @@ final class Checkpoints {
   private long writtenNanos;
   private long checkedNanos;
 
+  /** {@link LogApplier#appliedBytes} in the last round, and when it last grew. */
+  private long seenBytes;
+
+  private long grownNanos;
+
+  /** When the first entry after the last checkpoint was applied. */
+  private long uncoveredNanos;
+
   /** The checkpoint that is being encoded. */
   private @Nullable CheckpointEncoder encoder;
 
-  Checkpoints(ReplicaParts parts, Holds holds, long nowNanos) {
+  Checkpoints(ReplicaParts parts, Holds holds, StartPlace start, long nowNanos) {
+    this.start = start;
     this.holds = holds;
     this.parts = parts;
     this.core = parts.core();
@@ -52,13 +68,48 @@ final class Checkpoints {
 
   void writeIfDue(long nowNanos) {
     long applied = applier.appliedBytes() - writtenBytes;
+    noteGrowth(nowNanos);
     if (encoder == null
-        && (isDue(applied, parts.config().checkpointBytes()) || isDeletionDue(nowNanos))) {
+        && (isDue(applied, parts.config().checkpointBytes())
+            || isDeletionDue(nowNanos)
+            || isCoverDue(applied, nowNanos))) {
       begin(nowNanos);
     }
     if (encoder != null) {
       write(encoder.step(parts), encoder.baseIndex());
     }
+  }
+
+  private void noteGrowth(long nowNanos) {
+    if (applier.appliedBytes() > seenBytes) {
+      uncoveredNanos = seenBytes > writtenBytes ? uncoveredNanos : nowNanos;
+      seenBytes = applier.appliedBytes();
+      grownNanos = nowNanos;
+    }
+  }
+
+  /**
+   * A start needs every entry after the checkpoint intact, while an earlier one can be repaired. So
+   * a log that becomes quiet gets a checkpoint too, unless that is large beside the entries or
+   * would take the disk's reserve.
+   */
+  private boolean isCoverDue(long applied, long nowNanos) {
+    long timeout = core.config().electionTimeoutNanos();
+    boolean isOverdue = (nowNanos - uncoveredNanos) / UNCOVERED_TIMEOUTS >= timeout;
+    return applied > 0
+        && (isOverdue || (nowNanos - grownNanos) / QUIET_TIMEOUTS >= timeout)
+        && parts.journal().isCheckpointDue(isOverdue ? Long.MAX_VALUE : applied, 0)
+        && !isDiskFull();
+  }
+
+  private boolean isDiskFull() {
+    return parts.storage().space().filter(space -> space.level().isFull()).isPresent();
+  }
+
+  /** Whether a checkpoint is written as soon as the log has been quiet for long enough. */
+  boolean awaitsQuiet() {
+    long applied = applier.appliedBytes() - writtenBytes;
+    return applied > 0 && parts.journal().isCheckpointDue(applied, 0) && !isDiskFull();
   }
 
   /** Writes a checkpoint before the replica closes, if anything was applied since the last. */
@@ -130,26 +181,28 @@ final class Checkpoints {
    */
   private Mark nextBase(long nowNanos) {
     Marks marks = applier.marks();
-    Mark exported = marks.floor(Mark::index, holds.deletableIndex(nowNanos));
+    long deletable = holds.deletableIndex(nowNanos);
     long startOffset = applier.tables().trim().startOffset();
     if (startOffset == 0) {
       return marks.base();
     }
-    Mark base = marks.floor(Mark::endOffset, startOffset);
+    Mark base = start.mark();
     long heldFrom = base.bytes() - HELD_INTERVALS * parts.config().checkpointBytes();
     for (NodeId member : core.peers()) {
       if (!core.role().isPaused(member)
           && core.role().hasHeard(member, nowNanos - 2 * core.config().electionTimeoutNanos())) {
-        Mark reached = marks.floor(Mark::index, core.role().matchIndex(member));
-        if (reached.index() < base.index() && reached.bytes() >= heldFrom) {
+        long matchIndex = core.role().matchIndex(member);
+        Mark reached = marks.floor(Mark::index, matchIndex);
+        if (matchIndex < base.index() && reached.bytes() >= heldFrom) {
           base = reached;
         }
       }
     }
-    Mark read = marks.floor(Mark::endOffset, applier.machine().neededOffset());
-    if (read.index() < base.index() && read.bytes() >= heldFrom) {
+    long neededOffset = applier.machine().neededOffset();
+    Mark read = marks.floor(Mark::endOffset, neededOffset);
+    if (neededOffset < base.endOffset() && read.bytes() >= heldFrom) {
       base = read;
     }
-    return exported.index() < base.index() ? exported : base;
+    return deletable < base.index() ? marks.floor(Mark::index, deletable) : base;
   }
 }

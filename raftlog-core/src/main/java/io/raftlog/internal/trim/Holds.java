@@ -3,6 +3,7 @@ package io.raftlog.internal.trim;
 import io.raftlog.internal.log.LogApplier;
 import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.log.ReplicaParts;
+import io.raftlog.internal.port.FailedRead;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -42,6 +43,20 @@ public final class Holds {
     HeldLog log = new HeldLog(parts.storage(), applier.checkpoint().encode(), durable, unwritten);
     held.add(log);
     result.complete(log);
+  }
+
+  /**
+   * Has a damaged entry fetched from another member; any thread. The future says whether to read
+   * the entry again. A stopped replica never completes it.
+   */
+  public CompletableFuture<Boolean> repair(long index, Throwable damage) {
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    parts
+        .loop()
+        .readFailed(
+            new FailedRead(
+                index, damage, () -> result.complete(true), cause -> result.complete(false)));
+    return result;
   }
 
   /** The last entry that no export needs. Forgets the holds that have ended. */

@@ -5,7 +5,6 @@ import io.raftlog.internal.append.Admission;
 import io.raftlog.internal.append.PendingAppends;
 import io.raftlog.internal.core.Role;
 import io.raftlog.internal.entry.TrimState;
-import io.raftlog.internal.log.Mark;
 import io.raftlog.internal.log.Marks;
 import io.raftlog.internal.log.ReplicaParts;
 import io.raftlog.internal.message.Envelope;
@@ -25,6 +24,7 @@ public final class Trimming {
   private final ReplicaParts parts;
   private final TrimProposer proposer;
   private final TrimCalls calls;
+  private final StartPlace start;
   private final Checkpoints checkpoints;
   private final LogMeasurement measurement;
   private final SnapshotSender sender;
@@ -39,7 +39,8 @@ public final class Trimming {
     this.parts = parts;
     proposer = new TrimProposer(parts, nowNanos);
     calls = new TrimCalls(parts, proposer, completions);
-    checkpoints = new Checkpoints(parts, calls.holds(), nowNanos);
+    start = new StartPlace(parts, catchUpReads);
+    checkpoints = new Checkpoints(parts, calls.holds(), start, nowNanos);
     measurement = new LogMeasurement(parts, catchUpReads, nowNanos);
     sender = new SnapshotSender(parts);
     receiver = new SnapshotReceiver(parts, pending);
@@ -81,11 +82,12 @@ public final class Trimming {
     sender.work(nowNanos);
     receiver.work();
     measurement.work(nowNanos);
+    start.work();
     checkpoints.writeIfDue(nowNanos);
   }
 
   /**
-   * How long an idle replica may sleep before a trim or a deletion can be due; 0 for not at all.
+   * How long an idle replica may sleep before a trim or a checkpoint can be due; 0 for not at all.
    */
   public long longestSleepNanos() {
     if (!calls.isEmpty()) {
@@ -94,10 +96,10 @@ public final class Trimming {
     long timeout = parts.core().config().electionTimeoutNanos();
     Marks marks = parts.applier().marks();
     TrimState state = parts.applier().tables().trim();
-    boolean isDeleting =
-        state.startOffset() > 0
-            && marks.floor(Mark::endOffset, state.startOffset()).index() > marks.base().index();
-    if (isDeleting || (state.isUsed() && marks.unmeasuredIndex() > 0)) {
+    boolean isDeleting = state.startOffset() > 0 && start.mark().index() > marks.base().index();
+    if (isDeleting
+        || checkpoints.awaitsQuiet()
+        || (state.isUsed() && marks.unmeasuredIndex() > 0)) {
       return timeout;
     }
     long age = state.retentionOr(parts.config().retention()).age().toNanos();

@@ -5,9 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlog.AppendResult;
 import io.raftlog.ChaosLog;
+import io.raftlog.internal.entry.EntryHeader;
 import io.raftlog.internal.entry.ProducerId;
 import io.raftlog.internal.entry.RecordBodies;
+import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.port.ReplicaConfig;
+import io.raftlog.spi.StorageException;
 import io.raftlog.spi.StorageWrite;
 import io.raftlog.spi.StoredEntry;
 import java.lang.ref.WeakReference;
@@ -16,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class ReplicaRecoveryTest {
@@ -95,6 +99,48 @@ class ReplicaRecoveryTest {
     // then
     assertThat(checkpoints).isGreaterThan(4);
     assertThat(checkpointBytes).isBetween(2_000_000L, entryBytes * 6 / 10);
+  }
+
+  @Test
+  void shouldCoverATrickleByACheckpointWithinAnHour() {
+    Replica replica = openWatched(Configs.single());
+    long now = 0;
+
+    for (int i = 0; i <= 7201; i++) {
+      now = append(replica, now + Configs.ELECTION_NANOS, "p", i, 1);
+    }
+
+    assertThat(checkpoints).isOne();
+  }
+
+  @Test
+  void shouldReadEachEntryOnceAWeekAndGoOnAfterDamage() {
+    // given: entries so large that a read returns one
+    Replica replica = openWatched(Configs.single());
+    long now = 0;
+    for (int i = 0; i < 20; i++) {
+      now = append(replica, now, "p", i, Configs.MAX_BATCH_BYTES * 2 / 3);
+    }
+    List<Long> offsets = new ArrayList<>();
+    stored.watch(
+        write -> {},
+        bytes -> {
+          EntryHeader header = LogEntry.parse(bytes).header();
+          if (header.recordCount() > 0) {
+            offsets.add(header.firstOffset());
+          }
+          if (header.firstOffset() == 5) {
+            throw StorageException.corrupted("damaged", null);
+          }
+        });
+    // when
+    for (int minute = 0; minute < 7 * 24 * 60 + 10; minute++) {
+      now += 120 * Configs.ELECTION_NANOS;
+      replica.doWork(now);
+    }
+    // then
+    assertThat(offsets).containsExactlyElementsOf(LongStream.range(0, 20).boxed().toList());
+    assertThat(replica.isClosed()).isFalse();
   }
 
   @SuppressWarnings("ByteBufferBackingArray") // ChaosLog allocates an array for each entry

@@ -1,0 +1,127 @@
+package io.raftlog.internal.replica;
+
+import io.raftlog.internal.append.AppendFailures;
+import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.log.BackgroundRead;
+import io.raftlog.internal.log.ReplicaParts;
+import java.util.concurrent.Executor;
+
+/**
+ * Reads the stored entries again and again, so that damage is repaired while another member has an
+ * intact copy. An entry that cannot be repaired is logged, and stops nothing. Owned by the loop
+ * thread; the storage is read on the catch-up executor.
+ *
+ * <p>A pass takes the same time for a log of any size. So a node reads its disk once in that time,
+ * however many logs it has.
+ */
+final class EntryScan {
+  /** Election timeouts between two steps. A sleeping replica runs as often. */
+  private static final int STEP_TIMEOUTS = 120;
+
+  /** The steps of one pass: a week by default. */
+  private static final int STEPS = 7 * 24 * 60;
+
+  private final ReplicaParts parts;
+  private final RaftCore core;
+  private final BackgroundRead reads;
+
+  /** The entries that this pass has yet to read; the end is exclusive, and 0 before the first. */
+  private long fromIndex;
+
+  private long toIndex;
+
+  /** The entries that are due, times {@link #STEPS}; negative after a read that returned more. */
+  private long due;
+
+  private long steppedNanos;
+
+  /** Whether this pass runs without pauses. */
+  private boolean isUrgent;
+
+  /** The entries of this pass that stay unreadable. */
+  private long unreadable;
+
+  EntryScan(ReplicaParts parts, Executor disk, long nowNanos) {
+    this.parts = parts;
+    this.core = parts.core();
+    this.reads = new BackgroundRead(parts, disk, true);
+    this.steppedNanos = nowNanos;
+  }
+
+  /** Begins a pass without pauses, since damage rarely comes alone. */
+  void checkAll() {
+    if (!isUrgent) {
+      isUrgent = true;
+      begin(0);
+    }
+  }
+
+  boolean isUrgent() {
+    return isUrgent;
+  }
+
+  void work(long nowNanos) {
+    long stepNanos = STEP_TIMEOUTS * core.config().electionTimeoutNanos();
+    if (nowNanos - steppedNanos >= stepNanos) {
+      long steps = (nowNanos - steppedNanos) / stepNanos;
+      steppedNanos += steps * stepNanos;
+      due = Math.min(due + settledEntries() * Math.min(steps, STEPS), settledEntries() * STEPS);
+    }
+    if (!isUrgent && due < STEPS) {
+      return;
+    }
+    if (toIndex == 0) {
+      // The first pass begins anywhere, or a node that restarts daily would never reach the end.
+      begin(Math.floorMod(parts.config().session(), STEPS) * settledEntries() / STEPS);
+    }
+    fromIndex = Math.max(fromIndex, core.baseIndex() + 1);
+    if (fromIndex >= toIndex) {
+      end();
+      return;
+    }
+    long index = fromIndex;
+    reads.tryRead(index, entries -> passed(index, entries.size()), cause -> skip(index, cause));
+  }
+
+  private long settledEntries() {
+    return Math.max(0, Math.min(core.commitIndex(), core.durableIndex()) - core.baseIndex());
+  }
+
+  private void begin(long skippedEntries) {
+    fromIndex = core.baseIndex() + 1 + skippedEntries;
+    toIndex = core.baseIndex() + 1 + settledEntries();
+    unreadable = 0;
+  }
+
+  private void passed(long index, int entries) {
+    if (index == fromIndex) { // otherwise another pass has begun during the read
+      fromIndex += entries;
+      due -= isUrgent ? 0 : (long) entries * STEPS;
+    }
+  }
+
+  private void skip(long index, Throwable cause) {
+    if (unreadable++ == 0) {
+      parts
+          .log()
+          .error(
+              "cannot read or repair entry "
+                  + index
+                  + ": "
+                  + AppendFailures.reason(cause)
+                  + ". A read of it will stop this replica. If another member has it, start this"
+                  + " node with an empty directory; otherwise trim the log beyond it");
+    }
+    passed(index, 1);
+  }
+
+  private void end() {
+    if (unreadable > 0) {
+      parts.log().warn("has checked its entries before " + toIndex + ": unreadable=" + unreadable);
+    } else if (isUrgent) {
+      parts.log().info("has checked its entries before " + toIndex + ": all are intact now");
+    }
+    isUrgent = false;
+    begin(0);
+  }
+}
