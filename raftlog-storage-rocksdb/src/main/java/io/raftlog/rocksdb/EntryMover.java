@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves needed entries out of files that are mostly unused, one {@link EntryMove} at a time. Owned
- * by the reclaimer thread.
+ * Moves needed entries out of sparse files, one {@link EntryMove} at a time. Owned by the reclaimer
+ * thread.
  */
 final class EntryMover {
   /** The result of a step. */
@@ -65,9 +65,17 @@ final class EntryMover {
     this.opening = opening;
   }
 
+  /** Makes the writer leave the current file, so that it can be emptied. Waits for that. */
+  void endFile() {
+    FileEnd.await(writer);
+  }
+
   /** Makes at most one move, and waits until it is durable. */
-  Step step(FileUsage usage) {
-    FileUsage.Choice choice = usage.choose(fileBytes);
+  Step step(FileUsage usage, boolean isDiskShort) {
+    FileUsage.Choice choice =
+        isDiskShort
+            ? usage.chooseForRoom(fileBytes, freeBytes.getAsLong() - SPARE_BYTES)
+            : usage.choose(fileBytes);
     if (choice == null || freeBytes.getAsLong() < SPARE_BYTES) {
       return Step.NOTHING;
     }
@@ -90,7 +98,7 @@ final class EntryMover {
       if (!e.isCorruption()) {
         throw e;
       }
-      LOG.warn("node={} keeps a mostly unused file, because an entry in it is damaged", node, e);
+      LOG.warn("node={} keeps a sparse file, because an entry in it is damaged", node, e);
       usage.damaged(first.file);
       return Step.PROGRESS;
     }

@@ -2,11 +2,19 @@ package io.raftlog.rocksdb;
 
 import io.raftlog.rocksdb.index.Batch;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Makes the writer thread leave the current file of the write-ahead log. Its caller waits for it.
  */
 record FileEnd(CompletableFuture<Void> done) implements Task {
+  /** Queues the task, and waits until it is done. */
+  static void await(Consumer<Task> writer) {
+    FileEnd end = new FileEnd(new CompletableFuture<>());
+    writer.accept(end);
+    end.done().join();
+  }
+
   @Override
   public Object owner() {
     return this;

@@ -15,6 +15,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,24 @@ final class FileUsage {
 
   private static final long UNKNOWN = -1;
 
+  /** A file is sparse when less than this share of it is needed. */
+  private static final double SPARSE = 0.5;
+
+  /**
+   * The same for a file that has lost entries. Other files must not count, or small entries with
+   * the headers of their records would be moved for ever.
+   */
+  private static final double SPARSE_AFTER_LOSS = 0.8;
+
+  /** The same while the disk is short of space. */
+  private static final double SPARSE_WHEN_SHORT = 0.95;
+
+  /** Sparse files may waste this share of all files, times the needed share of the sparsest. */
+  private static final double ACCEPTED_WASTE = 0.25;
+
+  private static final Comparator<Usage> SPARSEST_FIRST =
+      Comparator.comparingDouble(Usage::neededShare);
+
   /** The needed entries of one finished file. */
   private static final class Usage {
     final long fileBytes;
@@ -47,7 +66,14 @@ final class FileUsage {
 
     boolean isDamaged;
 
-    Usage(long fileBytes) {
+    /** Whether entries were removed since the file was finished; assumed for an unknown past. */
+    boolean hasLost;
+
+    /** Whether the file is emptied whatever that costs. */
+    boolean isToErase;
+
+    Usage(long fileBytes, boolean hasLost) {
+      this.hasLost = hasLost;
       this.fileBytes = fileBytes;
     }
 
@@ -56,7 +82,7 @@ final class FileUsage {
     }
 
     boolean isSparse() {
-      return !spans.isEmpty() && !isDamaged && neededShare() < 0.5;
+      return neededShare() < (hasLost ? SPARSE_AFTER_LOSS : SPARSE);
     }
   }
 
@@ -80,12 +106,12 @@ final class FileUsage {
     if (from == 0) {
       for (Path file : directory.files()) {
         if (WalDirectory.number(file) < currentFile) {
-          files.put(WalDirectory.number(file), new Usage(Files.size(file)));
+          files.put(WalDirectory.number(file), new Usage(Files.size(file), true));
         }
       }
     } else {
       for (long number = from; number < currentFile; number++) {
-        files.put(number, new Usage(Files.size(directory.file(number))));
+        files.put(number, new Usage(Files.size(directory.file(number)), false));
       }
     }
     nextFile = currentFile;
@@ -113,6 +139,7 @@ final class FileUsage {
           if (usage.spans.stream().anyMatch(span -> span.overlaps(log, fromIndex, toIndex))) {
             usage.spans.removeIf(span -> span.log == log);
             usage.neededBytes = UNKNOWN;
+            usage.hasLost = true;
             addSpans(log, number, number + 1);
           }
         });
@@ -138,31 +165,77 @@ final class FileUsage {
     }
   }
 
+  /** Has the sparse files and one more emptied, although they may waste little. */
+  void eraseSparseFilesAnd(long file) {
+    movable(usage -> usage.neededShare() < SPARSE_AFTER_LOSS || usage.equals(files.get(file)))
+        .forEach(usage -> usage.isToErase = true);
+  }
+
   /**
-   * Chooses entries to move out of sparse files, which are less than half needed. The more a move
-   * costs, the more waste is accepted: if a tenth of the sparsest file is needed, sparse files may
-   * waste a tenth of the size of all files. So entries that the next trims remove are rarely moved.
+   * Chooses entries to move out of sparse files. The more a move costs, the more waste is accepted:
+   * if two fifths of the sparsest file are needed, sparse files may waste a tenth of the size of
+   * all files. So entries that the next trims remove are rarely moved.
    *
    * @param acceptedBytes waste that is accepted in addition
    * @return null when no move is worth its cost
    */
   @Nullable Choice choose(long acceptedBytes) {
-    long total = 0;
+    List<Usage> sparse = movable(Usage::isSparse);
+    List<Usage> chosen =
+        isWorthMoving(sparse, acceptedBytes) ? sparse : movable(usage -> usage.isToErase);
+    return chosen.isEmpty()
+        ? null
+        : choose(Collections.min(chosen, SPARSEST_FIRST).spans.get(0).log, chosen);
+  }
+
+  private boolean isWorthMoving(List<Usage> sparse, long acceptedBytes) {
+    long excess = waste(sparse) - acceptedBytes;
+    if (excess <= 0) {
+      return false;
+    }
+    long total =
+        files.values().stream()
+            .mapToLong(usage -> usage.spans.isEmpty() ? 0 : usage.fileBytes)
+            .sum();
+    return excess > ACCEPTED_WASTE * Collections.min(sparse, SPARSEST_FIRST).neededShare() * total;
+  }
+
+  /**
+   * Chooses for a disk that is short of space, whatever the move costs. One file is emptied after
+   * the other, because a move takes room until its file is deleted.
+   *
+   * @param roomBytes what moves may write
+   */
+  @Nullable Choice chooseForRoom(long acceptedBytes, long roomBytes) {
+    List<Usage> chosen = movable(usage -> usage.hasLost && usage.neededShare() < SPARSE_WHEN_SHORT);
+    if (waste(chosen) <= acceptedBytes) {
+      chosen = movable(usage -> usage.isToErase);
+    }
+    if (chosen.isEmpty()) {
+      return choose(acceptedBytes);
+    }
+    return chosen.stream()
+        .filter(usage -> usage.neededBytes <= roomBytes)
+        .min(SPARSEST_FIRST)
+        .map(usage -> new Choice(usage.spans.get(0), usage.spans.get(0).toIndex))
+        .orElse(null);
+  }
+
+  /** The files with entries to move that meet a condition; none if the work is cancelled. */
+  private List<Usage> movable(Predicate<Usage> condition) {
     for (Usage usage : files.values()) {
       if (isCancelled.getAsBoolean()) {
-        return null;
+        return List.of();
       }
       measure(usage);
-      total += usage.spans.isEmpty() ? 0 : usage.fileBytes;
     }
-    List<Usage> sparse = files.values().stream().filter(Usage::isSparse).toList();
-    long waste = sparse.stream().mapToLong(usage -> usage.fileBytes - usage.neededBytes).sum();
-    if (waste <= acceptedBytes) {
-      return null;
-    }
-    Usage sparsest = Collections.min(sparse, Comparator.comparingDouble(Usage::neededShare));
-    boolean isWorthIt = waste - acceptedBytes > sparsest.neededShare() * total;
-    return isWorthIt ? choose(sparsest.spans.get(0).log, sparse) : null;
+    return files.values().stream()
+        .filter(usage -> !usage.spans.isEmpty() && !usage.isDamaged && condition.test(usage))
+        .toList();
+  }
+
+  private static long waste(List<Usage> sparse) {
+    return sparse.stream().mapToLong(usage -> usage.fileBytes - usage.neededBytes).sum();
   }
 
   /**

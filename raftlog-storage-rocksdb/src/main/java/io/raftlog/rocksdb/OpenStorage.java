@@ -95,7 +95,7 @@ final class OpenStorage {
     EntryMover mover =
         new EntryMover(
             node, database, files, gauge.fileBytes(), writer::submit, gauge::freeBytes, opening);
-    this.reclaimer = new SpaceReclaimer(node, database, files, mover, gauge);
+    this.reclaimer = new SpaceReclaimer(node, database, files, mover, gauge, settings.eraseAfter());
     commits.reportFilesTo(reclaimer::fileBegun);
     this.reclaimerThread = new Thread(reclaimer, "raftlog-" + node + "-storage-reclaimer");
     this.reclaimerThread.setDaemon(true);

@@ -18,7 +18,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.rocksdb.RocksDBException;
@@ -236,12 +235,7 @@ final class RocksDbLog implements LogStorage {
   public void repair(long fromIndex, List<ByteBuffer> entries) {
     String what = "log " + logId + " from index " + fromIndex;
     int bytes = entries.stream().mapToInt(ByteBuffer::remaining).sum();
-    EntryRewriter.rewrite(what, files, places(what, fromIndex, bytes), entries, this::endFile);
-  }
-
-  private void endFile() {
-    FileEnd end = new FileEnd(new CompletableFuture<>());
-    writer.accept(end);
-    end.done().join();
+    EntryRewriter.rewrite(
+        what, files, places(what, fromIndex, bytes), entries, () -> FileEnd.await(writer));
   }
 }

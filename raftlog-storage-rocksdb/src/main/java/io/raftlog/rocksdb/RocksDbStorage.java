@@ -10,6 +10,7 @@ import io.raftlog.spi.StorageListener;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -206,9 +207,16 @@ public final class RocksDbStorage implements NodeStorage {
     private int maxOpenFiles = DEFAULT_MAX_OPEN_FILES;
     private OptionalLong diskReserveBytes = OptionalLong.empty();
     private OptionalLong diskWarningBytes = OptionalLong.empty();
+    private Duration eraseAfter = StorageSettings.ERASE_AFTER;
 
     private Builder(Path directory) {
       this.directory = directory;
+    }
+
+    /** For tests, which cannot wait an hour. */
+    Builder eraseAfter(Duration time) {
+      eraseAfter = time;
+      return this;
     }
 
     /**
@@ -339,7 +347,8 @@ public final class RocksDbStorage implements NodeStorage {
               blockCacheBytes,
               maxOpenFiles,
               diskReserveBytes,
-              diskWarningBytes),
+              diskWarningBytes,
+              eraseAfter),
           replaceIfDamaged);
     }
   }

@@ -7,8 +7,10 @@ import io.raftlog.rocksdb.index.Trim;
 import io.raftlog.rocksdb.wal.WalDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +27,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A file of the write-ahead log is deleted when no log needs an entry in it, and all its records
  * are in RocksDB's tables. The reclaimer looks for such files after opening, and after each trim,
- * truncation and new file. {@link EntryMover} empties the files that are mostly unused.
+ * truncation and new file. {@link EntryMover} empties the sparse files.
+ *
+ * <p>Trimmed entries can be read from a file until it is deleted. So some time after a trim, the
+ * current file and all sparse ones are emptied, however little space that frees.
  */
 final class SpaceReclaimer implements Runnable {
   /** RocksDB's tables are compacted when the places of trimmed entries take up this many bytes. */
@@ -49,6 +54,7 @@ final class SpaceReclaimer implements Runnable {
   private final WalDirectory files;
   private final EntryMover mover;
   private final DiskGauge gauge;
+  private final Duration eraseAfter;
   private final CompactRangeOptions options =
       new CompactRangeOptions().setExclusiveManualCompaction(false);
 
@@ -75,15 +81,24 @@ final class SpaceReclaimer implements Runnable {
   /** All records up to the end of this file are in RocksDB's tables. */
   private long persistedFile;
 
+  /** When trimmed entries are erased next; empty if none waits for that. */
+  private OptionalLong eraseNanos = OptionalLong.empty();
+
   private long nextReportNanos = System.nanoTime();
 
   SpaceReclaimer(
-      String node, Database database, WalDirectory files, EntryMover mover, DiskGauge gauge) {
+      String node,
+      Database database,
+      WalDirectory files,
+      EntryMover mover,
+      DiskGauge gauge,
+      Duration eraseAfter) {
     this.node = node;
     this.database = database;
     this.files = files;
     this.mover = mover;
     this.gauge = gauge;
+    this.eraseAfter = eraseAfter;
   }
 
   /** Called by the writer thread when a trim is durable. */
@@ -167,6 +182,9 @@ final class SpaceReclaimer implements Runnable {
       isAnyTrimmed = database.read("where the logs begin", LogRegistry::isAnyTrimmed);
       usage = new FileUsage(database, files, () -> ended);
       knownUsage = usage;
+      if (isAnyTrimmed) {
+        planErasure();
+      }
     }
     for (Map.Entry<Integer, Long> truncation : Map.copyOf(truncations).entrySet()) {
       truncations.remove(truncation.getKey(), truncation.getValue());
@@ -177,14 +195,17 @@ final class SpaceReclaimer implements Runnable {
       trims.remove(trim.logNumber(), trim);
       usage.removed(trim.logNumber(), 0, trim.firstIndex());
       isAnyTrimmed = true;
+      planErasure();
     }
+    eraseIfDue(usage);
     usage.addBefore(currentFile);
     boolean needsTables = !deleteUnusedFiles(usage);
     gauge.measure();
     for (Trim trim : taken) {
       database.read("tables of " + trim, db -> compact(db, trim));
     }
-    EntryMover.Step step = isAnyTrimmed ? mover.step(usage) : EntryMover.Step.NOTHING;
+    EntryMover.Step step =
+        isAnyTrimmed ? mover.step(usage, gauge.isShort()) : EntryMover.Step.NOTHING;
     needsTables |= step == EntryMover.Step.NEEDS_TABLES;
     if (needsTables) {
       database.read("RocksDB's memory, to write it to tables", Database::maybeFlush);
@@ -193,6 +214,22 @@ final class SpaceReclaimer implements Runnable {
       return 0;
     }
     return needsTables ? TABLES_PAUSE_MILLIS : RETRY_PAUSE_MILLIS;
+  }
+
+  private void planErasure() {
+    if (eraseNanos.isEmpty()) {
+      eraseNanos = OptionalLong.of(System.nanoTime() + eraseAfter.toNanos());
+    }
+  }
+
+  private void eraseIfDue(FileUsage usage) throws IOException {
+    if (eraseNanos.isPresent() && System.nanoTime() - eraseNanos.getAsLong() >= 0) {
+      eraseNanos = OptionalLong.empty();
+      long file = currentFile;
+      mover.endFile();
+      usage.addBefore(currentFile);
+      usage.eraseSparseFilesAnd(file);
+    }
   }
 
   private boolean compact(Database db, Trim trim) throws RocksDBException {

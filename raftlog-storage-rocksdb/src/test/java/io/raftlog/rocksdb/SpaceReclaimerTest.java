@@ -1,5 +1,6 @@
 package io.raftlog.rocksdb;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +15,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -300,6 +302,91 @@ class SpaceReclaimerTest {
       }
       log.write(null, index, List.of(TestLog.entry(index, 1, bytes)), null, first);
       log.awaitAll();
+    }
+  }
+
+  /** Fills twelve files, of each of which the second log has some tenths. */
+  private static void share(TestLog kept, TestLog other, int tenths) {
+    for (int index = 1; index <= 12; index++) {
+      other.append(List.of(TestLog.entry(index, 1, new byte[FILE / 10 * tenths])));
+      byte[] bytes = randomBytes(FILE / 10 * (10 - tenths), index);
+      kept.appendAndWait(List.of(TestLog.entry(index, 1, bytes)));
+    }
+  }
+
+  private static void assertKept(TestLog kept, int tenths) {
+    for (int index = 1; index <= 12; index++) {
+      assertThat(kept.storage.read(index, 0))
+          .containsExactly(ByteBuffer.wrap(randomBytes(FILE / 10 * (10 - tenths), index)));
+    }
+  }
+
+  @Test
+  void shouldEmptyFilesThatAreMoreThanHalfNeeded() {
+    try (RocksDbStorage node = open()) {
+      TestLog ledger = new TestLog(node, "ledger");
+      TestLog events = new TestLog(node, "events");
+      share(ledger, events, 4);
+
+      events.trimAndWait(13);
+
+      awaitBelow("wal", 10L * FILE);
+      assertKept(ledger, 4);
+    }
+  }
+
+  @Test
+  void shouldFreeEvenAFifthOfEachFileOnAFullDisk() {
+    try (RocksDbStorage node =
+        RocksDbStorage.builder(temp).logFileBytes(FILE).diskWarningBytes(1L << 60).build()) {
+      node.open("c", CrashImage.NODE);
+      TestLog kept = new TestLog(node, "kept");
+      share(kept, new TestLog(node, "deleted"), 2);
+
+      node.deleteLog("deleted");
+
+      awaitBelow("wal", 23L * FILE / 2);
+      assertKept(kept, 2);
+    }
+  }
+
+  private RocksDbStorage openErasing() {
+    RocksDbStorage node = RocksDbStorage.builder(temp).eraseAfter(Duration.ZERO).build();
+    node.open("c", CrashImage.NODE);
+    return node;
+  }
+
+  private void awaitErased(String text) {
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(30))
+        .pollInterval(Duration.ofMillis(10))
+        .ignoreException(NoSuchFileException.class)
+        .untilAsserted(
+            () -> {
+              for (File file : files("wal").toList()) {
+                assertThat(Files.readString(file.toPath(), ISO_8859_1).indexOf(text)).isNegative();
+              }
+            });
+  }
+
+  @Test
+  void shouldEraseWhatWasRemovedFromTheCurrentFileOfAQuietNode() {
+    try (RocksDbStorage node = open()) {
+      TestLog log = new TestLog(node, "orders");
+      log.appendAndWait(1, 3, 1);
+      new TestLog(node, "deleted").appendAndWait(1, 1, 7);
+      log.trimAndWait(2);
+    }
+
+    try (RocksDbStorage node = openErasing()) {
+      awaitErased("entry 1 term 1");
+      node.deleteLog("deleted");
+      awaitErased("entry 1 term 7");
+    }
+
+    try (RocksDbStorage node = open()) {
+      assertThat(new TestLog(node, "orders").read(2))
+          .containsExactly("entry 2 term 1", "entry 3 term 1");
     }
   }
 

@@ -43,6 +43,11 @@ public final class DiskGauge {
     return space.map(DiskSpace::freeBytes).orElse(Long.MAX_VALUE);
   }
 
+  /** Whether the last result was {@link Level#LOW} or worse. */
+  public boolean isShort() {
+    return space.filter(last -> last.level() != Level.OK).isPresent();
+  }
+
   /**
    * The size at which a file of the write-ahead log is full. A trim cannot free the current file,
    * so that file must be a small part of the disk.

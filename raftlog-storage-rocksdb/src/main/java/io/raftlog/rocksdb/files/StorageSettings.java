@@ -2,6 +2,7 @@ package io.raftlog.rocksdb.files;
 
 import io.raftlog.rocksdb.RocksDbStorage;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
@@ -14,6 +15,7 @@ import java.util.OptionalLong;
  * @param maxOpenFiles how many files RocksDB keeps open
  * @param diskReserveBytes the free space below which the disk is full; empty for the default
  * @param diskWarningBytes the free space below which the storage warns; empty for the default
+ * @param eraseAfter how long after a trim its entries are erased from the current and sparse files
  */
 public record StorageSettings(
     Path directory,
@@ -22,7 +24,11 @@ public record StorageSettings(
     long blockCacheBytes,
     int maxOpenFiles,
     OptionalLong diskReserveBytes,
-    OptionalLong diskWarningBytes) {
+    OptionalLong diskWarningBytes,
+    Duration eraseAfter) {
+  /** Each erasure rewrites up to a file, so it is rare. */
+  public static final Duration ERASE_AFTER = Duration.ofHours(1);
+
   /** Half of this holds the default {@code maxInFlightBytes} and the largest checkpoint. */
   private static final long SMALL_RESERVE_BYTES = 256L << 20;
 
@@ -43,7 +49,8 @@ public record StorageSettings(
         blockCacheBytes,
         maxOpenFiles,
         OptionalLong.empty(),
-        OptionalLong.empty());
+        OptionalLong.empty(),
+        ERASE_AFTER);
   }
 
   long reserveBytes(long diskBytes) {
