@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -89,8 +90,19 @@ public interface Members {
   CompletableFuture<ClusterStatus> status();
 
   /**
+   * The voters that this node's configured list of members lacks. A node that loses its storage has
+   * only that list, so add them before the next start. Does not block.
+   *
+   * @return their ids, in order; empty if the list is up to date
+   */
+  default List<NodeId> unconfigured() {
+    return List.of();
+  }
+
+  /**
    * Whether this node knows that it was removed. Its calls then fail with {@link
-   * NodeClosedException}, also after a restart.
+   * NodeClosedException}, also after a restart. The same holds for a node that has formed a second
+   * cluster, once a member of the first has called it.
    *
    * @return whether it was removed
    */

@@ -330,6 +330,11 @@ final class ChaosNetwork implements AutoCloseable {
     }
 
     @Override
+    public boolean isInProcess() {
+      return true;
+    }
+
+    @Override
     public Optional<Executor> frameThread() {
       return Optional.ofNullable(lentThread);
     }

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
+import io.raftlog.spi.Transport;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +26,9 @@ final class ElasticCluster implements AutoCloseable {
 
   /** The builder's logs of the nodes that start from now on. */
   List<String> logs = List.of(TestCluster.LOG);
+
+  /** Whether the nodes that start from now on take their transport for a real network. */
+  boolean isNetwork;
 
   private final Map<String, MemoryStorage> storages = new HashMap<>();
   private final Map<String, Set<String>> configured = new HashMap<>();
@@ -46,12 +51,21 @@ final class ElasticCluster implements AutoCloseable {
     RaftLogNode.Builder builder =
         RaftLogNode.builder(id)
             .cluster("test")
-            .transport(network.transport())
+            .transport(isNetwork ? asNetwork(network.transport()) : network.transport())
             .storage(storages.get(id));
     configured.get(id).forEach(member -> builder.member(member, "at-" + member));
     logs.forEach(log -> builder.log(log, TestCluster.FAST));
     nodes.put(id, builder.start());
     return node(id);
+  }
+
+  private static Transport asNetwork(Transport memory) {
+    return (Transport)
+        Proxy.newProxyInstance(
+            Transport.class.getClassLoader(),
+            new Class<?>[] {Transport.class},
+            (proxy, method, arguments) ->
+                method.getName().equals("isInProcess") ? false : method.invoke(memory, arguments));
   }
 
   /** Starts a node that knows only one member, and has that member add it. */

@@ -3,6 +3,7 @@ package io.raftlog.admin;
 import io.raftlog.Consistency;
 import io.raftlog.LogBackup;
 import io.raftlog.LogOptions;
+import io.raftlog.NodeId;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
@@ -86,7 +87,8 @@ final class Operations {
         node.isAlive(),
         ready,
         node.members().isRemoved(),
-        logs.map(log -> NodeView.Log.of(log, ready)).toList());
+        logs.map(log -> NodeView.Log.of(log, ready)).toList(),
+        node.members().unconfigured().stream().map(NodeId::value).toList());
   }
 
   private RecordView.Page read(AdminRequest request) throws IOException {

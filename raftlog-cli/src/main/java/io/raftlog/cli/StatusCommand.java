@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -53,7 +54,8 @@ final class StatusCommand extends Action {
       return Exit.PROBLEM_FOUND;
     }
     terminal.text(
-        "Healthy, as seen by "
+        (report.problems().isEmpty() ? "Healthy" : "Otherwise healthy")
+            + ", as seen by "
             + report.nodes().stream().map(NodeView::node).collect(Collectors.joining(", "))
             + ".");
     return Exit.OK;
@@ -67,7 +69,11 @@ final class StatusCommand extends Action {
         Cluster.Survey survey = cluster.survey(onlyLog);
         List<String> problems = diagnose(survey);
         if (isLast || problems.isEmpty()) {
-          return new Report(problems.isEmpty(), problems, List.copyOf(survey.nodes().values()));
+          List<String> all = new ArrayList<>(problems);
+          survey.nodes().values().forEach(node -> outdatedList(node).ifPresent(all::add));
+          // A rolling update that corrects the lists waits after each node, and must get on.
+          boolean healthy = (patience.isZero() ? all : problems).isEmpty();
+          return new Report(healthy, all, List.copyOf(survey.nodes().values()));
         }
         terminal.progress("waiting: " + problems.get(0));
       } catch (Failure e) {
@@ -78,6 +84,18 @@ final class StatusCommand extends Action {
       }
       Thread.sleep(POLL_MILLIS);
     }
+  }
+
+  private static Optional<String> outdatedList(NodeView node) {
+    return Optional.ofNullable(node.unconfigured())
+        .filter(voters -> !voters.isEmpty() && !node.removed())
+        .map(
+            voters ->
+                "the configured members of "
+                    + node.node()
+                    + " lack "
+                    + voters
+                    + "; add them, or it may not find the cluster after the loss of its disk");
   }
 
   /** Names each problem once, however many logs have it. */

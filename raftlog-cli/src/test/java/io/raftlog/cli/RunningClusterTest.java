@@ -165,7 +165,10 @@ class RunningClusterTest {
 
     nodes.add(builder("n4").member("n4", "n4").member("n1", "n1").start());
     shell.ok("members add-learner n4 n4 --wait 30s");
-    shell.ok("status --wait 30s --node", serve(AdminServer.builder(nodes.get(3))));
+    String added = serve(AdminServer.builder(nodes.get(3)));
+    shell.ok("status --wait 30s --node", added);
+    assertThat(shell.fails(Exit.PROBLEM_FOUND, "status --node", added))
+        .contains("the configured members of n4 lack [n2, n3]");
     shell.ok("members remove n1 --yes --wait 30s");
     assertThat(shell.fails(Exit.PROBLEM_FOUND, "status")).contains("n1 was removed");
   }

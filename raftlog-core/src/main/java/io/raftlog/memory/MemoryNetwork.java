@@ -165,6 +165,11 @@ public final class MemoryNetwork {
     }
 
     @Override
+    public boolean isInProcess() {
+      return true;
+    }
+
+    @Override
     public boolean setMembers(Map<NodeId, String> addresses) {
       Endpoint endpoint = own;
       if (endpoint != null) {

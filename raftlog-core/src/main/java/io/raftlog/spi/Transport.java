@@ -135,6 +135,17 @@ public interface Transport extends AutoCloseable {
   default void introduce(NodeId to, String address, ByteBuffer note) {}
 
   /**
+   * Whether all nodes that this transport can reach are in this process, as in a test. Otherwise a
+   * node that is alone in its list of members listens for 1.5 seconds before it forms a log: its
+   * cluster may have grown. A wrapper around a transport should pass this call on.
+   *
+   * @return false by default
+   */
+  default boolean isInProcess() {
+    return false;
+  }
+
+  /**
    * Stops listening, closes every connection and releases every thread that the transport created.
    * May drop queued frames. Blocks until that is done, a few seconds at most. After this method has
    * returned, the listener is not called, and the address can be bound again. Raftlog does not call

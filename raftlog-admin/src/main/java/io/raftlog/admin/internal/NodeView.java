@@ -10,8 +10,18 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The status of a node and its logs. */
-public record NodeView(String node, boolean alive, boolean ready, boolean removed, List<Log> logs) {
+/**
+ * The status of a node and its logs.
+ *
+ * @param unconfigured the voters that its list of members lacks; null from an earlier version
+ */
+public record NodeView(
+    String node,
+    boolean alive,
+    boolean ready,
+    boolean removed,
+    List<Log> logs,
+    @Nullable List<String> unconfigured) {
   /** See {@link LogStatus}. */
   public record Log(
       String log,

@@ -65,6 +65,14 @@ public record Roster(
     return former.stream().filter(seat -> seat.id().equals(id)).reduce((older, newer) -> newer);
   }
 
+  /** The seat from which an incarnation was removed, even if another one has its id now. */
+  public Optional<Seat> lostSeat(NodeId id, UUID incarnation) {
+    Predicate<Seat> isIts = seat -> seat.id().equals(id) && seat.incarnation().equals(incarnation);
+    return incarnation.equals(Seat.UNKNOWN) || seats.stream().anyMatch(isIts)
+        ? Optional.empty()
+        : former.stream().filter(isIts).reduce((older, newer) -> newer);
+  }
+
   public List<NodeId> ids(Predicate<Seat> which) {
     return seats.stream().filter(which).map(Seat::id).toList();
   }

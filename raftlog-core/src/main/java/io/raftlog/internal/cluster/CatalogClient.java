@@ -9,6 +9,8 @@ import io.raftlog.RaftLogException;
 import io.raftlog.internal.catalog.Decision;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -30,6 +32,9 @@ final class CatalogClient {
   /** Set by calls that wait for the catalog. The agent's thread. */
   private boolean isWanted;
 
+  /** The members that those calls remove. */
+  private final Set<NodeId> leaving = new TreeSet<>();
+
   private volatile @Nullable LogFailedException failure;
 
   CatalogClient(ClusterContext node, CatalogLog catalog, Reconciler reconciler, Waits waits) {
@@ -39,11 +44,15 @@ final class CatalogClient {
     this.waits = waits;
   }
 
-  /** Whether a call has waited for the catalog to be founded since the last time. */
-  boolean takeWanted() {
-    boolean was = isWanted;
+  /**
+   * Present if a call has waited for the catalog to be founded since the last time; has the members
+   * that such calls remove.
+   */
+  Optional<List<NodeId>> takeWanted() {
+    Optional<List<NodeId>> wanted = isWanted ? Optional.of(List.copyOf(leaving)) : Optional.empty();
     isWanted = false;
-    return was;
+    leaving.clear();
+    return wanted;
   }
 
   /** Fails all calls that depend on this node's storage. */
@@ -64,17 +73,27 @@ final class CatalogClient {
 
   /** Runs a user's call once this node has the catalog, which is founded if there is none. */
   <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> steps) {
+    return call(List.of(), steps);
+  }
+
+  /** The same for a call that removes members. A lost one's version may be unknown for ever. */
+  <T> CompletableFuture<T> call(List<NodeId> removed, Supplier<CompletableFuture<T>> steps) {
     return waits.call(
         () ->
             inTime(
-                    new Founded(),
+                    new Founded(removed),
                     "the cluster's catalog is not there yet. The logs must be formed, a majority up, and this node a member")
                 .thenCompose(local -> steps.get()));
   }
 
   /** The condition that this node has the catalog. */
   private final class Founded implements Function<LocalState, Optional<LocalState>> {
+    private final List<NodeId> removed;
     private long leaderlessNanos = System.nanoTime();
+
+    Founded(List<NodeId> removed) {
+      this.removed = removed;
+    }
 
     @Override
     public Optional<LocalState> apply(LocalState local) {
@@ -83,15 +102,18 @@ final class CatalogClient {
             .filter(state -> catalog.isOpen() && state.roster().isAgreed() && !state.isRemoved());
       }
       List<NodeId> older = catalog.olderMembers();
-      isWanted |= older.isEmpty();
-      if (older.isEmpty() || node.anchor().flatMap(anchor -> anchor.status().leader()).isEmpty()) {
+      // A follower knows only the lowest version of all members, so the leader decides.
+      isWanted |= older.isEmpty() || !removed.isEmpty();
+      leaving.addAll(removed);
+      if (removed.containsAll(older)
+          || node.anchor().flatMap(anchor -> anchor.status().leader()).isEmpty()) {
         leaderlessNanos = System.nanoTime();
       } else if (System.nanoTime() - leaderlessNanos
           >= VERSION_TIMEOUTS * node.timing().electionTimeout().toNanos()) {
         throw new IllegalStateException(
             "one of the members "
                 + older
-                + " runs an older version, or has not been heard since the others started; update or start it, and call again");
+                + " runs an older version, or has not been heard since the others started; update, start or remove it, and call again");
       }
       return Optional.empty();
     }

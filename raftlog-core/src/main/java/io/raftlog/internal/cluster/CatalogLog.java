@@ -1,11 +1,12 @@
 package io.raftlog.internal.cluster;
 
+import io.raftlog.Consistency;
 import io.raftlog.LogOptions;
 import io.raftlog.NodeId;
+import io.raftlog.ReadOptions;
 import io.raftlog.Replicated;
 import io.raftlog.Retention;
 import io.raftlog.StateOptions;
-import io.raftlog.StateStatus;
 import io.raftlog.internal.catalog.Catalog;
 import io.raftlog.internal.catalog.CatalogState;
 import io.raftlog.internal.catalog.Decision;
@@ -15,6 +16,7 @@ import io.raftlog.internal.entry.LogSettings;
 import io.raftlog.internal.entry.Membership;
 import io.raftlog.internal.port.FeatureLevels;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,6 +46,9 @@ final class CatalogLog {
   private volatile @Nullable Replicated<Catalog> machine;
   private volatile CatalogState state = CatalogState.configured(Map.of());
 
+  /** Whether the machine has reached the catalog's committed end since this node's start. */
+  private volatile boolean isCurrent;
+
   /** Whether this node has had all logs of the catalog once since its start. */
   private volatile boolean hasCaughtUp;
 
@@ -55,10 +60,11 @@ final class CatalogLog {
   }
 
   /**
-   * Has the catalog founded, if this node leads the builder's first log and no member is too old.
+   * Has the catalog founded, if this node leads the builder's first log and no member that stays is
+   * too old.
    */
-  void proposeFounding() {
-    if (machine == null && planned().isEmpty() && olderMembers().isEmpty()) {
+  void proposeFounding(List<NodeId> leaving) {
+    if (machine == null && planned().isEmpty() && leaving.containsAll(olderMembers())) {
       MemberPlan plan =
           new MemberPlan(
               MemberPlan.FOUNDING, List.copyOf(node.configured().keySet()), List.of(), true);
@@ -117,12 +123,21 @@ final class CatalogLog {
   }
 
   void startMachine() {
-    machine =
+    Replicated<Catalog> started =
         node.logs()
             .replicated(
                 Catalog.LOG_ID,
                 () -> new Catalog(this::publish),
                 StateOptions.DEFAULT.withSnapshotBytes(SNAPSHOT_BYTES));
+    machine = started;
+    var unused =
+        started
+            .await(Optional::of, ChronoUnit.FOREVER.getDuration())
+            .thenRun(
+                () -> {
+                  isCurrent = true;
+                  wakeUp.run();
+                });
     wakeUp.run();
   }
 
@@ -153,11 +168,20 @@ final class CatalogLog {
   }
 
   /**
-   * The last state that the machine has applied. After a start it may be older than the stored
-   * copy.
+   * The last state that the machine has applied. Empty during its start: a node must not act on
+   * states that it only replays.
    */
-  CatalogState state() {
-    return state;
+  Optional<CatalogState> state() {
+    return isCurrent ? Optional.of(state) : Optional.empty();
+  }
+
+  /** Completes when this node has all that the open catalog has committed until now. */
+  CompletableFuture<CatalogState> latest() {
+    ReadOptions read =
+        ReadOptions.DEFAULT
+            .withConsistency(Consistency.LINEARIZABLE)
+            .withTimeout(node.timing().appendTimeout());
+    return Objects.requireNonNull(machine).query(read, catalog -> state);
   }
 
   /** The committed voters of the catalog's log, unless they are changing. */
@@ -175,22 +199,21 @@ final class CatalogLog {
         .thenApply(answer -> Decision.decode(answer.value()));
   }
 
-  /** Whether this node has opened the logs that were created before its start. */
+  /** Whether this node has the logs that were created before its start, and they are formed. */
   boolean hasCaughtUp(LocalState local) {
-    Replicated<Catalog> running = machine;
-    if (running == null) {
-      return true;
-    }
-    if (!hasCaughtUp) {
-      boolean hasEntries = node.logs().replica(Catalog.LOG_ID).orElseThrow().status().caughtUp();
-      StateStatus status = running.status();
-      if (hasEntries
-          && status.isReady()
-          && status.lag() == 0
-          && local.catalog().revision() >= state.revision()) {
+    if (machine != null && !hasCaughtUp) {
+      boolean hasLogs =
+          state().filter(known -> local.catalog().revision() >= known.revision()).isPresent()
+              && local.catalog().logs().stream()
+                  .flatMap(log -> node.logs().replica(log.name()).stream())
+                  .allMatch(
+                      replica ->
+                          replica.status().formed()
+                              || node.builderLogs().containsKey(replica.config().logId()));
+      if (hasLogs) {
         hasCaughtUp = true;
       }
     }
-    return hasCaughtUp;
+    return machine == null || hasCaughtUp;
   }
 }

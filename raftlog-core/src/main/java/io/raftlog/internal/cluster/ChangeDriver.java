@@ -24,6 +24,9 @@ final class ChangeDriver {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeDriver.class);
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** Election timeouts in which a voter hears of a log that any connected member has formed. */
+  private static final int UNFORMED_TIMEOUTS = 6;
+
   private final ClusterContext node;
   private final CatalogLog catalog;
   private final Gossip gossip;
@@ -35,6 +38,16 @@ final class ChangeDriver {
   private boolean hasIdentified;
   private long progressNanos = System.nanoTime();
 
+  /** Whether a change is under way, and since when this node knows that. */
+  private boolean isChanging;
+
+  private long changingNanos;
+
+  /**
+   * Whether the change has lasted so long that a log which is not formed here is formed nowhere.
+   */
+  private boolean passesUnformed;
+
   ChangeDriver(ClusterContext node, CatalogLog catalog, Gossip gossip) {
     this.node = node;
     this.catalog = catalog;
@@ -43,6 +56,10 @@ final class ChangeDriver {
 
   void work(LocalState local, long nowNanos) {
     Roster roster = local.roster();
+    changingNanos = isChanging ? changingNanos : nowNanos;
+    isChanging = roster.phase() != Roster.Phase.SETTLED;
+    passesUnformed =
+        nowNanos - changingNanos >= UNFORMED_TIMEOUTS * node.timing().electionTimeout().toNanos();
     if (roster.phase() == Roster.Phase.SETTLED) {
       progressNanos = nowNanos;
     } else if (nowNanos - progressNanos >= PROGRESS_NANOS) {
@@ -109,10 +126,29 @@ final class ChangeDriver {
                 seat -> seat.isJoining() && seat.incarnation().equals(node.self().incarnation()))
             .isPresent()
         && local.hasLogsOfRoster()
+        && hidden(local).isEmpty()
         && node.logs()
             .replicas()
+            .filter(replica -> !isUnformed(replica) || replica.status().term() > 0)
             .map(Replica::status)
             .allMatch(status -> status.formed() && status.caughtUp());
+  }
+
+  /**
+   * A new log of the builder needs all voters, so it must not hold up the removal of a lost one. No
+   * log is formed during a change; the new voters form it afterwards.
+   */
+  private boolean isUnformed(Replica replica) {
+    return passesUnformed
+        && node.builderLogs().containsKey(replica.config().logId())
+        && !replica.status().formed();
+  }
+
+  /** A created log that is closed here, because the builder has its name. */
+  private Optional<String> hidden(LocalState local) {
+    return node.builderLogs().keySet().stream()
+        .filter(name -> local.catalog().log(name).isPresent())
+        .findFirst();
   }
 
   /** What keeps the present phase from ending, in words for an operator. */
@@ -124,10 +160,18 @@ final class ChangeDriver {
         return ofSeat.map(what -> "node " + seat.id() + " " + what);
       }
     }
+    Optional<String> hidden = hidden(local);
+    if (hidden.isPresent()) {
+      return hidden.map(
+          name -> "log " + name + " is both created and in the builder of node " + node.id());
+    }
     boolean isCatchingUp = roster.phase() == Roster.Phase.CATCHING_UP;
+    boolean hasVoted =
+        roster.seat(node.id()).filter(own -> own.role() == MemberRole.VOTER).isPresent();
     List<String> late =
         node.logs()
             .replicas()
+            .filter(replica -> !(hasVoted && isUnformed(replica)))
             .filter(
                 replica -> {
                   Membership committed = replica.members().committed();

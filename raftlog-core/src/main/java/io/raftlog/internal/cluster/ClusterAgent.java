@@ -9,6 +9,9 @@ import io.raftlog.internal.catalog.Roster;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.TransportContext;
 import io.raftlog.spi.TransportListener;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,7 +67,7 @@ public final class ClusterAgent {
     wanted = reconciler.applied();
     catalog = new CatalogLog(node, elections, agentThread::wakeUp);
     catalog.openIfDue(wanted);
-    inbox = new NoteInbox(node.self(), frames, agentThread::wakeUp);
+    inbox = new NoteInbox(node.id(), frames, agentThread::wakeUp);
     addresses = new AddressBook(node, wanted);
     gossip = new Gossip(node, addresses);
     known = new KnownCluster(node, gossip, wanted);
@@ -72,7 +75,7 @@ public final class ClusterAgent {
     waits = new Waits(node.callbacks(), agentThread::wakeUp);
     client = new CatalogClient(node, catalog, reconciler, waits);
     polls = new StatusPolls(node, gossip, addresses, catalog, driver, () -> wanted, waits);
-    logCalls = new LogCalls(node, catalog, client, waits);
+    logCalls = new LogCalls(node, catalog, client, waits, gossip, reconciler);
     members = new MemberCalls(node, client, addresses, known, polls);
   }
 
@@ -94,15 +97,21 @@ public final class ClusterAgent {
     }
     reconcilerThread.enable();
     agentThread.enable();
+    if (node.isAloneOnANetwork()) {
+      agentThread.wakeUp(); // to end the listening
+    }
   }
 
   private long work() {
     long now = System.nanoTime();
     for (NoteInbox.Arrival arrival = inbox.poll(); arrival != null; arrival = inbox.poll()) {
       NodeId from = arrival.from();
+      if (gossip.provesSecondCluster(arrival, known.roster())) {
+        known.leaveSecondCluster(from, Objects.requireNonNull(arrival.note()).roster());
+      }
       gossip.receive(arrival, known.roster(), now).ifPresent(note -> receive(from, note, now));
     }
-    known.learn(catalog.state(), now);
+    catalog.state().ifPresent(state -> known.learn(state, now));
     LocalState next = known.wanted(now);
     if (!next.equals(wanted) || catalog.isDue(next)) {
       wanted = next;
@@ -117,12 +126,16 @@ public final class ClusterAgent {
       addresses.leave();
     }
     boolean hasCalls = waits.work();
-    gossip.work(noteKind(local), next.roster(), now);
+    Optional<List<NodeId>> founding = client.takeWanted();
+    founding.ifPresent(catalog::proposeFounding);
+    Note.Kind kind = founding.isPresent() ? Note.Kind.WANTS_CATALOG : noteKind(local);
+    gossip.work(kind, founding.orElse(List.of()), next.roster(), now);
     if (elections.work(now)) {
       return CALL_NANOS;
     }
     if (next.roster().phase() != Roster.Phase.SETTLED
         || !next.departing().isEmpty()
+        || known.listeningNanos(now) > 0
         || (catalog.isOpen() && !next.roster().isAgreed())) {
       return CHANGE_NANOS;
     }
@@ -132,7 +145,7 @@ public final class ClusterAgent {
   private void receive(NodeId from, Note note, long nowNanos) {
     known.learn(note.roster(), nowNanos);
     switch (note.kind()) {
-      case WANTS_CATALOG -> catalog.proposeFounding();
+      case WANTS_CATALOG -> catalog.proposeFounding(note.leaving());
       case POLL -> polls.onPoll(from, note);
       case ANSWER -> polls.onAnswer(from, note);
       case PLAIN, CAUGHT_UP, DEPARTED -> {}
@@ -140,10 +153,6 @@ public final class ClusterAgent {
   }
 
   private Note.Kind noteKind(LocalState local) {
-    if (client.takeWanted()) {
-      catalog.proposeFounding();
-      return Note.Kind.WANTS_CATALOG;
-    }
     if (local.isRemoved()) {
       return Note.Kind.DEPARTED;
     }

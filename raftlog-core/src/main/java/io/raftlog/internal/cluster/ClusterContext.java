@@ -12,6 +12,8 @@ import io.raftlog.spi.Transport;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -40,6 +42,14 @@ public record ClusterContext(
     return logs.replica(builderLogs.isEmpty() ? Catalog.LOG_ID : builderLogs.firstKey());
   }
 
+  /**
+   * Whether the configuration names no other member, although others could call this node. It may
+   * be outdated: the cluster may have grown.
+   */
+  boolean isAloneOnANetwork() {
+    return configured.size() == 1 && !transport.isInProcess();
+  }
+
   /** The options whose timing the catalog's log has. */
   LogOptions timing() {
     return builderLogs.values().stream().findFirst().orElse(LogOptions.DEFAULT);
@@ -51,7 +61,18 @@ public record ClusterContext(
 
   /** Equal on nodes whose builders name the same logs. */
   int builderLogsHash() {
-    return String.join("/", builderLogs.keySet()).hashCode();
+    return hash(builderLogs.navigableKeySet());
+  }
+
+  /** The hash of a builder that names one more log. */
+  int builderLogsHashWith(String name) {
+    SortedSet<String> names = new TreeSet<>(builderLogs.keySet());
+    names.add(name);
+    return hash(names);
+  }
+
+  private static int hash(SortedSet<String> names) {
+    return String.join("/", names).hashCode();
   }
 
   /** The connection to a node; assumed to work if the transport does not say. */

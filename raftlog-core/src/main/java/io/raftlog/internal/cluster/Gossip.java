@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Sends this node's roster to its peers, and remembers their last notes. A node needs the roster
@@ -37,6 +36,7 @@ final class Gossip {
   /** Removed nodes that have shown up, and are told so with the next introductions. */
   private final Set<Seat> returned = new HashSet<>();
 
+  private List<NodeId> leaving = List.of();
   private Note.Kind sentKind = Note.Kind.PLAIN;
   private long sentRevision;
   private long sentNanos = System.nanoTime();
@@ -48,7 +48,7 @@ final class Gossip {
   }
 
   /**
-   * Notes an arrival. Returns its note, unless that comes from another cluster of the same name.
+   * Notes an arrival. Returns its note, unless that may come from another cluster of the same name.
    */
   Optional<Note> receive(NoteInbox.Arrival arrival, Roster roster, long nowNanos) {
     NodeId from = arrival.from();
@@ -59,10 +59,39 @@ final class Gossip {
     if (note == null || isForeign(note, roster)) {
       return Optional.empty();
     }
+    Optional<Seat> lost =
+        note.roster().seat(from).flatMap(seat -> roster.lostSeat(seat.id(), seat.incarnation()));
+    if (lost.isPresent() && roster.seat(from).isPresent()) {
+      returned.add(lost.get()); // a removed machine whose id is in use again
+      return Optional.empty();
+    }
     if (arrival.isFromPeer() && note.kind() != Note.Kind.POLL && note.kind() != Note.Kind.ANSWER) {
       heard.put(from, new Heard(note, nowNanos));
     }
-    return Optional.of(note);
+    return Optional.of(note).filter(any -> arrival.isFromPeer() || believesStranger(note, roster));
+  }
+
+  /**
+   * A stranger must know this node's incarnation. An empty node has lost that, and believes a
+   * roster that has its id: its configured members may all be gone.
+   */
+  private boolean believesStranger(Note note, Roster roster) {
+    return note.toIncarnation().equals(node.self().incarnation())
+        || (!roster.isAgreed()
+            && node.logs().replicas().noneMatch(replica -> replica.status().formed())
+            && note.roster().seat(node.id()).isPresent());
+  }
+
+  /** Whether this node has formed a cluster of its own, and a member of the true one calls it. */
+  boolean provesSecondCluster(NoteInbox.Arrival arrival, Roster roster) {
+    Note note = arrival.note();
+    return note != null
+        && roster.seats().size() == 1
+        && !note.toIncarnation().equals(node.self().incarnation())
+        && note.roster().seat(node.id()).isPresent()
+        && (roster.isAgreed()
+            ? differ(roster.origin(), note.roster().origin())
+            : node.logs().replicas().anyMatch(replica -> replica.status().formed()));
   }
 
   private boolean isForeign(Note note, Roster roster) {
@@ -88,7 +117,8 @@ final class Gossip {
   /**
    * Sends the notes that are due. A cluster without a catalog sends none, unless a call wants one.
    */
-  void work(Note.Kind kind, Roster roster, long nowNanos) {
+  void work(Note.Kind kind, List<NodeId> leaving, Roster roster, long nowNanos) {
+    this.leaving = leaving;
     heard.values().removeIf(last -> nowNanos - last.nanos() >= SILENCE_NANOS);
     if (!roster.isAgreed() && kind == Note.Kind.PLAIN) {
       return;
@@ -106,9 +136,9 @@ final class Gossip {
     }
     if (kind != Note.Kind.DEPARTED && nowNanos - introducedNanos >= INTERVAL_NANOS) {
       introducedNanos = nowNanos;
-      Stream.concat(
-              returned.stream(),
-              roster.seats().stream().filter(seat -> !heard.containsKey(seat.id())))
+      returned.forEach(seat -> introduce(seat, roster));
+      roster.seats().stream()
+          .filter(seat -> from(seat.id()).isEmpty())
           .forEach(seat -> introduce(seat, roster));
       returned.clear();
     }
@@ -130,14 +160,25 @@ final class Gossip {
               node.builderLogsHash(),
               roster,
               0,
-              LogsReport.EMPTY);
-      node.transport().introduce(seat.id(), addresses.addressOf(seat, roster), note.encode());
+              LogsReport.EMPTY,
+              List.of());
+      boolean isReplaced = roster.seat(seat.id()).filter(now -> !now.equals(seat)).isPresent();
+      String address = isReplaced ? seat.address() : addresses.addressOf(seat, roster);
+      node.transport().introduce(seat.id(), address, note.encode());
     }
   }
 
   void send(NodeId to, Note.Kind kind, Roster roster, long pollId, LogsReport report) {
     Note note =
-        new Note(kind, Seat.UNKNOWN, formation(), node.builderLogsHash(), roster, pollId, report);
+        new Note(
+            kind,
+            Seat.UNKNOWN,
+            formation(),
+            node.builderLogsHash(),
+            roster,
+            pollId,
+            report,
+            leaving);
     node.transport().send(to, new Frame(Frame.Priority.CONTROL, note.encode(), List.of()));
   }
 }

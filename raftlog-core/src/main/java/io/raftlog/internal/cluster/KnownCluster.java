@@ -23,13 +23,19 @@ final class KnownCluster {
    */
   private static final int DEPARTURE_TIMEOUTS = 6;
 
+  /**
+   * How long a node that is alone in its list waits for a roster: longer than a note's interval.
+   */
+  private static final long LISTEN_NANOS = Gossip.INTERVAL_NANOS * 3 / 2;
+
   private final ClusterContext node;
   private final Gossip gossip;
 
   /** Removed nodes that are closing their logs, each with the time when it is dropped anyway. */
   private final Map<NodeId, Long> departing = new TreeMap<>();
 
-  private CatalogState catalog;
+  private final long startNanos = System.nanoTime();
+  private volatile CatalogState catalog;
   private volatile boolean isRemoved;
 
   KnownCluster(ClusterContext node, Gossip gossip, LocalState stored) {
@@ -40,12 +46,13 @@ final class KnownCluster {
       removed();
     } else if (node.configured().size() == 1 && stored.roster().seats().size() > 1) {
       LOG.warn(
-          "node={} is configured as the only member, so with an empty storage it would form a second cluster; configure the others too: {}",
+          "node={} is configured as the only member, so with an empty storage it may form a second cluster; configure the others too: {}",
           node.id(),
           stored.roster());
     }
   }
 
+  /** Any thread. */
   Roster roster() {
     return catalog.roster();
   }
@@ -86,10 +93,25 @@ final class KnownCluster {
             && old.seat(node.id())
                 .filter(seat -> seat.incarnation().equals(Seat.UNKNOWN))
                 .isPresent();
-    return next.seat(node.id()).isEmpty()
-        && (wasJoining
-            || next.former().stream()
-                .anyMatch(seat -> seat.incarnation().equals(node.self().incarnation())));
+    return (wasJoining && next.seat(node.id()).isEmpty())
+        || next.lostSeat(node.id(), node.self().incarnation()).isPresent();
+  }
+
+  /** Ends this node as if it had been removed, so that a restart does not serve its logs again. */
+  void leaveSecondCluster(NodeId caller, Roster first) {
+    if (!isRemoved) {
+      isRemoved = true;
+      LOG.error(
+          "node={} has formed a second cluster, and closes its logs: node {} counts it among {}. Export what was appended here if it is needed, and start this node with an empty storage and all members",
+          node.id(),
+          caller,
+          first);
+    }
+  }
+
+  /** The time for which this node forms no log yet, because its cluster may call it. */
+  long listeningNanos(long nowNanos) {
+    return node.isAloneOnANetwork() ? Math.max(0, startNanos + LISTEN_NANOS - nowNanos) : 0;
   }
 
   private void removed() {
@@ -108,6 +130,10 @@ final class KnownCluster {
             id ->
                 roster().seat(id).isPresent()
                     || gossip.from(id).filter(note -> note.kind() != Note.Kind.DEPARTED).isEmpty());
-    return new LocalState(catalog, List.copyOf(departing.keySet()), isRemoved);
+    return new LocalState(
+        catalog,
+        List.copyOf(departing.keySet()),
+        isRemoved,
+        LocalState.mayForm(roster(), node.self(), listeningNanos(nowNanos) > 0));
   }
 }

@@ -4,6 +4,7 @@ import io.raftlog.NodeId;
 import io.raftlog.internal.catalog.CatalogState;
 import io.raftlog.internal.catalog.Roster;
 import io.raftlog.internal.core.state.MemberPlan;
+import io.raftlog.internal.entry.Member;
 import java.util.List;
 
 /**
@@ -11,14 +12,33 @@ import java.util.List;
  *
  * @param departing removed nodes that still get entries, while they close their logs
  * @param isRemoved whether this node was removed
+ * @param mayForm whether this node may take part in forming a log, see {@link #mayForm}
  */
-record LocalState(CatalogState catalog, List<NodeId> departing, boolean isRemoved) {
+record LocalState(
+    CatalogState catalog, List<NodeId> departing, boolean isRemoved, boolean mayForm) {
+  /**
+   * A roster proves that the cluster exists. Its logs may be formed, so a node with an emptied
+   * storage forms none until the catalog has taken its new incarnation. That needs a majority of
+   * the catalog's old voters.
+   *
+   * @param isListening whether a node without a roster still waits for one
+   */
+  static boolean mayForm(Roster roster, Member self, boolean isListening) {
+    return roster.isAgreed()
+        ? roster
+            .seat(self.node())
+            .filter(seat -> seat.incarnation().equals(self.incarnation()))
+            .isPresent()
+        : !isListening;
+  }
+
   Roster roster() {
     return catalog.roster();
   }
 
   MemberPlan plan() {
-    return roster().plan(departing);
+    MemberPlan plan = roster().plan(departing);
+    return mayForm ? plan : plan.unsettled();
   }
 
   /**

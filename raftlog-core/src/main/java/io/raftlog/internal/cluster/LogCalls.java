@@ -4,28 +4,46 @@ import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.BackpressureException;
 import io.raftlog.LogFailedException;
 import io.raftlog.LogOptions;
+import io.raftlog.NodeId;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogException;
 import io.raftlog.internal.catalog.CatalogCommands;
+import io.raftlog.internal.catalog.CatalogState;
+import io.raftlog.internal.catalog.CreatedLog;
 import io.raftlog.internal.catalog.Decision;
 import io.raftlog.internal.catalog.LogTemplate;
+import io.raftlog.internal.entry.Membership;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.replica.Replica;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Creates and deletes logs. Any thread. */
 public final class LogCalls {
+  private static final Logger LOG = LoggerFactory.getLogger(LogCalls.class);
+
   private final ClusterContext node;
   private final CatalogLog catalog;
   private final CatalogClient client;
   private final Waits waits;
+  private final Gossip gossip;
+  private final Reconciler reconciler;
 
-  LogCalls(ClusterContext node, CatalogLog catalog, CatalogClient client, Waits waits) {
+  LogCalls(
+      ClusterContext node,
+      CatalogLog catalog,
+      CatalogClient client,
+      Waits waits,
+      Gossip gossip,
+      Reconciler reconciler) {
     this.node = node;
     this.catalog = catalog;
     this.client = client;
     this.waits = waits;
+    this.gossip = gossip;
+    this.reconciler = reconciler;
   }
 
   /** See {@link io.raftlog.RaftLogNode#createLog(String, LogOptions)}. */
@@ -48,8 +66,19 @@ public final class LogCalls {
     }
     return client.call(
         () ->
-            agree(name, options, 0)
+            // A node that has just returned would name voters whose disks were replaced.
+            catalog
+                .latest()
+                .thenCompose(
+                    state ->
+                        client.inTime(
+                            local -> ifInNoBuilder(name, state),
+                            "a connected member does not answer"))
+                .thenCompose(state -> agree(name, options, 0))
                 .thenCompose(this::applied)
+                .thenAccept(
+                    local ->
+                        local.catalog().log(name).ifPresent(log -> warnOfOptions(log, options)))
                 .thenCompose(
                     opened ->
                         client.effectInTime(
@@ -59,6 +88,47 @@ public final class LogCalls {
                                     "log "
                                         + name
                                         + " exists, but has elected no leader in time; call again"))));
+  }
+
+  /**
+   * Refuses a name that another member's builder may have. A note has only the hash of its logs.
+   * Empty while the note of a connected member is missing, if this node has had that log itself.
+   */
+  private Optional<CatalogState> ifInNoBuilder(String name, CatalogState state) {
+    if (state.log(name).isPresent()) {
+      return Optional.of(state);
+    }
+    boolean hadIt = reconciler.hasConfiguredData(name);
+    for (NodeId peer : state.roster().ids(seat -> !seat.id().equals(node.id()))) {
+      Note note = gossip.from(peer).orElse(null);
+      if (note == null && hadIt && node.connection(peer).connected()) {
+        return Optional.empty();
+      }
+      if (note != null
+          && note.logsHash() != node.builderLogsHash()
+          && (hadIt || note.logsHash() == node.builderLogsHashWith(name))) {
+        throw new IllegalStateException(
+            "the builder of node "
+                + peer
+                + " may name the log "
+                + name
+                + ", so nothing was created. Call again when the builders of all nodes name the same logs");
+      }
+    }
+    return Optional.of(state);
+  }
+
+  /** A call with the default options may only want to find the log. */
+  private void warnOfOptions(CreatedLog log, LogOptions options) {
+    Membership founders = log.template().founders();
+    LogTemplate wanted = LogTemplate.of(options, founders);
+    if (!wanted.equals(log.template())
+        && !wanted.equals(LogTemplate.of(LogOptions.DEFAULT, founders))) {
+      LOG.warn(
+          "node={} log={} exists with other options than createLog was given, and keeps its own. Only its retention can be changed, by changeRetention",
+          node.id(),
+          log.name());
+    }
   }
 
   private CompletableFuture<Decision> agree(String name, LogOptions options, long outdatedVersion) {

@@ -87,10 +87,16 @@ final class MemberCalls implements Members {
   }
 
   private CompletableFuture<Void> change(List<Assignment> change) {
+    List<NodeId> removed =
+        change.stream()
+            .filter(wanted -> wanted.role() == MemberRole.NONE)
+            .map(Assignment::id)
+            .toList();
     return client.call(
+        removed,
         () ->
             client
-                .inTime(local -> command(change), "a log of the builder is not formed")
+                .inTime(local -> Optional.of(command(change)), "this node is busy")
                 .thenCompose(
                     command ->
                         submit(
@@ -105,16 +111,14 @@ final class MemberCalls implements Members {
                             })));
   }
 
-  /** The command, once all logs are formed: none can be formed during a change. */
-  private Optional<byte[]> command(List<Assignment> change) {
+  /** Runs on the agent's thread, which owns the addresses. */
+  private byte[] command(List<Assignment> change) {
     if (change.stream()
         .anyMatch(wanted -> wanted.role() != MemberRole.NONE && !addresses.canReach(wanted.id()))) {
       throw new IllegalStateException(
           "no node can be added: the transport, or a wrapper around it, lacks Transport.setMembers");
     }
-    return node.builderReplicas().allMatch(replica -> replica.members().committed() != null)
-        ? Optional.of(CatalogCommands.change(change))
-        : Optional.empty();
+    return CatalogCommands.change(change);
   }
 
   /** A wrong address for a member that works could cost the quorum. */
@@ -169,6 +173,13 @@ final class MemberCalls implements Members {
   @Override
   public CompletableFuture<ClusterStatus> status() {
     return polls.call();
+  }
+
+  @Override
+  public List<NodeId> unconfigured() {
+    return known
+        .roster()
+        .ids(seat -> seat.role() == MemberRole.VOTER && !node.configured().containsKey(seat.id()));
   }
 
   @Override

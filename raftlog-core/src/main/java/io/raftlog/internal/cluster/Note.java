@@ -1,8 +1,10 @@
 package io.raftlog.internal.cluster;
 
+import io.raftlog.NodeId;
 import io.raftlog.internal.catalog.Fields;
 import io.raftlog.internal.catalog.Roster;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.UUID;
 
 /**
@@ -15,6 +17,8 @@ import java.util.UUID;
  * @param logsHash see {@link ClusterContext#builderLogsHash}
  * @param pollId pairs a poll with its answer
  * @param report empty unless this is an answer
+ * @param leaving the members that a call is about to remove. Their versions do not matter for the
+ *     founding of the catalog. Left out when empty
  */
 record Note(
     Kind kind,
@@ -23,7 +27,8 @@ record Note(
     int logsHash,
     Roster roster,
     long pollId,
-    LogsReport report) {
+    LogsReport report,
+    List<NodeId> leaving) {
   /** Begins with a byte that no header of a log's message begins with. */
   private static final int MAGIC = 0x004e_4f54;
 
@@ -59,6 +64,9 @@ record Note(
               roster.write(out);
               out.writeLong(pollId);
               report.write(out);
+              if (!leaving.isEmpty()) {
+                Fields.writeList(leaving, (id, to) -> to.writeUTF(id.value()), out);
+              }
             }));
   }
 
@@ -74,7 +82,10 @@ record Note(
               in.readInt(),
               Roster.read(in),
               in.readLong(),
-              LogsReport.read(in));
+              LogsReport.read(in),
+              in.available() == 0
+                  ? List.of()
+                  : Fields.readList(in, from -> new NodeId(from.readUTF())));
         });
   }
 }

@@ -1,7 +1,6 @@
 package io.raftlog.internal.cluster;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.entry.Member;
 import io.raftlog.internal.loop.LogLineLimiter;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.TransportListener;
@@ -27,13 +26,13 @@ final class NoteInbox implements TransportListener {
    */
   record Arrival(NodeId from, @Nullable Note note, boolean isFromPeer) {}
 
-  private final Member self;
+  private final NodeId self;
   private final TransportListener logs;
   private final Runnable wakeUp;
   private final Queue<Arrival> arrivals = new LinkedBlockingQueue<>(CAPACITY);
   private final LogLineLimiter warnings = new LogLineLimiter();
 
-  NoteInbox(Member self, TransportListener logs, Runnable wakeUp) {
+  NoteInbox(NodeId self, TransportListener logs, Runnable wakeUp) {
     this.self = self;
     this.logs = logs;
     this.wakeUp = wakeUp;
@@ -53,18 +52,15 @@ final class NoteInbox implements TransportListener {
     add(from, note, false);
   }
 
-  /** A stranger is believed only if it knows this node's incarnation. */
   private void add(NodeId from, ByteBuffer bytes, boolean isFromPeer) {
     try {
       Note note = Note.isNote(bytes) ? Note.decode(bytes) : null;
-      boolean isBelieved =
-          isFromPeer || (note != null && note.toIncarnation().equals(self.incarnation()));
-      if (arrivals.offer(new Arrival(from, isBelieved ? note : null, isFromPeer))) {
+      if (arrivals.offer(new Arrival(from, note, isFromPeer))) {
         wakeUp.run();
       }
     } catch (Throwable e) { // nothing that a peer sends may harm the transport's thread
       if (warnings.isDue()) {
-        LOG.warn("node={} peer={} note dropped: {}", self.node(), from, e.toString());
+        LOG.warn("node={} peer={} note dropped: {}", self, from, e.toString());
       }
     }
   }

@@ -8,6 +8,7 @@ import io.raftlog.internal.stored.StoredCatalog;
 import io.raftlog.spi.NodeStorage;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -32,7 +33,8 @@ final class Reconciler {
   Reconciler(ClusterContext node, NodeStorage storage, FirstElections elections) {
     this.node = node;
     this.elections = elections;
-    this.storedAtStart = storage.logIds().orElse(Set.of());
+    Optional<Set<String>> storedIds = storage.logIds();
+    this.storedAtStart = storedIds.orElse(Set.of());
     this.stored = new StoredCatalog(storage);
     StoredCatalog.Copy copy =
         stored
@@ -41,13 +43,37 @@ final class Reconciler {
                 () ->
                     new StoredCatalog.Copy(
                         CatalogState.configured(node.configured()), List.of(), false));
-    LocalState found = new LocalState(copy.state(), List.of(), copy.isRemoved());
+    boolean mayForm =
+        LocalState.mayForm(copy.state().roster(), node.self(), node.isAloneOnANetwork());
+    LocalState found = new LocalState(copy.state(), List.of(), copy.isRemoved(), mayForm);
     this.applied = found;
     copy.deleted().forEach(node.logs()::delete);
     node.builderLogs()
         .forEach(
             (name, options) -> node.logs().open(name, name, options, found.plan(), replica -> {}));
-    copy.state().logs().forEach(log -> open(log, found));
+    for (CreatedLog log : copy.state().logs()) {
+      boolean wasOpen = storedIds.map(ids -> ids.contains(log.storageId())).orElse(true);
+      if (isHidden(log) && wasOpen) {
+        throw new NodeStartException(
+            NodeStartException.Reason.OTHER,
+            "log \"" + log.name() + "\" was made by createLog; take it out of this node's builder",
+            null);
+      }
+      open(log, found);
+    }
+  }
+
+  /** Whether this node's storage has a log of that name from a builder, or from an import. */
+  boolean hasConfiguredData(String name) {
+    return storedAtStart.contains(name);
+  }
+
+  /**
+   * The builder's log of a name wins, and the created one stays closed here. So only one of the two
+   * can have a majority.
+   */
+  private boolean isHidden(CreatedLog log) {
+    return node.builderLogs().containsKey(log.name());
   }
 
   LocalState applied() {
@@ -70,13 +96,18 @@ final class Reconciler {
     if (!plan.equals(applied.plan())) {
       node.logs().replicas().forEach(replica -> replica.members().plan(plan));
     }
+    if (next.mayForm() && !applied.mayForm() && plan.voters().size() == 1) {
+      node.logs().replicas().forEach(replica -> replica.members().campaign(System.nanoTime()));
+    }
     for (CreatedLog log : deleted) {
       node.logs().delete(log.storageId());
       LOG.info("node={} log={} deleted", node.id(), log.name());
     }
     for (CreatedLog log : onlyIn(next, applied)) {
       open(log, next);
-      elections.add(log.name(), log.template().founders());
+      if (!isHidden(log)) {
+        elections.add(log.name(), log.template().founders());
+      }
     }
     if (next.isRemoved()) {
       node.logs().close();
@@ -91,13 +122,14 @@ final class Reconciler {
   }
 
   private void open(CreatedLog log, LocalState state) {
-    if (node.builderLogs().containsKey(log.name())) {
-      throw new NodeStartException(
-          NodeStartException.Reason.OTHER,
-          "log \"" + log.name() + "\" was made by createLog; take it out of this node's builder",
-          null);
+    if (isHidden(log)) {
+      LOG.error(
+          "node={} log={} was also made by createLog on another node. This node keeps the builder's log; call deleteLog on a node whose builder does not name it, or take it out of all builders",
+          node.id(),
+          log.name());
+      return;
     }
-    if (storedAtStart.contains(log.name())) {
+    if (hasConfiguredData(log.name())) {
       LOG.warn(
           "node={} log={} was made by createLog, and hides an imported or formerly configured log of that name. To use that one, delete the created log and name it in the builder",
           node.id(),

@@ -86,10 +86,7 @@ final class Restore<S extends StateMachine> {
   }
 
   private MachineState<S> load() throws IOException {
-    // The catalog drops no command, and a node may need it to find the leader.
-    if (log.config.isOfUser() || log.startOffset() > log.snapshotOffset()) {
-      log.awaitCurrent();
-    }
+    log.awaitCurrent();
     long start = log.startOffset(); // first: it never passes a snapshot that is read after it
     long chosen = choice.applyAsLong(log.snapshotOffset());
     log.checkOpen();

@@ -2,13 +2,17 @@ package io.raftlog.internal.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.NodeId;
 import io.raftlog.internal.catalog.Roster;
 import io.raftlog.internal.catalog.SampleCatalog;
 import io.raftlog.internal.entry.GoldenBytes;
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -33,7 +37,21 @@ class NoteGoldenTest {
     assertThat(Note.decode(golden)).as(WHEN_CHANGED).isEqualTo(sample(kind));
   }
 
+  @Test
+  void shouldPutLeavingMembersBehindTheFieldsThatEarlierVersionsRead() {
+    Note note = sample(Note.Kind.WANTS_CATALOG, List.of(new NodeId("n3")));
+    String golden = HexFormat.of().formatHex(GoldenBytes.read(file(note.kind())));
+
+    assertThat(HexFormat.of().formatHex(note.encode().array()))
+        .isEqualTo(golden + "00000001" + "00026e33");
+    assertThat(Note.decode(note.encode())).isEqualTo(note);
+  }
+
   private static Note sample(Note.Kind kind) {
+    return sample(kind, List.of());
+  }
+
+  private static Note sample(Note.Kind kind, List<NodeId> leaving) {
     LogsReport report =
         new LogsReport(
             true,
@@ -46,7 +64,8 @@ class NoteGoldenTest {
         0x31323334,
         SampleCatalog.roster(Roster.Phase.CATCHING_UP),
         0x4142434445464748L,
-        kind == Note.Kind.ANSWER ? report : LogsReport.EMPTY);
+        kind == Note.Kind.ANSWER ? report : LogsReport.EMPTY,
+        leaving);
   }
 
   private static String file(Note.Kind kind) {

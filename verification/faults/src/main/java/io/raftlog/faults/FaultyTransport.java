@@ -44,6 +44,11 @@ public final class FaultyTransport implements Transport {
   }
 
   @Override
+  public boolean isInProcess() {
+    return transport.isInProcess();
+  }
+
+  @Override
   public boolean setMembers(Map<NodeId, String> addresses) {
     return transport.setMembers(addresses);
   }

@@ -10,7 +10,8 @@ import java.util.List;
  * @param version grows whenever the voters change; a log never returns to an older one
  * @param voters the nodes that shall vote, sorted
  * @param learners the other nodes that get entries
- * @param isSettled whether no change is under way; only then may the voters form a log
+ * @param isSettled whether this node may take part in forming a log. It may not during a change of
+ *     members, nor while it may have lost a storage that had the log
  */
 public record MemberPlan(
     long version, List<NodeId> voters, List<NodeId> learners, boolean isSettled) {
@@ -24,6 +25,11 @@ public record MemberPlan(
   public MemberPlan {
     voters = voters.stream().sorted().toList();
     learners = learners.stream().sorted().toList();
+  }
+
+  /** This plan for a node that must not form a log. */
+  public MemberPlan unsettled() {
+    return new MemberPlan(version, voters, learners, false);
   }
 
   /** The plan of a node that knows only its configuration. */

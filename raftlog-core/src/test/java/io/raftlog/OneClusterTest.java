@@ -1,0 +1,186 @@
+package io.raftlog;
+
+import static io.raftlog.ElasticCluster.soon;
+import static io.raftlog.ElasticCluster.thrown;
+import static io.raftlog.TestCluster.bytes;
+import static io.raftlog.TestCluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Lost disks, outdated lists and releases form no second cluster, and stop no healthy node. */
+@Execution(ExecutionMode.CONCURRENT)
+class OneClusterTest {
+  private static final List<String> WITH_TOPIC = List.of(TestCluster.LOG, "topic");
+
+  private final ElasticCluster cluster = new ElasticCluster();
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private void growFromOneToThree() {
+    cluster.form("a");
+    get(cluster.log("a").append("p", 0, bytes("x")));
+    cluster.add("b", "a");
+    cluster.add("c", "a");
+    cluster.awaitReady();
+  }
+
+  private void restart(String id) {
+    cluster.stop(id);
+    cluster.start(id);
+  }
+
+  @Test
+  void shouldNotFormALogAgainThatALearnerStillHas() {
+    cluster.form("a");
+    get(cluster.log("a").append("p", 0, bytes("x")));
+    cluster.startEmpty("far", "a");
+    get(cluster.members("a").addLearner("far", "at-far"));
+    cluster.stop("a");
+
+    cluster.startEmpty("a", "far");
+
+    soon(() -> cluster.voters("far").isEmpty());
+    Awaitility.await()
+        .during(Duration.ofSeconds(2))
+        .until(() -> cluster.log("a").status().leader().isEmpty());
+  }
+
+  @Test
+  void shouldFindItsClusterWithAnEmptyDiskAndItsFirstListOfOne() {
+    growFromOneToThree();
+    assertThat(cluster.members("a").unconfigured())
+        .extracting(NodeId::value)
+        .containsExactly("b", "c");
+    cluster.stop("a");
+    cluster.isNetwork = true;
+
+    cluster.startEmpty("a");
+
+    assertThat(get(cluster.log("a").append("q", 0, bytes("y"))).offset()).isEqualTo(1);
+    cluster.awaitReady();
+  }
+
+  @Test
+  void shouldFormItsLogAfterListeningInVain() {
+    cluster.isNetwork = true;
+
+    cluster.form("a");
+
+    assertThat(get(cluster.log("a").append("p", 0, bytes("x"))).offset()).isZero();
+  }
+
+  @Test
+  void shouldEndASecondClusterForGoodWhenTheFirstCalls() {
+    growFromOneToThree();
+    List.of("a", "b", "c").forEach(cluster::stop);
+    cluster.startEmpty("a");
+    cluster.awaitReady();
+
+    cluster.start("b");
+
+    soon(() -> cluster.log("a").status().role() == LogStatus.Role.CLOSED);
+    assertThat(cluster.node("a").isAlive()).isFalse();
+    cluster.stop("b");
+    restart("a");
+    assertThat(cluster.node("a").isAlive()).isFalse();
+  }
+
+  @Test
+  void shouldRefuseToCreateALogThatOtherBuildersName() {
+    cluster.logs = WITH_TOPIC;
+    cluster.form("a", "b", "c");
+    cluster.logs = List.of(TestCluster.LOG);
+    restart("a");
+
+    assertThat(thrown(cluster.node("a").createLog("topic")))
+        .hasMessageContaining("the builder of node");
+
+    cluster.awaitReady();
+  }
+
+  @Test
+  void shouldKeepTheBuildersLogWhenItsNameWasCreatedWhileItWasDown() {
+    cluster.form("a", "b", "c");
+    cluster.create("a", "first");
+    cluster.stop("c");
+    cluster.create("a", "topic");
+    cluster.logs = WITH_TOPIC;
+
+    cluster.start("c");
+    cluster.awaitReady();
+    restart("c");
+
+    cluster.awaitReady();
+    assertThat(cluster.node("c").log("topic").status().formed()).isFalse();
+  }
+
+  @Test
+  void shouldLetAnEmptiedNodeReplayTheDeletionOfALogThatItsBuilderNames() {
+    cluster.form("a", "b", "c");
+    cluster.create("a", "topic");
+    get(cluster.node("a").deleteLog("topic"));
+    cluster.stop("c");
+    cluster.logs = WITH_TOPIC;
+
+    cluster.startEmpty("c", "a", "b");
+
+    cluster.awaitReady();
+  }
+
+  @Test
+  void shouldCreateALogOnANodeThatMissedTheNewDisksOfMostVoters() {
+    cluster.form("a", "b", "c");
+    cluster.startEmpty("far", "a", "b", "c");
+    get(cluster.members("a").addLearner("far", "at-far"));
+    cluster.stop("far");
+    for (String id : List.of("a", "b")) {
+      cluster.stop(id);
+      cluster.startEmpty(id, "a", "b", "c");
+      cluster.awaitReady();
+    }
+
+    RaftLog created = get(cluster.start("far").createLog("topic", TestCluster.FAST));
+
+    assertThat(get(created.append("p", 0, bytes("x"))).offset()).isZero();
+  }
+
+  @Test
+  void shouldReplaceALostNodeWhoseVersionTheOthersHaveForgotten() {
+    cluster.form("a", "b", "c");
+    List.of("a", "b", "c").forEach(cluster::stop);
+    cluster.start("a");
+    cluster.start("b");
+    cluster.startEmpty("d", "a", "b");
+    soon(cluster.node("a")::isReady);
+    String follower = cluster.log("a").status().role() == LogStatus.Role.LEADER ? "b" : "a";
+
+    get(cluster.members(follower).replace("c", "d", "at-d"));
+
+    soon(() -> cluster.voters("a").equals(List.of("a", "b", "d")));
+  }
+
+  @Test
+  void shouldReplaceANodeThatWasLostWhileAReleaseAddedALog() {
+    cluster.form("a", "b", "c");
+    cluster.create("a", "first");
+    cluster.stop("c");
+    cluster.logs = WITH_TOPIC;
+    restart("a");
+    restart("b");
+    cluster.startEmpty("d", "a", "b");
+
+    get(cluster.members("a").replace("c", "d", "at-d"));
+
+    assertThat(get(cluster.node("d").log("topic").append("p", 0, bytes("x"))).offset()).isZero();
+  }
+}
