@@ -1,12 +1,10 @@
 package io.raftlog.internal.trim;
 
 import io.raftlog.internal.entry.EntryHeader;
-import io.raftlog.internal.entry.MalformedEntryException;
 import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.log.Mark;
 import io.raftlog.internal.log.Marks;
 import io.raftlog.internal.log.ReplicaParts;
-import io.raftlog.spi.StorageException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -71,10 +69,9 @@ final class StartPlace {
       EntryHeader header =
           LogEntry.read(parts.storage(), parts.storage().indexOf(offset), 0).get(0).header();
       parts.loop().execute(() -> onFound(header));
-    } catch (StorageException | MalformedEntryException e) {
-      parts.loop().execute(() -> isReading = false); // the nearest mark has to do
     } catch (Throwable e) {
-      parts.loop().fail(e);
+      // The entry may be damaged, or trimmed by now. The nearest mark has to do.
+      parts.loop().execute(() -> isReading = false);
     }
   }
 
