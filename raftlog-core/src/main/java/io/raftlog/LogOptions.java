@@ -385,8 +385,8 @@ public final class LogOptions {
      * UnknownProducerException}. But sequence 0 counts as a first append again: repeating an old
      * append with sequence 0 stores it twice. {@link RaftLog#producer} also begins again, with a
      * {@code lastSequence()} of -1. So retries are safe only while the producer is remembered. If a
-     * writer may be idle for long, as an outbox may, this limit and {@link #producerExpiry} must be
-     * high enough.
+     * writer may be idle for long, as an outbox may, it keeps its {@link Producer} open. Otherwise
+     * this limit and {@link #producerExpiry} must be high enough.
      *
      * <p>The limit is fixed when the log is formed, by the options of its first leader. Later
      * changes are ignored.
@@ -401,8 +401,9 @@ public final class LogOptions {
 
     /**
      * Sets how long the log remembers an idle producer, which neither appends nor is registered
-     * with {@link RaftLog#producer}. {@link #maxProducers} describes what happens when a producer
-     * is forgotten. This time, too, is fixed when the log is formed.
+     * with {@link RaftLog#producer}. An open {@link Producer} is never idle in this sense. {@link
+     * #maxProducers} describes what happens when a producer is forgotten. This time, too, is fixed
+     * when the log is formed.
      *
      * @param expiry more than the append timeout, so that no producer expires with appends in
      *     flight; 36,500 days at most

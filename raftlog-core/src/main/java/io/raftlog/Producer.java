@@ -19,10 +19,14 @@ import java.util.function.Supplier;
  * It is -1 for a new id, and for an id that the log has forgotten: see {@link
  * LogOptions.Builder#producerExpiry}.
  *
- * <p>A producer ends when it is fenced, when it has expired, or when another writer has used its id
- * without registering. Appends that were already handed to the log still get their own outcome.
- * Every later append fails with the exception that ended the producer. Register a new producer
- * then.
+ * <p>An open producer does not expire: while it is idle, it renews its registration. The log
+ * forgets it only if its node is cut off for half of the expiry, or if new ids fill half of {@link
+ * LogOptions.Builder#maxProducers} before a renewal arrives.
+ *
+ * <p>A producer ends when it is fenced, when the log has forgotten it, or when another writer has
+ * used its id without registering. Appends that were already handed to the log still get their own
+ * outcome. Every later append fails with the exception that ended the producer. Register a new
+ * producer then.
  */
 public interface Producer extends AutoCloseable {
   /**

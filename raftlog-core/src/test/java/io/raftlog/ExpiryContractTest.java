@@ -39,10 +39,13 @@ class ExpiryContractTest {
   }
 
   @Test
-  void shouldForgetAnIdleProducerOnAllNodesAlike() {
+  void shouldForgetIdleProducersOnAllNodesAlikeUnlessTheyAreOpen() {
     // given: an expiry that passes while others append
     Producer idle = repeated(() -> cluster.log("n1").producer("idle"));
     get(idle.append(bytes("0")));
+    idle.close();
+    Producer open = repeated(() -> cluster.log("n1").producer("open"));
+    get(open.append(bytes("0")));
     repeated(() -> cluster.log("n2").append("raw", 0, bytes("0")));
     // when
     Producer busy = repeated(() -> cluster.log("n3").producer("busy"));
@@ -52,7 +55,6 @@ class ExpiryContractTest {
       get(busy.append(bytes("" + count++)));
     }
     // then: unknown is refused, never accepted
-    failure(idle.append(bytes("1")), UnknownProducerException.class);
     for (String id : cluster.members()) {
       failure(cluster.log(id).append("raw", 1, bytes("1")), UnknownProducerException.class);
       failure(cluster.log(id).append("idle", 1, bytes("1")), UnknownProducerException.class);
@@ -60,6 +62,8 @@ class ExpiryContractTest {
     assertThat(get(cluster.log("n2").producer("idle")).lastSequence()).isEqualTo(-1);
     assertThat(get(busy.append(bytes("" + count))).outcome()).isEqualTo(Outcome.APPENDED);
     assertThat(busy.lastSequence()).isEqualTo(count);
+    assertThat(get(open.append(bytes("1"))).outcome()).isEqualTo(Outcome.APPENDED);
+    assertThat(get(cluster.log("n2").producer("open")).lastSequence()).isEqualTo(1);
   }
 
   @Test
@@ -67,7 +71,9 @@ class ExpiryContractTest {
     // given: a registration that has expired by the clock, and no entry since that says so
     String leader = cluster.awaitLeader();
     for (String id : cluster.members()) {
-      get(repeated(() -> cluster.log(id).producer("at " + id)).append(bytes("0")));
+      try (Producer producer = repeated(() -> cluster.log(id).producer("at " + id))) {
+        get(producer.append(bytes("0")));
+      }
     }
     await().pollDelay(LONGER_THAN_EXPIRY).atMost(SOON).until(() -> true);
     // when, then

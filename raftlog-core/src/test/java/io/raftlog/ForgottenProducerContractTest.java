@@ -252,6 +252,26 @@ class ForgottenProducerContractTest {
     assertAppended(5, get(log(leader).append("q", 2, bytes("another"))));
   }
 
+  @Test
+  void shouldEvictPlainIdsBeforeAnOpenProducer() {
+    try (TestCluster one = TestCluster.started(1, TestCluster.calm().maxProducers(40).build())) {
+      RaftLog log = one.log(one.awaitLeader());
+      Producer open = get(log.producer("open"));
+      get(open.append(bytes("0")));
+
+      for (int i = 0; i < 100; i++) {
+        long before = one.stored("n1").lastIndex();
+        get(log.append("plain " + i, 0, bytes("")));
+        if (i % 10 == 8 && i > 10) { // a quarter of the table is new: the renewal follows
+          await().atMost(SOON).until(() -> one.stored("n1").lastIndex() > before + 1);
+        }
+      }
+
+      failure(log.append("plain 0", 1, bytes("")), UnknownProducerException.class);
+      assertAppended(101, get(open.append(bytes("1"))));
+    }
+  }
+
   /** Two others append. */
   private void forgetP() {
     get(log(leader).append("q", 0, bytes("")));

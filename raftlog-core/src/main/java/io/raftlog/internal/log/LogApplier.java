@@ -23,6 +23,7 @@ public final class LogApplier {
   private final MachineLink machine = new MachineLink();
   private final HiddenRanges hidden;
   private volatile Runnable onHidden = () -> {};
+  private volatile Runnable onProducerTurnover = () -> {};
   private volatile Marks marks;
 
   /** Whether internal records were applied since the view was published. */
@@ -75,6 +76,9 @@ public final class LogApplier {
     if (hasNewHidden) {
       hasNewHidden = false;
       onHidden.run();
+    }
+    if (tables.producers().takeTurnover()) {
+      onProducerTurnover.run();
     }
   }
 
@@ -202,6 +206,13 @@ public final class LogApplier {
   /** Sets a task that the loop thread runs when more internal records are in the view. */
   public void onHidden(Runnable task) {
     onHidden = task;
+  }
+
+  /**
+   * Sets a task that the loop thread runs whenever new producers have taken a quarter of the table.
+   */
+  public void onProducerTurnover(Runnable task) {
+    onProducerTurnover = task;
   }
 
   public Marks marks() {

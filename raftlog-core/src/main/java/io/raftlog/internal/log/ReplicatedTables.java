@@ -3,6 +3,7 @@ package io.raftlog.internal.log;
 import io.raftlog.internal.entry.ControlRun;
 import io.raftlog.internal.entry.EntryKind;
 import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.entry.ProducerId;
 import io.raftlog.internal.entry.RunCursor;
 import io.raftlog.internal.entry.Subject;
 import io.raftlog.internal.entry.TrimState;
@@ -31,6 +32,11 @@ public final class ReplicatedTables {
   /** Which sequences are in the log. */
   public ProducerTable producers() {
     return producers;
+  }
+
+  /** See {@link ProducerTable#registration}. */
+  public long registration(ProducerId producer) {
+    return producers.registration(producer);
   }
 
   /** The positions of the durable subscriptions; any thread. */

@@ -68,6 +68,7 @@ final class NodeLog implements RaftLog, ProducerLog {
   private final NodeTimer timer;
   private final Room room;
   private final PositionMover positions;
+  private final OpenProducers producers;
   private volatile @Nullable RaftLogException dropped;
 
   /**
@@ -95,6 +96,7 @@ final class NodeLog implements RaftLog, ProducerLog {
     this.timer = timer;
     this.room = room;
     this.positions = new PositionMover(replica, this::sendLater);
+    this.producers = new OpenProducers(replica, timer);
     replica.appends().onRelease(room::freed);
     positions.readPositions();
   }
@@ -125,7 +127,8 @@ final class NodeLog implements RaftLog, ProducerLog {
   @Override
   public CompletableFuture<Producer> producer(String producerId) {
     ProducerId id = producerId(producerId);
-    return Futures.unwrapped(caughtUp().thenCompose(end -> ProducerHandle.register(this, id)));
+    return Futures.unwrapped(
+        caughtUp().thenCompose(end -> ProducerHandle.register(this, id)).thenApply(producers::add));
   }
 
   private static ProducerId producerId(String name) {
@@ -182,12 +185,7 @@ final class NodeLog implements RaftLog, ProducerLog {
   }
 
   @Override
-  public void sendLater(ProducerHandle producer) {
-    sendLater(producer, producer::sendWaiting);
-  }
-
-  /** Runs a sender's task after a pause, or when the node closes; one task for each sender. */
-  void sendLater(Object sender, Runnable send) {
+  public void sendLater(Object sender, Runnable send) {
     if (waitingForRoom.putIfAbsent(sender, send) == null) {
       timer.execute(() -> sendNow(sender), RETRY_NANOS);
     }
@@ -218,6 +216,7 @@ final class NodeLog implements RaftLog, ProducerLog {
    * Called when the replica is closed. Lets waiting producers send at once: their appends fail now.
    */
   void closed() {
+    producers.close();
     waitingForRoom.keySet().forEach(this::sendNow);
   }
 

@@ -11,6 +11,7 @@ import io.raftlog.Producer;
 import io.raftlog.RaftLogException;
 import io.raftlog.SequenceGapException;
 import io.raftlog.SequenceReusedException;
+import io.raftlog.UnknownProducerException;
 import io.raftlog.internal.append.AppendCaller;
 import io.raftlog.internal.entry.ControlRun;
 import io.raftlog.internal.entry.EntryDraft;
@@ -28,12 +29,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Implements a registered producer. It numbers the appends, and sends those again, in order, that
  * have no outcome within the append timeout; until then the replica takes care of them. Guarded by
  * its lock, except futures, which complete outside of it.
+ *
+ * <p>An idle handle renews its registration, so that the log does not forget the producer:
+ *
+ * <ol>
+ *   <li>{@link OpenProducers} calls {@link #renewIfIdle}.
+ *   <li>The handle appends a registration that replaces its own, and repeats that until it has an
+ *       outcome. New appends wait meanwhile: the renewal would fence them.
+ *   <li>The waiting appends are sent under the new registration.
+ * </ol>
  */
 final class ProducerHandle implements Producer {
   /** Most appends of one producer without an outcome. */
@@ -41,15 +52,28 @@ final class ProducerHandle implements Producer {
 
   private final ProducerLog log;
   private final ProducerId producer;
-  private final long registration;
   private final ReentrantLock lock = new ReentrantLock();
   private final Room room;
 
   /** Appends without an outcome, in order. */
   private final ArrayDeque<Unsettled> window = new ArrayDeque<>();
 
-  /** How many of them wait to be sent. While there are any, new appends queue up behind them. */
+  /**
+   * How many of them wait to be sent, plus one for a renewal. While there are any, new appends
+   * queue up behind them.
+   */
   private int waiting;
+
+  private volatile long registration;
+
+  /** The renewal that has no outcome yet, or null. */
+  private ControlRun.@Nullable Registration renewal;
+
+  /** The next sequence at the last call of {@link #renewIfIdle}; -1 before the first. */
+  private long checkedSequence = -1;
+
+  /** Set by {@link #close}, which takes effect after a renewal that appends wait for. */
+  private @Nullable RaftLogException closed;
 
   /** Bytes of all appends in the window. */
   private long windowBytes;
@@ -110,16 +134,19 @@ final class ProducerHandle implements Producer {
   }
 
   /** Registers a producer, and replaces the registration in force. */
-  static CompletableFuture<Producer> register(ProducerLog log, ProducerId producer) {
-    long nonce = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-    return register(log, producer, 0, nonce);
+  static CompletableFuture<ProducerHandle> register(ProducerLog log, ProducerId producer) {
+    return register(log, producer, 0, newNonce());
+  }
+
+  private static long newNonce() {
+    return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
   }
 
   /**
    * Tries again when another registration has come first. That may happen each time, but then the
    * other client has made progress.
    */
-  private static CompletableFuture<Producer> register(
+  private static CompletableFuture<ProducerHandle> register(
       ProducerLog log, ProducerId producer, long replaces, long nonce) {
     return Futures.unwrapped(
         log.append(new ControlRun.Registration(producer, replaces, nonce))
@@ -129,6 +156,74 @@ final class ProducerHandle implements Producer {
                         ? CompletableFuture.completedFuture(
                             new ProducerHandle(log, producer, outcome))
                         : register(log, producer, outcome.inForce(), nonce)));
+  }
+
+  /** Whether this handle may append, by the registration that is in force for each producer. */
+  boolean isInForce(ToLongFunction<ProducerId> registrations) {
+    return ended == null && registrations.applyAsLong(producer) == registration;
+  }
+
+  /** Renews the registration, if nothing was appended since the last call. */
+  void renewIfIdle() {
+    ControlRun.Registration run;
+    lock.lock();
+    try {
+      boolean isIdle = checkedSequence == nextSequence && window.isEmpty();
+      checkedSequence = nextSequence;
+      if (!isIdle || renewal != null || ended != null || closed != null) {
+        return;
+      }
+      run = new ControlRun.Registration(producer, registration, newNonce());
+      renewal = run;
+      waiting++;
+    } finally {
+      lock.unlock();
+    }
+    renew(run);
+  }
+
+  private void renew(ControlRun.Registration run) {
+    CompletableFuture<ControlOutcome> sent;
+    try {
+      sent = log.append(run);
+    } catch (OutOfMemoryError e) {
+      log.sendLater(run, () -> renew(run));
+      return;
+    }
+    var unused = sent.whenComplete((outcome, thrown) -> onRenewal(run, outcome, thrown));
+  }
+
+  /** If the renewal was fenced or the log has stopped, the next append fails for that reason. */
+  private void onRenewal(
+      ControlRun.Registration run, @Nullable ControlOutcome outcome, @Nullable Throwable thrown) {
+    RaftLogException cause;
+    boolean isUndecided = thrown != null && Failure.of(thrown).retry() == Failure.Retry.LATER;
+    boolean maySend = !isUndecided;
+    lock.lock();
+    try {
+      cause = closed;
+      if (outcome != null && outcome.isDone()) {
+        registration = outcome.inForce();
+        if (outcome.next() <= lastSequence) { // the producer was forgotten before the renewal
+          cause = new UnknownProducerException(id(), lastSequence + 1);
+          maySend = false;
+        }
+      }
+      if (maySend && ended == null) {
+        renewal = null;
+        waiting--;
+      }
+    } finally {
+      lock.unlock();
+    }
+    if (maySend) {
+      sendWaiting();
+    }
+    if (cause != null) {
+      end(cause);
+    } else if (isUndecided && ended == null) {
+      log.sendLater(run, () -> renew(run));
+    }
   }
 
   @Override
@@ -162,8 +257,9 @@ final class ProducerHandle implements Producer {
     RaftLogException refusal = null;
     lock.lock();
     try {
-      if (ended != null) {
-        return refuse(ended);
+      RaftLogException over = ended == null ? closed : ended;
+      if (over != null) {
+        return refuse(over);
       }
       long bytes = EntryDraft.bytesFor(producer, records);
       long mostBytes = waiting > 0 ? log.maxWaitingBytes() : log.maxInFlightBytes();
@@ -331,14 +427,14 @@ final class ProducerHandle implements Producer {
     Map<Unsettled, RaftLogException> refusals = new LinkedHashMap<>();
     lock.lock();
     try {
-      if (waiting == 0 || ended != null) {
+      if (waiting == 0 || ended != null || renewal != null) {
         return;
       }
       for (Unsettled append : window) {
         if (!append.underWay) {
           RaftLogException refusal = sendIfThereIsMemory(append);
           if (!append.underWay) {
-            log.sendLater(this);
+            log.sendLater(this, this::sendWaiting);
             break;
           }
           waiting--;
@@ -438,8 +534,18 @@ final class ProducerHandle implements Producer {
 
   @Override
   public void close() {
-    end(
+    RaftLogException cause =
         new NodeClosedException(
-            "producer \"" + producer + "\" was closed by its owner; nothing was appended"));
+            "producer \"" + producer + "\" was closed by its owner; nothing was appended");
+    lock.lock();
+    try {
+      closed = cause;
+      if (renewal != null && !window.isEmpty()) {
+        return; // without the renewal, these appends would have been handed to the log
+      }
+    } finally {
+      lock.unlock();
+    }
+    end(cause);
   }
 }

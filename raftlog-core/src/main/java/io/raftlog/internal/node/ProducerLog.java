@@ -44,6 +44,6 @@ interface ProducerLog {
   /** The same for several that do not wait for each other. */
   void completeAll(List<Runnable> tasks);
 
-  /** Lets a producer send again after a pause. Further calls during the pause have no effect. */
-  void sendLater(ProducerHandle producer);
+  /** Runs a sender's task after a pause, or when the node closes; one task for each sender. */
+  void sendLater(Object sender, Runnable send);
 }

@@ -43,6 +43,9 @@ public final class ProducerTable {
   /** The index of the entry that is being applied or created. */
   private long entryIndex;
 
+  /** New producers since the last turnover. Local: it is not encoded, and decides nothing here. */
+  private long newProducers;
+
   private final ForgottenProducers forgotten;
   private final UseOrder order = new UseOrder();
 
@@ -294,7 +297,17 @@ public final class ProducerTable {
     ProducerState state = new ProducerState(producer);
     producers.put(producer, state);
     order.add(state);
+    newProducers++;
     return state;
+  }
+
+  /** Whether new producers have taken a quarter of the table since this last returned true. */
+  public boolean takeTurnover() {
+    boolean isDue = 4 * newProducers >= settings.maxProducers();
+    if (isDue) {
+      newProducers = 0;
+    }
+    return isDue;
   }
 
   /** Makes a producer the most recently used one. */

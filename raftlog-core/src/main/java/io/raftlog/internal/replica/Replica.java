@@ -12,6 +12,7 @@ import io.raftlog.internal.append.Leadership;
 import io.raftlog.internal.append.PendingAppends;
 import io.raftlog.internal.core.Effects;
 import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.entry.ProducerId;
 import io.raftlog.internal.log.Checkpoint;
 import io.raftlog.internal.log.EntryTail;
 import io.raftlog.internal.log.Journal;
@@ -166,6 +167,16 @@ public final class Replica {
   /** The positions of the durable subscriptions, as far as this replica knows; any thread. */
   public PositionTable positions() {
     return applier.tables().positions();
+  }
+
+  /** A producer's committed registration, or 0 if it has none; loop thread only. */
+  public long registration(ProducerId producer) {
+    return applier.tables().registration(producer);
+  }
+
+  /** See {@link LogApplier#onProducerTurnover}; any thread. */
+  public void onProducerTurnover(Runnable task) {
+    applier.onProducerTurnover(task);
   }
 
   /** The link to a state machine; any thread. */

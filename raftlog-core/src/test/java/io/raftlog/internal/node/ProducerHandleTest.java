@@ -7,9 +7,9 @@ import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.AppendResult;
 import io.raftlog.AppendResult.Outcome;
 import io.raftlog.BackpressureException;
-import io.raftlog.Producer;
 import io.raftlog.RaftLogException;
 import io.raftlog.SequenceGapException;
+import io.raftlog.UnknownProducerException;
 import io.raftlog.internal.append.AppendCaller;
 import io.raftlog.internal.entry.ControlRun;
 import io.raftlog.internal.entry.ProducerId;
@@ -27,7 +27,8 @@ class ProducerHandleTest {
   private static final byte[] PAYLOAD = {1};
 
   private final FakeLog log = new FakeLog();
-  private final Producer producer = ProducerHandle.register(log, ProducerId.of("p")).getNow(null);
+  private final ProducerHandle producer =
+      ProducerHandle.register(log, ProducerId.of("p")).getNow(null);
 
   @Test
   void shouldSendAgainInOrderWhatHasNoOutcome() {
@@ -116,7 +117,7 @@ class ProducerHandleTest {
     assertThat(first).isNotDone();
     // when
     log.isFull = false;
-    ((ProducerHandle) producer).sendWaiting();
+    producer.sendWaiting();
     // then: nothing is left out
     assertThat(log.sequences()).hasSize(held + 2).endsWith((long) held);
     assertThat(producer.append(PAYLOAD)).isNotDone();
@@ -132,14 +133,89 @@ class ProducerHandleTest {
     unused = producer.append(reused);
     reused[0]++;
     log.isFull = false;
-    ((ProducerHandle) producer).sendWaiting();
+    producer.sendWaiting();
 
     assertThat(log.sent.get(2).records().crcs()).isEqualTo(log.sent.get(0).records().crcs());
   }
 
+  @Test
+  void shouldRenewOnlyWhenIdleBetweenTwoChecks() {
+    producer.renewIfIdle();
+    var unused = producer.append(PAYLOAD);
+    producer.renewIfIdle();
+    producer.renewIfIdle();
+    assertThat(log.renewals).isEmpty();
+
+    log.succeed(0);
+    beIdle();
+
+    assertThat(log.renewals).hasSize(1);
+  }
+
+  @Test
+  void shouldHoldAppendsUntilTheRenewalHasAnOutcome() {
+    beIdle();
+    var unused = producer.append(PAYLOAD);
+
+    log.renewed.completeExceptionally(new AppendOutcomeUnknownException("as the test wants it"));
+    assertThat(log.sent).isEmpty();
+    assertThat(log.renewals).containsExactly(log.renewals.get(0), log.renewals.get(0));
+    log.renew(9, 0);
+    unused = producer.append(PAYLOAD);
+
+    assertThat(log.sent).extracting(FakeLog.Sent::registration).containsExactly(9L, 9L);
+  }
+
+  @Test
+  void shouldHandOverWhatWaitedForARenewalWhenItWasClosed() {
+    beIdle();
+    CompletableFuture<AppendResult> last = producer.append(PAYLOAD);
+
+    producer.close();
+    assertThat(producer.append(PAYLOAD)).isCompletedExceptionally();
+    log.renew(9, 0);
+    log.succeed(0);
+
+    assertThat(last).isCompleted();
+  }
+
+  @Test
+  void shouldNotTakeOverFromTheProducerThatFencedItsRenewal() {
+    beIdle();
+    var unused = producer.append(PAYLOAD);
+
+    log.renewed.complete(new ControlOutcome(PositionTable.Answer.FENCED, 9, 0, -1));
+
+    assertThat(log.renewals).hasSize(1);
+    assertThat(log.sent).extracting(FakeLog.Sent::registration).containsExactly(7L);
+  }
+
+  @Test
+  void shouldEndWhenItWasForgottenBeforeItsRenewal() {
+    var unused = producer.append(PAYLOAD);
+    log.succeed(0);
+    beIdle();
+    CompletableFuture<AppendResult> late = producer.append(PAYLOAD);
+
+    log.renew(9, 0);
+
+    assertThat(late)
+        .failsWithin(0, SECONDS)
+        .withThrowableThat()
+        .havingCause()
+        .isInstanceOf(UnknownProducerException.class);
+    assertThat(log.sent).hasSize(1);
+  }
+
+  private void beIdle() {
+    producer.renewIfIdle();
+    producer.renewIfIdle();
+  }
+
   /** Takes everything, and has the outcomes that the test wants. */
   private static final class FakeLog implements ProducerLog {
-    private record Sent(long sequence, RecordBodies records, AppendCaller caller) {
+    private record Sent(
+        long registration, long sequence, RecordBodies records, AppendCaller caller) {
       void fail(RaftLogException cause) {
         caller.failed(cause, () -> records);
       }
@@ -147,7 +223,13 @@ class ProducerHandleTest {
 
     private final Room room = new Room();
     private final List<Sent> sent = new ArrayList<>();
+    private final List<ControlRun> renewals = new ArrayList<>();
+    private CompletableFuture<ControlOutcome> renewed = new CompletableFuture<>();
     private boolean isFull;
+
+    void renew(long registration, long next) {
+      renewed.complete(new ControlOutcome(PositionTable.Answer.DONE, registration, next, -1));
+    }
 
     List<Long> sequences() {
       return sent.stream().map(Sent::sequence).toList();
@@ -174,6 +256,11 @@ class ProducerHandleTest {
 
     @Override
     public CompletableFuture<ControlOutcome> append(ControlRun run) {
+      if (((ControlRun.Registration) run).replaces() != 0) {
+        renewals.add(run);
+        renewed = new CompletableFuture<>();
+        return renewed;
+      }
       return CompletableFuture.completedFuture(
           new ControlOutcome(PositionTable.Answer.DONE, 7, 0, -1));
     }
@@ -188,7 +275,7 @@ class ProducerHandleTest {
       if (isFull) {
         return new BackpressureException("as the test wants it");
       }
-      sent.add(new Sent(firstSequence, records.copy(), caller));
+      sent.add(new Sent(registration, firstSequence, records.copy(), caller));
       return null;
     }
 
@@ -216,8 +303,12 @@ class ProducerHandleTest {
     }
 
     @Override
-    public void sendLater(ProducerHandle waiting) {
-      assertThat(isFull).isTrue();
+    public void sendLater(Object sender, Runnable send) {
+      if (sender instanceof ControlRun) {
+        send.run();
+      } else {
+        assertThat(isFull).isTrue();
+      }
     }
   }
 }
