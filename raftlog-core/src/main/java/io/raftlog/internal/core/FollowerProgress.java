@@ -21,6 +21,8 @@ final class FollowerProgress {
     PROBE,
     /** Requests without entries: the logs have diverged, so entries would probably be rejected. */
     SEARCH,
+    /** Pipelined, from the storage: the follower is too far away for one request at a time. */
+    STREAM,
     /** Pipelined. */
     REPLICATE,
     /** Heartbeats only: the follower lacks entries that are trimmed, and gets a snapshot. */
@@ -71,6 +73,11 @@ final class FollowerProgress {
   private long probeLastIndex;
 
   private int probeBytes;
+
+  /** The streamed request whose entries are being read from the storage; 0 if there is none. */
+  private long readRequestId;
+
+  private long readBeganNanos;
 
   /** When the follower last answered in this term; initially the time of the leader's election. */
   long lastContactNanos;
@@ -139,6 +146,7 @@ final class FollowerProgress {
     mode = Mode.PROBE;
     nextIndex = Math.max(index, matchIndex + 1);
     probeOutstanding = false;
+    readRequestId = 0;
     inFlight.clear();
     inFlightBytes = 0;
   }
@@ -175,20 +183,77 @@ final class FollowerProgress {
    * busy log appends, and never catches up.
    */
   int nextCatchUpBytes(CoreConfig config, long nowNanos) {
-    boolean continues =
-        !probeOutstanding
-            && slowness == 0
-            && probeLastIndex == 0
-            && probeFirstIndex > 0
-            && matchIndex >= probeFirstIndex;
-    if (!continues) {
+    if (!continuesCatchUp()) {
       growth = 1;
-    } else if (nowNanos - probeSentNanos < config.electionTimeoutNanos() / 2) {
+    } else if (isQuick(config, nowNanos)) {
       long most = Math.max(MAX_GROWTH, config.maxInflightBytes() / 2 / config.maxAppendBytes());
       growth = (int) Math.min(2L * growth, most);
     }
     long grown = Math.min((long) growth * config.maxAppendBytes(), config.maxInflightBytes());
     return (int) Math.max(config.maxAppendBytes(), grown);
+  }
+
+  /** Whether the last probe was read from the storage, and has arrived. */
+  private boolean continuesCatchUp() {
+    return !probeOutstanding
+        && slowness == 0
+        && probeLastIndex == 0
+        && probeFirstIndex > 0
+        && matchIndex >= probeFirstIndex;
+  }
+
+  private boolean isQuick(CoreConfig config, long nowNanos) {
+    return nowNanos - probeSentNanos < config.electionTimeoutNanos() / 2;
+  }
+
+  /**
+   * Chooses between probing, streaming and pipelining from memory; called before entries are sent.
+   * Streaming begins when a probe from the storage has arrived, but too slowly for probes to grow.
+   * A read that fails is not reported, so streaming ends when a read takes an election timeout.
+   */
+  void chooseMode(CoreConfig config, long tailFromIndex, long nowNanos) {
+    boolean isInMemory = nextIndex >= tailFromIndex;
+    if (mode == Mode.REPLICATE && !isInMemory) {
+      probeFrom(nextIndex);
+    } else if (mode == Mode.PROBE) {
+      boolean isPlaceFound = nextIndex == matchIndex + 1;
+      if (!isInMemory && isPlaceFound && continuesCatchUp() && !isQuick(config, nowNanos)) {
+        mode = Mode.STREAM;
+        probeFirstIndex = 0; // after a loss, a new probe must arrive before streaming resumes
+      }
+    } else if (mode == Mode.STREAM) {
+      if (readRequestId == 0 && isInMemory) {
+        mode = Mode.REPLICATE;
+      } else if (readRequestId > 0 && nowNanos - readBeganNanos >= config.electionTimeoutNanos()) {
+        probeFrom(nextIndex);
+      }
+    }
+  }
+
+  /**
+   * Begins a streamed request from nextIndex, if the window has room and no other one is being
+   * read. Only the read shows where the request ends, and so where the next one begins.
+   */
+  boolean tryBeginRead(CoreConfig config, long requestId, long nowNanos) {
+    if (readRequestId > 0 || !hasWindow(config)) {
+      return false;
+    }
+    noteUnqueued(nowNanos);
+    readRequestId = requestId;
+    readBeganNanos = nowNanos;
+    return true;
+  }
+
+  /** Notes where a request ends. Returns whether it is the streamed one that was being read. */
+  boolean endRead(long requestId, long lastIndex, int bytes) {
+    if (requestId != readRequestId) {
+      return false;
+    }
+    readRequestId = 0;
+    if (lastIndex >= nextIndex) {
+      onTheWay(lastIndex, bytes);
+    }
+    return true;
   }
 
   /**

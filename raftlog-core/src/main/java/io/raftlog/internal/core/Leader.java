@@ -37,7 +37,7 @@ final class Leader implements Role {
     this.self = state.config.self();
     this.tracker = new ReplicationTracker(state, tally, nowNanos);
     this.lag = new StorageLag(state, nowNanos);
-    this.changes = new MembershipChanges(state, this);
+    this.changes = new MembershipChanges(state, this, nowNanos);
     this.leading = new LeaderLogic(state, this, tally);
     this.transferDeadlineNanos = nowNanos;
     this.catchUpMeasuredNanos = nowNanos;

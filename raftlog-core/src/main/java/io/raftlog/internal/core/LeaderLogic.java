@@ -86,6 +86,9 @@ final class LeaderLogic {
       leader.catchUpMeasuredNanos = nowNanos;
       leader.tracker.followers().forEach(p -> p.measureCatchUp(state.commitIndex()));
     }
+    if (ownTermCommitted()) {
+      leader.changes.noteCommitIndex(nowNanos);
+    }
     confirmReads();
   }
 
@@ -124,11 +127,12 @@ final class LeaderLogic {
     if (p.mode() == Mode.SNAPSHOT || p.mode() == Mode.SEARCH || p.isPaused) {
       return false;
     }
-    if (p.mode() == Mode.REPLICATE && p.nextIndex() < sizes.fromIndex()) {
-      p.probeFrom(p.nextIndex());
-    }
+    p.chooseMode(state.config, sizes.fromIndex(), nowNanos);
     if (p.mode() == Mode.PROBE) {
       return probe(p, nowNanos);
+    }
+    if (p.mode() == Mode.STREAM) {
+      return stream(p, nowNanos);
     }
     boolean sent = false;
     while (p.nextIndex() <= state.log.lastIndex() && p.hasWindow(state.config)) {
@@ -158,6 +162,15 @@ final class LeaderLogic {
     } else {
       send(p, requestAfter(p, from - 1, false), state.log.lastIndex(), maxBytes, nowNanos);
     }
+    return true;
+  }
+
+  private boolean stream(FollowerProgress p, long nowNanos) {
+    if (!p.tryBeginRead(state.config, leader.lastRequestId + 1, nowNanos)) {
+      return false;
+    }
+    AppendRequest request = requestAfter(p, p.nextIndex() - 1, false);
+    send(p, request, state.log.lastIndex(), state.config.maxAppendBytes(), nowNanos);
     return true;
   }
 

@@ -24,9 +24,31 @@ final class MembershipChanges {
   private long planRequestId;
   private long nowNanos;
 
-  MembershipChanges(RaftState state, Leader leader) {
+  /** The commit index at the beginning of the present round of one election timeout. */
+  private long roundCommitIndex = Long.MAX_VALUE;
+
+  private long roundBeganNanos;
+
+  MembershipChanges(RaftState state, Leader leader, long nowNanos) {
     this.state = state;
     this.leader = leader;
+    this.roundBeganNanos = nowNanos;
+  }
+
+  /** Begins a new round if one is due. An entry of this term must be committed. */
+  void noteCommitIndex(long now) {
+    if (now - roundBeganNanos >= state.config.electionTimeoutNanos()) {
+      roundBeganNanos = now;
+      roundCommitIndex = state.commitIndex();
+    }
+  }
+
+  /**
+   * Whether a follower is at most an election timeout behind (thesis §4.2.1). Under load a far
+   * follower is always a round trip behind, which may be more than a heartbeat interval.
+   */
+  private boolean hasCaughtUp(FollowerProgress p) {
+    return p.isCaughtUp() || p.matchIndex() >= roundCommitIndex;
   }
 
   void tick(long now) {
@@ -56,7 +78,7 @@ final class MembershipChanges {
     }
     for (FollowerProgress p : leader.tracker.followers()) {
       if (!membership.contains(p.member())
-          && p.isCaughtUp()
+          && hasCaughtUp(p)
           && membership.incarnationOf(p.node()).isPresent()) {
         return membership.readmitting(p.node(), p.member().incarnation());
       }
@@ -99,7 +121,7 @@ final class MembershipChanges {
       return member.equals(state.cluster.self());
     }
     return p.member().equals(member)
-        && p.isCaughtUp()
+        && hasCaughtUp(p)
         && !p.isPaused
         && p.matchIndex() >= leader.firstIndex
         && p.ackedRequestId > planRequestId

@@ -216,12 +216,29 @@ public final class RaftCore {
   }
 
   /**
-   * Sets from where on the log's entries are in memory; only those are pipelined.
+   * Sets from where on the log's entries are in memory; only their sizes are known.
    *
    * @param index the first entry that is in memory
    */
   public void tailStartsAt(long index) {
     state.log.sizes().forgetBefore(index);
+  }
+
+  /**
+   * Notes which entries were attached to a request that had a limit in bytes.
+   *
+   * @param sent the request's envelope, from {@link Send}
+   * @param lastIndex the last attached entry
+   * @param bytes the size of the attached entries
+   * @return whether the next request may be due, so that the effects should be taken again
+   */
+  public boolean attached(Envelope sent, long lastIndex, int bytes) {
+    FollowerProgress p =
+        state.role() instanceof Leader leader ? leader.tracker.of(sent.to()) : null;
+    return p != null
+        && sent.message() instanceof AppendRequest request
+        && request.term() == term()
+        && p.endRead(request.requestId(), lastIndex, bytes);
   }
 
   /**

@@ -5,7 +5,6 @@ import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.log.EntryTail;
 import io.raftlog.internal.log.LogApplier;
 import io.raftlog.internal.log.LogEntry;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -26,8 +25,11 @@ final class FollowerLags {
   /** The last entry that each follower was known to have. */
   private final Map<NodeId, Place> places = new TreeMap<>();
 
-  /** Begin and end of the entries that were last read from the storage for each follower. */
-  private final Map<NodeId, List<Place>> read = new TreeMap<>();
+  /**
+   * For each follower, where the requests begin and end that were read from the storage and may be
+   * in flight: end offsets by index.
+   */
+  private final Map<NodeId, TreeMap<Long, Long>> read = new TreeMap<>();
 
   FollowerLags(RaftCore core, EntryTail tail, LogApplier applier) {
     this.core = core;
@@ -39,11 +41,14 @@ final class FollowerLags {
   void add(Replicator.CatchUp catchUp) {
     LogEntry first = catchUp.entries().get(0);
     LogEntry last = catchUp.entries().get(catchUp.entries().size() - 1);
-    read.put(
-        catchUp.send().envelope().to(),
-        List.of(
-            new Place(first.index() - 1, first.header().firstOffset()),
-            new Place(last.index(), last.header().endOffset())));
+    NodeId follower = catchUp.send().envelope().to();
+    TreeMap<Long, Long> ends = read.computeIfAbsent(follower, node -> new TreeMap<>());
+    if (!ends.isEmpty() && ends.lastKey() != first.index() - 1) {
+      ends.clear();
+    }
+    ends.headMap(core.role().matchIndex(follower)).clear();
+    ends.put(first.index() - 1, first.header().firstOffset());
+    ends.put(last.index(), last.header().endOffset());
   }
 
   /**
@@ -85,9 +90,8 @@ final class FollowerLags {
     if (entry != null) {
       return new Place(match, entry.header().endOffset());
     }
-    return read.getOrDefault(follower, List.of()).stream()
-        .filter(place -> place.index() == match)
-        .findFirst()
-        .orElse(null);
+    TreeMap<Long, Long> ends = read.get(follower);
+    Long endOffset = ends == null ? null : ends.get(match);
+    return endOffset == null ? null : new Place(match, endOffset);
   }
 }

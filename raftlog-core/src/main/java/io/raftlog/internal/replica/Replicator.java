@@ -65,9 +65,20 @@ final class Replicator implements MessageSender {
       if (entries == null) {
         readThenSend(send);
       } else {
-        post(send.envelope(), Frame.Priority.BULK, entries);
+        postEntries(send, entries);
       }
     }
+  }
+
+  private void postEntries(Send send, List<ByteBuffer> entries) {
+    if (send.entries().maxBytes() > 0) {
+      long lastIndex = send.entries().fromIndex() + entries.size() - 1;
+      int bytes = entries.stream().mapToInt(ByteBuffer::remaining).sum();
+      if (core.attached(send.envelope(), lastIndex, bytes)) {
+        loop.wakeUp();
+      }
+    }
+    post(send.envelope(), Frame.Priority.BULK, entries);
   }
 
   /** The entries to attach, or null if the first is no longer in memory. */
@@ -138,7 +149,7 @@ final class Replicator implements MessageSender {
       entries.add(entry.bytes());
     }
     if (!entries.isEmpty()) {
-      post(envelope, Frame.Priority.BULK, entries);
+      postEntries(catchUp.send(), entries);
     }
   }
 

@@ -63,6 +63,25 @@ final class GoldenTraceTest {
   }
 
   @Test
+  void shouldStreamFromTheStorageToAFarFollower() {
+    CoreCluster cluster = ledByN1("1", "1", "1");
+    cluster.keepTail(1);
+    cluster.isolate("n3");
+    for (int i = 0; i < 5; i++) {
+      cluster.server("n1").append(600_000);
+    }
+    cluster.run(50);
+    cluster.network().heal();
+    cluster.network().farAway("n3", 140);
+    cluster.trace().start();
+
+    cluster.trace().note("n3 is 280 ms away, and lacks five entries that fill a request each");
+    cluster.run(790);
+
+    assertGolden("far_follower", cluster);
+  }
+
+  @Test
   void shouldStepDownWhenQuorumIsLost() {
     CoreCluster cluster = ledByN1("1", "1", "1");
     cluster.trace().start();

@@ -28,6 +28,7 @@ final class Network {
                   : Long.compare(a.order(), b.order()));
   private final Set<Link> cut = new HashSet<>();
   private final Map<Link, Long> lastDue = new HashMap<>();
+  private final Map<NodeId, Long> farNanos = new HashMap<>();
   private final List<Envelope> held = new ArrayList<>();
   private Predicate<Envelope> holds = e -> false;
   private Predicate<Envelope> drops = e -> false;
@@ -63,6 +64,7 @@ final class Network {
 
   private void transmit(Envelope envelope, long nowNanos) {
     long due = nowNanos + random.between(minDelayNanos, maxDelayNanos);
+    due += farNanos.getOrDefault(envelope.from(), 0L) + farNanos.getOrDefault(envelope.to(), 0L);
     if (inOrder) {
       due = Math.max(due, lastDue.getOrDefault(link(envelope), due));
       lastDue.put(link(envelope), due);
@@ -109,6 +111,11 @@ final class Network {
     minDelayNanos = min * 1_000;
     maxDelayNanos = max * 1_000;
     return this;
+  }
+
+  /** Each message from or to a node takes this much longer. */
+  void farAway(String node, long millis) {
+    farNanos.put(new NodeId(node), CoreCluster.millis(millis));
   }
 
   void loss(int percent) {

@@ -240,6 +240,14 @@ final class Server {
     }
     for (Send send : effects.sends()) {
       Envelope envelope = withEntries(send);
+      if (send.entries().maxBytes() > 0 && envelope.message() instanceof AppendRequest request) {
+        long lastIndex = request.prevIndex() + request.entries().size();
+        int bytes = request.entries().stream().mapToInt(Extent::bytes).sum();
+        if (core().attached(send.envelope(), lastIndex, bytes)) {
+          dirty = true;
+          flushDueNanos = cluster.nanos() + CoreCluster.millis(1);
+        }
+      }
       cluster.checks().onSend(this, envelope);
       cluster.send(this, envelope);
     }
