@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
  * Options of a read. Immutable; begin with {@link #DEFAULT}.
  *
  * @param maxRecords the most records to return, at least 1. A result may have fewer, but has at
- *     least one if there is one. It is limited to 4 MiB, and ends where the disk would have to be
- *     read again, which is done about 1 MiB at a time
+ *     least one if there is one. It is limited to 4 MiB, or less while the node holds much for
+ *     other readers, and ends where the disk would have to be read again, which is done about 1 MiB
+ *     at a time
  * @param consistency which records the read must see
  * @param timeout how long a read may wait until a leader has confirmed what the read must see, and
  *     this node has applied it. For linearizable reads and those with a maxStaleness

@@ -132,7 +132,7 @@ class ArchitectureTest {
           Map.entry(STORED, Set.of(API, SPI, ENTRY, PORT, LOG, CATALOG)),
           Map.entry(
               CLUSTER, Set.of(API, SPI, ENTRY, CORE_STATE, PORT, REPLICA, LOOP, CATALOG, STORED)),
-          Map.entry(SUBSCRIPTION, Set.of(API)),
+          Map.entry(SUBSCRIPTION, Set.of(API, PORT)),
           Map.entry(
               NODE,
               Set.of(

@@ -317,6 +317,21 @@ class ColdReadTest {
   }
 
   @Test
+  void shouldFailOnlyTheReadForWhichThereIsNoMemory() {
+    cluster = TestCluster.started(1, NO_CACHE);
+    RaftLog log = cluster.log("n1");
+    get(log.append("p", 0, bytes("x")));
+    get(log.append("p", 1, bytes("y")));
+    cluster.stored("n1").failReads(new OutOfMemoryError("Java heap space"));
+
+    failure(log.read(0), BackpressureException.class);
+
+    cluster.stored("n1").failReads(null);
+    assertThat(get(log.read(0)).records()).isNotEmpty();
+    assertThat(get(log.append("p", 2, bytes("z"))).offset()).isEqualTo(2);
+  }
+
+  @Test
   void shouldFailAReadWhateverTheStorageThrows() {
     cluster = TestCluster.started(1, NO_CACHE);
     get(cluster.log("n1").append("p", 0, bytes("x")));

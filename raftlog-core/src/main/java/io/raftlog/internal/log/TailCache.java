@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class TailCache {
   private static final int INITIAL_SLOTS = 256;
 
+  /** Least bytes that an entry counts for in the capacity: its objects need heap too. */
+  static final int MIN_ENTRY_BYTES = 1 << 10;
+
   private record Range(AtomicReferenceArray<@Nullable LogEntry> slots, long from, long to) {
     @Nullable LogEntry get(long index) {
       if (index < from || index > to) {
@@ -37,6 +40,9 @@ public final class TailCache {
   private long[] ages = new long[INITIAL_SLOTS];
 
   private final AtomicLong bytes = new AtomicLong();
+
+  /** What the entries count for in the capacity. Loop thread only. */
+  private long countedBytes;
 
   public TailCache(long capacityBytes, CacheRoom room, long nextIndex) {
     this.capacityBytes = capacityBytes;
@@ -66,8 +72,13 @@ public final class TailCache {
     slots.set((int) (entry.index() & (slots.length() - 1)), entry);
     ages[(int) (entry.index() & (ages.length - 1))] = room.add(entry.length());
     bytes.addAndGet(entry.length());
+    countedBytes += counted(entry);
     demand.added(entry.header().firstOffset());
     range = new Range(slots, now.from(), entry.index());
+  }
+
+  private static int counted(LogEntry entry) {
+    return Math.max(MIN_ENTRY_BYTES, entry.length());
   }
 
   /** Removes all entries; the next one has this index. Loop thread only. */
@@ -99,12 +110,12 @@ public final class TailCache {
   public void evict(long keepAfter, long replicatedIndex) {
     Range now = range;
     long from = now.from();
-    long left = bytes.get();
+    long left = countedBytes;
     while (from <= keepAfter
         && from <= now.to()
         && (left > capacityBytes || !isWorthKeeping(from, replicatedIndex))) {
       LogEntry oldest = now.get(from);
-      left -= oldest == null ? 0 : oldest.length();
+      left -= oldest == null ? 0 : counted(oldest);
       from++;
     }
     if (from != now.from()) {
@@ -135,6 +146,7 @@ public final class TailCache {
     LogEntry removed = now.slots().getAndSet((int) (index & (now.slots().length() - 1)), null);
     if (removed != null) {
       bytes.addAndGet(-removed.length());
+      countedBytes -= counted(removed);
       room.remove(removed.length());
     }
   }

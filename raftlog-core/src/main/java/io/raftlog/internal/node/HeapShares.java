@@ -5,8 +5,9 @@ import io.raftlog.internal.port.MemoryBudget;
 import java.util.Collection;
 
 /**
- * Divides the memory for appends and caches among the logs of a node. One log with default options
- * may use all of it; several logs share it. What an option asks for beyond its default is added.
+ * Divides the memory for appends, caches and readers among the logs of a node. One log with default
+ * options may use all of it; several logs share it. What an option asks for beyond its default is
+ * added.
  */
 final class HeapShares {
   /**
@@ -20,6 +21,9 @@ final class HeapShares {
    * read.
    */
   private static final int CACHE_PARTS = 16;
+
+  /** An eighth of the heap is for records that are held for readers. */
+  private static final int READ_PARTS = 8;
 
   /**
    * Least memory for each purpose: 16 MiB, the largest batch, and the lower limit of one log's
@@ -42,7 +46,7 @@ final class HeapShares {
    */
   private static final long MOST_ASKED_BYTES = 1L << 40;
 
-  private final MemoryBudget budget = new MemoryBudget(1, 0, 0);
+  private final MemoryBudget budget;
   private final long heapBytes;
   private int logs;
   private long inFlightBytes;
@@ -56,6 +60,7 @@ final class HeapShares {
    */
   HeapShares(Collection<LogOptions> logs, long heapBytes) {
     this.heapBytes = heapBytes;
+    budget = new MemoryBudget(1, 0, 0, Math.max(SMALLEST_SHARE_BYTES, heapBytes / READ_PARTS));
     inFlightBytes = Math.max(SMALLEST_SHARE_BYTES, heapBytes / IN_FLIGHT_PARTS);
     cacheBytes = Math.max(SMALLEST_SHARE_BYTES, heapBytes / CACHE_PARTS);
     divide();

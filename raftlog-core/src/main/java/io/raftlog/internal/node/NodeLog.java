@@ -31,6 +31,7 @@ import io.raftlog.internal.log.ControlOutcome;
 import io.raftlog.internal.observe.ObservedReads;
 import io.raftlog.internal.port.Callbacks;
 import io.raftlog.internal.port.Futures;
+import io.raftlog.internal.port.ReadLease;
 import io.raftlog.internal.position.Subscribed;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.TransferCall;
@@ -260,11 +261,17 @@ final class NodeLog implements RaftLog, ProducerLog {
 
   @Override
   public CompletableFuture<ReadResult> read(long offset, ReadOptions readOptions) {
+    return read(offset, readOptions, null);
+  }
+
+  /** Reads for a subscriber, whose records count in the node's budget, or else for a caller. */
+  CompletableFuture<ReadResult> read(
+      long offset, ReadOptions readOptions, @Nullable ReadLease lease) {
     Objects.requireNonNull(readOptions, "read options must not be null");
     if (offset < 0) {
       throw new IllegalArgumentException("offset must not be negative, is " + offset);
     }
-    return ObservedReads.read(replica, offset, readOptions);
+    return ObservedReads.read(replica, offset, readOptions, lease);
   }
 
   @Override
@@ -410,8 +417,9 @@ final class NodeLog implements RaftLog, ProducerLog {
     }
 
     @Override
-    public CompletableFuture<ReadResult> read(long offset, ReadOptions readOptions) {
-      return NodeLog.this.read(offset, readOptions);
+    public CompletableFuture<ReadResult> read(
+        long offset, ReadOptions readOptions, ReadLease lease) {
+      return NodeLog.this.read(offset, readOptions, lease);
     }
   }
 

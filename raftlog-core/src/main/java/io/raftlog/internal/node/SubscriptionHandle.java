@@ -20,6 +20,7 @@ import io.raftlog.internal.entry.RecordBodies;
 import io.raftlog.internal.entry.SubscriptionId;
 import io.raftlog.internal.log.ControlOutcome;
 import io.raftlog.internal.port.Futures;
+import io.raftlog.internal.port.ReadLease;
 import io.raftlog.internal.position.PositionTable;
 import io.raftlog.internal.position.Subscribed;
 import io.raftlog.internal.subscription.RecordSource;
@@ -470,9 +471,11 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   }
 
   @Override
-  public CompletableFuture<ReadResult> read(long offset, ReadOptions readOptions) {
+  public CompletableFuture<ReadResult> read(long offset, ReadOptions readOptions, ReadLease lease) {
     RaftLogException over = over();
-    return over == null ? log.read(offset, readOptions) : CompletableFuture.failedFuture(over);
+    return over == null
+        ? log.read(offset, readOptions, lease)
+        : CompletableFuture.failedFuture(over);
   }
 
   @Override

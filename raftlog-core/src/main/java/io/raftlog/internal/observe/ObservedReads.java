@@ -3,11 +3,13 @@ package io.raftlog.internal.observe;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.internal.port.Probe;
+import io.raftlog.internal.port.ReadLease;
 import io.raftlog.internal.replica.Replica;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /** Reads from a replica, and reports the outcome to its observers. Any thread. */
 public final class ObservedReads {
@@ -15,9 +17,10 @@ public final class ObservedReads {
 
   /** Returns the reader's own future, so that the caller can cancel the read. */
   public static CompletableFuture<ReadResult> read(
-      Replica replica, long offset, ReadOptions options) {
+      Replica replica, long offset, ReadOptions options, @Nullable ReadLease lease) {
     long calledNanos = System.nanoTime();
-    CompletableFuture<ReadResult> result = replica.reader().read(offset, options, calledNanos);
+    CompletableFuture<ReadResult> result =
+        replica.reader().read(offset, options, calledNanos, lease);
     Probe probe = replica.appends().probe();
     if (probe != null) {
       var unused =

@@ -20,6 +20,7 @@ public final class MemoryBudget {
   private final AtomicLong lendableInFlightBytes = new AtomicLong();
   private final CacheRoom newest = new CacheRoom(0, 0);
   private final CacheRoom cold = new CacheRoom(0, 0);
+  private final ReadBudget reads;
   private long sharedInFlightBytes;
 
   /**
@@ -28,8 +29,10 @@ public final class MemoryBudget {
    * @param inFlightBytes most bytes of appends called on this node and without an outcome
    * @param cacheBytes most bytes of the newest entries in memory, and as much again of older ones
    *     that were read from the storage
+   * @param readBytes most bytes held for readers
    */
-  public MemoryBudget(int logs, long inFlightBytes, long cacheBytes) {
+  public MemoryBudget(int logs, long inFlightBytes, long cacheBytes, long readBytes) {
+    this.reads = new ReadBudget(readBytes);
     resize(logs, inFlightBytes, cacheBytes);
   }
 
@@ -55,7 +58,7 @@ public final class MemoryBudget {
 
   /** A budget without limits: only those of each log apply. */
   public static MemoryBudget unlimited() {
-    return new MemoryBudget(1, Long.MAX_VALUE, Long.MAX_VALUE);
+    return new MemoryBudget(1, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
   }
 
   /** Makes the share of one log in the bytes in flight; to be called once for each log. */
@@ -71,5 +74,10 @@ public final class MemoryBudget {
   /** Memory for entries that were read from the storage. */
   public CacheRoom cold() {
     return cold;
+  }
+
+  /** Memory for records that are held for readers. */
+  public ReadBudget reads() {
+    return reads;
   }
 }

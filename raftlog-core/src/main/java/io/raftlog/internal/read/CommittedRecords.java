@@ -17,6 +17,8 @@ import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.log.TailCache;
 import io.raftlog.internal.port.FailedRead;
 import io.raftlog.internal.port.LoopTasks;
+import io.raftlog.internal.port.ReadBudget;
+import io.raftlog.internal.port.ReadLease;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.port.ReplicaPorts;
 import io.raftlog.spi.LogUsage;
@@ -66,8 +68,15 @@ final class CommittedRecords {
   private volatile @Nullable RaftLogException closed;
 
   /** A read from the storage, with the caller's future. */
-  private static final class StorageRead<T> {
+  private final class StorageRead<T> {
     final CompletableFuture<T> future = new CompletableFuture<>();
+
+    /** Made in advance, for when nothing can be allocated. */
+    final Runnable withoutMemory = this::failWithoutMemory;
+
+    private void failWithoutMemory() {
+      future.completeExceptionally(noMemory());
+    }
   }
 
   /** Thrown for a damaged entry, if the storage can repair entries. */
@@ -119,8 +128,13 @@ final class CommittedRecords {
     }
   }
 
-  /** Reads from an offset on; at the end of the log the result is empty. */
-  CompletableFuture<ReadResult> read(long offset, int maxRecords) {
+  /**
+   * Reads from an offset on; at the end of the log the result is empty.
+   *
+   * @param lease counts the result in the node's budget; null if the records are the caller's own
+   *     as soon as the future completes
+   */
+  CompletableFuture<ReadResult> read(long offset, int maxRecords, @Nullable ReadLease lease) {
     RaftLogException cause = closed;
     if (cause != null) {
       return CompletableFuture.failedFuture(cause);
@@ -141,10 +155,23 @@ final class CommittedRecords {
     if (from == view.endOffset()) {
       return CompletableFuture.completedFuture(result(from, List.of(), view));
     }
-    ReadResult found = collect(inMemory(from), from, maxRecords, view);
-    return needsStorage(found)
-        ? readStored(found.nextOffset(), maxRecords, view)
-        : CompletableFuture.completedFuture(found);
+    ReadResult found;
+    try {
+      found = collect(inMemory(from), from, maxRecords, view, lease);
+    } catch (OutOfMemoryError e) {
+      return CompletableFuture.failedFuture(noMemory());
+    }
+    if (!needsStorage(found)) {
+      return CompletableFuture.completedFuture(found);
+    }
+    if (lease != null) {
+      return readStored(found.nextOffset(), maxRecords, view, lease);
+    }
+    ReadLease untilTold = new ReadLease();
+    CompletableFuture<ReadResult> read =
+        readStored(found.nextOffset(), maxRecords, view, untilTold);
+    var unused = read.whenComplete((result, thrown) -> untilTold.release());
+    return read;
   }
 
   /** The end of the internal records from an offset on, as far as it is known without a read. */
@@ -173,22 +200,36 @@ final class CommittedRecords {
    * are in memory.
    */
   private ReadResult collect(
-      @Nullable LogEntry first, long offset, int maxRecords, CommittedRange view) {
+      @Nullable LogEntry first,
+      long offset,
+      int maxRecords,
+      CommittedRange view,
+      @Nullable ReadLease lease) {
     int most = (int) Math.min(maxRecords, view.endOffset() - offset);
     List<LogRecord> records = new ArrayList<>(Math.min(most, 64));
     long bytes = 0;
+    long entryBytes = 0;
     long next = offset;
     LogEntry entry = first;
     while (entry != null) {
       int before = records.size();
       long from = next;
       bytes += entry.collect(from, most, MAX_RESULT_BYTES - bytes, records);
+      entryBytes += entry.length();
       next = entry.firstVisible(from + records.size() - before);
       boolean hasRoom = records.size() < most && bytes < MAX_RESULT_BYTES;
       entry = hasRoom && next > from && next < view.endOffset() ? inMemory(next) : null;
     }
     applier.hidden().add(offset, records.isEmpty() ? next : records.get(0).offset());
-    return result(next, records, view);
+    ReadResult whole = result(next, records, view);
+    if (lease == null || records.isEmpty()) {
+      return whole;
+    }
+    ReadBudget budget = ports.memory().reads();
+    long heldBytes = entryBytes + (long) records.size() * RecordCopies.RECORD_OVERHEAD_BYTES;
+    return budget.tryHoldEntries(lease, heldBytes)
+        ? whole
+        : RecordCopies.shorten(whole, budget, lease);
   }
 
   private @Nullable LogEntry inMemory(long offset) {
@@ -197,20 +238,21 @@ final class CommittedRecords {
   }
 
   private CompletableFuture<ReadResult> readStored(
-      long offset, int maxRecords, CommittedRange view) {
+      long offset, int maxRecords, CommittedRange view, ReadLease lease) {
     return onReadingThread(
         "offset " + offset,
         () -> {
-          ReadResult found = collectStored(offset, maxRecords, view);
+          ReadResult found = collectStored(offset, maxRecords, view, lease);
           return needsStorage(found)
-              ? collectStored(firstVisible(found.nextOffset(), view), maxRecords, view)
+              ? collectStored(firstVisible(found.nextOffset(), view), maxRecords, view, lease)
               : found;
         });
   }
 
-  private ReadResult collectStored(long offset, int maxRecords, CommittedRange view) {
+  private ReadResult collectStored(
+      long offset, int maxRecords, CommittedRange view, ReadLease lease) {
     return collect(
-        offset < view.endOffset() ? loaded(offset, true) : null, offset, maxRecords, view);
+        offset < view.endOffset() ? loaded(offset, true) : null, offset, maxRecords, view, lease);
   }
 
   /** Passes a long series of internal records. An empty result would mean the end of the log. */
@@ -350,6 +392,10 @@ final class CommittedRecords {
     } catch (OffsetTrimmedException e) {
       outcome = () -> future.completeExceptionally(e);
       storageReads.remove(waiting);
+    } catch (OutOfMemoryError e) {
+      // A read changes nothing, so the replica goes on.
+      outcome = waiting.withoutMemory;
+      storageReads.remove(waiting);
     } catch (DamagedEntryException e) {
       loop.readFailed(
           new FailedRead(
@@ -445,6 +491,11 @@ final class CommittedRecords {
             + config.logId()
             + ": too many reads wait already, or no thread could be started for this one; read"
             + " again when some are done");
+  }
+
+  private RaftLogException noMemory() {
+    return new BackpressureException(
+        "log " + config.logId() + ": the heap has no room for this read; read again later");
   }
 
   LogUsage usage(AppendAccumulator appends) {

@@ -10,6 +10,7 @@ import io.raftlog.StaleReadException;
 import io.raftlog.internal.append.AppendAccumulator;
 import io.raftlog.internal.log.CommittedRange;
 import io.raftlog.internal.log.LogEntry;
+import io.raftlog.internal.port.ReadLease;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.spi.LogUsage;
 import java.time.Duration;
@@ -51,6 +52,12 @@ public final class LogReader {
    * @return the records
    */
   public CompletableFuture<ReadResult> read(long offset, ReadOptions options, long nowNanos) {
+    return read(offset, options, nowNanos, null);
+  }
+
+  /** The same; the records count in the node's budget until the lease, if any, is released. */
+  public CompletableFuture<ReadResult> read(
+      long offset, ReadOptions options, long nowNanos, @Nullable ReadLease lease) {
     RaftLogException cause = records.closed();
     if (cause != null) {
       return CompletableFuture.failedFuture(cause);
@@ -58,7 +65,7 @@ public final class LogReader {
     boolean confirmed = !mustBeConfirmed(options, nowNanos);
     CommittedRange view = records.view();
     if (confirmed && options.atLeast() <= view.endOffset() && !waits(offset, options, view)) {
-      return records.read(offset, options.maxRecords());
+      return records.read(offset, options.maxRecords(), lease);
     }
     if (waiting.incrementAndGet() > config.maxWaitingReads()) {
       waiting.decrementAndGet();
@@ -70,7 +77,7 @@ public final class LogReader {
                   + config.maxWaitingReads()
                   + " reads wait already; read again when some are done"));
     }
-    PatientRead read = new PatientRead(offset, options, nowNanos);
+    PatientRead read = new PatientRead(offset, options, nowNanos, lease);
     if (confirmed) {
       read.awaitKnown(view);
     } else {
@@ -157,6 +164,7 @@ public final class LogReader {
     private final long offset;
     private final ReadOptions options;
     private final long calledNanos;
+    private final @Nullable ReadLease lease;
 
     /** The condition that it waits for; abandoned when the caller completes the result. */
     private volatile @Nullable WaitingRead awaited;
@@ -164,10 +172,11 @@ public final class LogReader {
     /** Whether it no longer counts as {@link #waiting}. */
     private final AtomicBoolean left = new AtomicBoolean();
 
-    PatientRead(long offset, ReadOptions options, long calledNanos) {
+    PatientRead(long offset, ReadOptions options, long calledNanos, @Nullable ReadLease lease) {
       this.offset = offset;
       this.options = options;
       this.calledNanos = calledNanos;
+      this.lease = lease;
       var unused = result.whenComplete((found, thrown) -> ended());
     }
 
@@ -234,7 +243,7 @@ public final class LogReader {
     private void read() {
       var unused =
           records
-              .read(offset, options.maxRecords())
+              .read(offset, options.maxRecords(), lease)
               .whenComplete(
                   (found, thrown) -> {
                     if (thrown == null) {

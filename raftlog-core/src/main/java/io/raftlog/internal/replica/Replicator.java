@@ -116,6 +116,8 @@ final class Replicator implements MessageSender {
       int maxBytes = send.entries().maxBytes() > 0 ? send.entries().maxBytes() : maxReadBytes;
       List<LogEntry> entries = LogEntry.read(ports.storage(), fromIndex, maxBytes);
       loop.execute(() -> sendCatchUp(new CatchUp(send, entries)));
+    } catch (OutOfMemoryError e) {
+      // As if the message was lost: the core sends it again.
     } catch (Throwable e) {
       loop.readFailed(fromIndex, e, () -> {}); // the core sends the probe again
     }

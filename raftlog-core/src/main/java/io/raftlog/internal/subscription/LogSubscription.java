@@ -8,6 +8,7 @@ import io.raftlog.OffsetTrimmedException;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.SubscribeOptions;
+import io.raftlog.internal.port.ReadLease;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -83,6 +84,9 @@ final class LogSubscription implements Flow.Subscription {
 
   /** Records that were read; those before index {@link #delivered} were delivered. */
   private List<LogRecord> buffer = List.of();
+
+  /** Counts the buffer, or the read for the next one, in the node's budget. */
+  private ReadLease lease = new ReadLease();
 
   private int delivered;
   private long nextOffset = UNKNOWN;
@@ -236,11 +240,13 @@ final class LogSubscription implements Flow.Subscription {
     }
     buffer = List.of();
     delivered = 0;
+    lease.release();
     try {
       if (nextOffset == UNKNOWN) {
         await(source.firstOffset(), first -> nextOffset = first);
       } else if (demand.get() > 0) {
-        await(source.read(nextOffset, readOptions()), this::arrived);
+        lease = new ReadLease();
+        await(source.read(nextOffset, readOptions(), lease), this::arrived);
       }
     } catch (Throwable e) {
       fail(e);
@@ -333,6 +339,7 @@ final class LogSubscription implements Flow.Subscription {
   private void end(Flow.Subscriber<? super LogRecord> told, Ending over) {
     subscriber = null;
     buffer = List.of();
+    lease.release();
     Awaited<?> vain = awaited;
     awaited = null;
     if (vain != null) {

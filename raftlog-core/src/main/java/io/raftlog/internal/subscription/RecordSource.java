@@ -3,6 +3,7 @@ package io.raftlog.internal.subscription;
 import io.raftlog.RaftLogException;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
+import io.raftlog.internal.port.ReadLease;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +21,10 @@ public interface RecordSource {
   /**
    * Reads; see {@link io.raftlog.RaftLog#read(long, ReadOptions)}. Cancelling the future ends the
    * wait.
+   *
+   * @param lease released when the records are delivered, or no longer wanted
    */
-  CompletableFuture<ReadResult> read(long offset, ReadOptions options);
+  CompletableFuture<ReadResult> read(long offset, ReadOptions options, ReadLease lease);
 
   /**
    * Why no more records may be delivered, not even those that have been read. Called before each

@@ -1,6 +1,6 @@
 /**
  * Publishers of a log's records, with back-pressure. Start with {@link
- * io.raftlog.internal.subscription.LogPublisher}. Depends on the API alone; only node depends on
+ * io.raftlog.internal.subscription.LogPublisher}. Depends on the API and port; only node depends on
  * it.
  */
 @NullMarked

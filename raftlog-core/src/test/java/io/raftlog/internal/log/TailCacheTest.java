@@ -28,13 +28,23 @@ class TailCacheTest {
   }
 
   private static TailCache cache(int entries, CacheRoom room) {
-    return new TailCache(entries * (long) EntryLayout.HEADER_BYTES, room, 1);
+    return new TailCache(entries * (long) TailCache.MIN_ENTRY_BYTES, room, 1);
   }
 
   private static void append(TailCache cache, int from, int to) {
     for (long index = from; index <= to; index++) {
       cache.append(entry(index));
     }
+  }
+
+  @Test
+  void shouldCountWhatSmallEntriesTakeOnTheHeap() {
+    TailCache cache = cache(10, MemoryBudget.unlimited().newest());
+
+    append(cache, 1, 50);
+    cache.evict(50);
+
+    assertThat(cache.fromIndex()).isEqualTo(41);
   }
 
   @Test

@@ -2,12 +2,15 @@ package io.raftlog.internal.replica;
 
 import io.raftlog.internal.log.Journal;
 import io.raftlog.internal.port.Callbacks;
+import io.raftlog.internal.port.MemoryBudget;
+import io.raftlog.internal.port.ReadPauses;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.port.ReplicaPorts;
 import io.raftlog.internal.wire.WireCodec;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.StorageListener;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -47,6 +50,17 @@ final class Replicas {
       Function<StorageListener, LogStorage> openedStorage,
       Callbacks callbacks,
       LongSupplier wallMillis) {
+    return lonely(config, random, openedStorage, callbacks, wallMillis, MemoryBudget.unlimited());
+  }
+
+  /** The same, within a node's memory. */
+  static Replica lonely(
+      ReplicaConfig config,
+      SplittableRandom random,
+      Function<StorageListener, LogStorage> openedStorage,
+      Callbacks callbacks,
+      LongSupplier wallMillis,
+      MemoryBudget memory) {
     Journal journal = new Journal(() -> {});
     LogStorage log = openedStorage.apply(journal);
     ReplicaPorts ports =
@@ -58,7 +72,10 @@ final class Replicas {
             Runnable::run,
             wallMillis,
             random,
-            () -> {});
+            () -> {},
+            Map::of,
+            memory,
+            ReadPauses.NONE);
     return new Replica(config, new WireCodec(), ports, journal, 0);
   }
 }

@@ -5,6 +5,8 @@ import io.raftlog.LogRecord;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
+import io.raftlog.internal.port.ReadBudget;
+import io.raftlog.internal.port.ReadLease;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,6 +20,10 @@ final class FakeSource implements RecordSource {
   final Deque<Throwable> failures = new ArrayDeque<>();
 
   final List<ReadOptions> reads = new ArrayList<>();
+
+  /** Counts a byte for each read. */
+  final ReadBudget budget = new ReadBudget(1);
+
   int starts;
   long first;
   long retained;
@@ -44,8 +50,9 @@ final class FakeSource implements RecordSource {
   }
 
   @Override
-  public CompletableFuture<ReadResult> read(long offset, ReadOptions options) {
+  public CompletableFuture<ReadResult> read(long offset, ReadOptions options, ReadLease lease) {
     reads.add(options);
+    budget.hold(lease, 1);
     if (!failures.isEmpty()) {
       return CompletableFuture.failedFuture(failures.remove());
     }

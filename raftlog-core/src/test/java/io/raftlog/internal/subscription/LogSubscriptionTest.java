@@ -54,6 +54,20 @@ class LogSubscriptionTest {
   }
 
   @Test
+  void shouldHoldOneReadInTheBudgetUntilItIsDeliveredOrCancelled() {
+    FakeSource source = new FakeSource(0, 1_000);
+    subscribe(source);
+
+    request(600);
+    assertThat(source.budget.heldBytes()).isZero();
+    request(600);
+    assertThat(source.budget.heldBytes()).as("the read that waits at the end").isOne();
+    recorder.subscription.cancel();
+
+    assertThat(source.budget.heldBytes()).isZero();
+  }
+
+  @Test
   void shouldReadNothingThatIsNotRequested() {
     // given
     FakeSource source = new FakeSource(0, 100);

@@ -9,6 +9,7 @@ import io.raftlog.OnTrimmed;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.SubscribeOptions;
+import io.raftlog.internal.port.ReadLease;
 import io.raftlog.internal.read.LogReader;
 import io.raftlog.internal.subscription.LogPublisher;
 import io.raftlog.internal.subscription.RecordSource;
@@ -146,8 +147,9 @@ final class SubscriberClient {
     }
 
     @Override
-    public CompletableFuture<ReadResult> read(long offset, ReadOptions readOptions) {
-      return reader.read(offset, readOptions, life.nowNanos());
+    public CompletableFuture<ReadResult> read(
+        long offset, ReadOptions readOptions, ReadLease lease) {
+      return reader.read(offset, readOptions, life.nowNanos(), lease);
     }
   }
 

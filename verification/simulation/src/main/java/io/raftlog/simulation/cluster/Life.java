@@ -65,7 +65,10 @@ public final class Life {
     Settings.ReplicaSettings s = world.settings.replica();
     this.memory =
         new MemoryBudget(
-            node.invariants().size(), s.maxInFlightBytes(), s.cacheBytes() + s.maxBatchBytes());
+            node.invariants().size(),
+            s.maxInFlightBytes(),
+            s.cacheBytes() + s.maxBatchBytes(),
+            s.maxInFlightBytes());
   }
 
   SimulatedNode node() {
