@@ -143,8 +143,8 @@ public final class MachineMutants {
                   "a start does not ask the cluster for its newest snapshot",
                   "an emptied node replayed old commands with new code",
                   "machine/Restore.java",
-                  "log.config.isOfUser() || log.startOffset()",
-                  "log.startOffset()"),
+                  "log.awaitCurrent();\n    long start = log.startOffset(); // first",
+                  "if (log.startOffset() > log.snapshotOffset()) { log.awaitCurrent(); } long start = log.startOffset(); // first"),
               Mutant.of(
                   "a silent member counts as consenting to a skip",
                   "a timeout was taken for consent",
