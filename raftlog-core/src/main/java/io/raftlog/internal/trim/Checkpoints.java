@@ -71,8 +71,8 @@ final class Checkpoints {
     noteGrowth(nowNanos);
     if (encoder == null
         && (isDue(applied, parts.config().checkpointBytes())
-            || isDeletionDue(nowNanos)
-            || isCoverDue(applied, nowNanos))) {
+            || (!start.isReading()
+                && (isDeletionDue(nowNanos) || isCoverDue(applied, nowNanos))))) {
       begin(nowNanos);
     }
     if (encoder != null) {

@@ -36,6 +36,11 @@ final class StartPlace {
     return found != null && found.index() > floor.index() ? found : floor;
   }
 
+  /** A deletion waits for the result. What it would leave is too little for another checkpoint. */
+  boolean isReading() {
+    return isReading;
+  }
+
   private long startOffset() {
     return parts.applier().tables().trim().startOffset();
   }
