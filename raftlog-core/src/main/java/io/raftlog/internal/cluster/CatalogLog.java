@@ -148,6 +148,7 @@ final class CatalogLog {
         .heartbeatInterval(timing.heartbeatInterval())
         .appendTimeout(timing.appendTimeout())
         .producerExpiry(timing.producerExpiry())
+        .cacheBytes(SNAPSHOT_BYTES)
         .retention(new Retention(Duration.ZERO, SNAPSHOT_BYTES, Retention.DEFAULT_HELD_BYTES))
         .build();
   }
