@@ -616,6 +616,8 @@
                   <parameter>
                     <excludes>
                       <exclude>*.internal</exclude>
+                      <!-- Not exported by its module. -->
+                      <exclude>io.raftlog.rocksdb.files</exclude>
                     </excludes>
                     <onlyModified>true</onlyModified>
                     <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
