@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -194,6 +195,17 @@ public final class RaftLogNode implements AutoCloseable {
       String logId, Supplier<S> factory, StateOptions options) {
     S empty = Objects.requireNonNull(factory.get(), "the factory returned null");
     return new TypedReplicated<>(replicated(logId, factory, options), empty);
+  }
+
+  /**
+   * The {@link Replicated#status} of a log's state machine on this node, for health checks and
+   * metrics. Does not block; any thread.
+   *
+   * @param logId the machine's log
+   * @return empty when this node has no such log, or no machine on it
+   */
+  public Optional<StateStatus> stateStatus(String logId) {
+    return node.stateStatus(Objects.requireNonNull(logId, "log id must not be null"));
   }
 
   /**

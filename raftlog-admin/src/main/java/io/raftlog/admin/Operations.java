@@ -87,7 +87,8 @@ final class Operations {
         node.isAlive(),
         ready,
         node.members().isRemoved(),
-        logs.map(log -> NodeView.Log.of(log, ready)).toList(),
+        logs.map(log -> NodeView.Log.of(log, node.stateStatus(log.id()).orElse(null), ready))
+            .toList(),
         node.members().unconfigured().stream().map(NodeId::value).toList());
   }
 

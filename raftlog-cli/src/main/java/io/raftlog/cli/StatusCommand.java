@@ -2,6 +2,7 @@ package io.raftlog.cli;
 
 import io.raftlog.DiskSpace;
 import io.raftlog.LogStatus;
+import io.raftlog.StateStatus;
 import io.raftlog.admin.internal.NodeView;
 import java.io.IOException;
 import java.time.Duration;
@@ -70,8 +71,8 @@ final class StatusCommand extends Action {
         List<String> problems = diagnose(survey);
         if (isLast || problems.isEmpty()) {
           List<String> all = new ArrayList<>(problems);
-          survey.nodes().values().forEach(node -> outdatedList(node).ifPresent(all::add));
-          // A rolling update that corrects the lists waits after each node, and must get on.
+          survey.nodes().values().forEach(node -> findProblemsForAnUpdate(node, all));
+          // A rolling update that corrects these waits after each node, and must get on.
           boolean healthy = (patience.isZero() ? all : problems).isEmpty();
           return new Report(healthy, all, List.copyOf(survey.nodes().values()));
         }
@@ -83,6 +84,31 @@ final class StatusCommand extends Action {
         terminal.progress("waiting: " + e.getMessage());
       }
       Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  private static void findProblemsForAnUpdate(NodeView node, List<String> found) {
+    outdatedList(node).ifPresent(found::add);
+    for (NodeView.Log log : node.logs()) {
+      NodeView.Machine machine = log.stateMachine();
+      if (machine != null && machine.snapshotFailure() != null) {
+        found.add(
+            node.node()
+                + " knows of a failed snapshot: "
+                + machine.snapshotFailure()
+                + " ["
+                + log.log()
+                + "]");
+      }
+      if (machine != null && machine.difference() != null) {
+        found.add(
+            node.node()
+                + " has found that the states differ: "
+                + machine.difference()
+                + " ["
+                + log.log()
+                + "]");
+      }
     }
   }
 
@@ -113,7 +139,9 @@ final class StatusCommand extends Action {
         problems.add(node.node() + " was removed from the cluster; stop it");
         continue;
       }
-      if (onlyLog == null && !node.ready() && node.logs().stream().allMatch(NodeView.Log::ready)) {
+      if (onlyLog == null
+          && !node.ready()
+          && node.logs().stream().allMatch(log -> isReady(node, log))) {
         problems.add(
             node.node()
                 + " is not ready: it is joining, or a state machine is restoring or has stopped");
@@ -123,6 +151,7 @@ final class StatusCommand extends Action {
             problem ->
                 logsByProblem.computeIfAbsent(problem, first -> new TreeSet<>()).add(log.log());
         diagnoseReplica(node.node(), log, found);
+        diagnoseMachine(node, log, found);
         String formation = log.formationId();
         if (formation != null
             && !formations.computeIfAbsent(log.log(), first -> formation).equals(formation)) {
@@ -170,6 +199,29 @@ final class StatusCommand extends Action {
     }
   }
 
+  private static void diagnoseMachine(NodeView node, NodeView.Log log, Consumer<String> found) {
+    NodeView.Machine machine = log.stateMachine();
+    if (machine == null) {
+      return;
+    }
+    if (machine.failure() != null) {
+      found.accept(node.node() + ": " + machine.failure());
+    } else if (log.ready() && !isReady(node, log)) {
+      found.accept(
+          "the state machine of "
+              + node.node()
+              + (machine.phase() == StateStatus.Phase.RESTORING
+                  ? " is restoring"
+                  : " is slow or hangs"));
+    }
+  }
+
+  /** A machine that waits for the update of other members leaves its node ready. */
+  private static boolean isReady(NodeView node, NodeView.Log log) {
+    NodeView.Machine machine = log.stateMachine();
+    return log.ready() && (machine == null || machine.ready() || node.ready());
+  }
+
   private static void printTables(List<NodeView> nodes, Terminal terminal) {
     List<List<?>> replicas = new ArrayList<>();
     Map<String, NodeView.Log> newest = new TreeMap<>();
@@ -183,7 +235,7 @@ final class StatusCommand extends Action {
                 log.role(),
                 log.term(),
                 log.leader(),
-                log.ready(),
+                isReady(node, log),
                 log.startOffset(),
                 log.endOffset(),
                 disk == null ? null : Values.size(disk.freeBytes()),

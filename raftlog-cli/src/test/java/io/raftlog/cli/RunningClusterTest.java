@@ -7,14 +7,18 @@ import static org.awaitility.Awaitility.await;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import io.raftlog.LogRecord;
 import io.raftlog.RaftLogNode;
 import io.raftlog.Retention;
+import io.raftlog.StateMachine;
 import io.raftlog.admin.AdminServer;
 import io.raftlog.admin.internal.Protocol;
 import io.raftlog.admin.internal.RecordView;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,6 +106,18 @@ class RunningClusterTest {
   }
 
   @Test
+  void shouldSayWhyAStateMachineHasStopped() {
+    var machine = nodes.get(1).replicated("orders", Broken::new);
+    shell.ok("status --wait 30s");
+
+    assertThat(machine.submit(new byte[1])).failsWithin(Duration.ofSeconds(30));
+
+    assertThat(shell.fails(Exit.PROBLEM_FOUND, "status orders"))
+        .containsPattern("PROBLEM: n2: .*state machine has stopped at offset .*no such item")
+        .containsPattern("orders +n2 .* (no|false) ");
+  }
+
+  @Test
   void shouldMoveLeadership() {
     shell.ok("transfer --to n1");
     assertThat(shell.ok("transfer orders --to n2")).contains("n2 has taken over from n1");
@@ -171,5 +187,18 @@ class RunningClusterTest {
         .contains("the configured members of n4 lack [n2, n3]");
     shell.ok("members remove n1 --yes --wait 30s");
     assertThat(shell.fails(Exit.PROBLEM_FOUND, "status")).contains("n1 was removed");
+  }
+
+  private static final class Broken implements StateMachine {
+    @Override
+    public byte[] apply(LogRecord command) {
+      throw new IllegalStateException("no such item");
+    }
+
+    @Override
+    public void save(DataOutputStream out) {}
+
+    @Override
+    public void load(DataInputStream in) {}
   }
 }

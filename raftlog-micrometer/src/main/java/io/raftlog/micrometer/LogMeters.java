@@ -7,6 +7,7 @@ import io.raftlog.PeerStatus;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogException;
 import io.raftlog.ReadOptions;
+import io.raftlog.StateStatus;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.spi.AppendTiming;
 import io.raftlog.spi.LogObserver;
@@ -14,6 +15,7 @@ import io.raftlog.spi.LogUsage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,11 +39,17 @@ final class LogMeters implements LogObserver {
   private final KeyedGauges followerLags;
   private final KeyedGauges subscriptionLags;
   private final KeyedGauges subscriptionPositions;
+  private final MachineMeters machine;
 
   /** The last term in which a leader was known; 0 before the first. */
   private final AtomicLong leaderTerm = new AtomicLong();
 
-  LogMeters(RaftLog log, Supplier<LogUsage> usage, MeterGroup meters, NodeMeters node) {
+  LogMeters(
+      RaftLog log,
+      Supplier<LogUsage> usage,
+      Supplier<Optional<StateStatus>> state,
+      MeterGroup meters,
+      NodeMeters node) {
     this.log = log;
     this.meters = meters;
     this.node = node;
@@ -71,6 +79,7 @@ final class LogMeters implements LogObserver {
             "raftlog.subscription.position",
             "First offset that is not done",
             "subscription");
+    machine = new MachineMeters(state, meters.another());
     registerStatus();
     registerUsage(usage);
     refresh();
@@ -179,6 +188,7 @@ final class LogMeters implements LogObserver {
       status.disk().ifPresent(node::diskMeasured);
     }
     show(status.peers(), log.subscriptions());
+    machine.refresh();
   }
 
   private void show(List<PeerStatus> peers, List<SubscriptionStatus> subscriptions) {
@@ -203,6 +213,7 @@ final class LogMeters implements LogObserver {
   @Override
   public void closed() {
     show(List.of(), List.of());
+    machine.remove();
     meters.remove();
   }
 }

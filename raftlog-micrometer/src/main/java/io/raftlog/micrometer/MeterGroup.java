@@ -33,6 +33,11 @@ final class MeterGroup {
     this.tags = tags;
   }
 
+  /** A group with the same tags, which is removed separately. */
+  MeterGroup another() {
+    return new MeterGroup(registry, tags);
+  }
+
   /** A group with one more tag, which is removed separately. */
   MeterGroup another(String key, String value) {
     return new MeterGroup(registry, tags.and(key, value));

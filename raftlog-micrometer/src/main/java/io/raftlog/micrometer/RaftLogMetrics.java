@@ -19,8 +19,8 @@ import java.util.concurrent.locks.ReentrantLock;
  * }</pre>
  *
  * <p>All names begin with {@code raftlog.}, and each meter has the node's id in the tag {@code
- * member}. The meters of logs, peers and subscriptions are added and removed with them, within
- * about a second. All meters are removed when the node or this binder is closed.
+ * member}. The meters of logs, peers, subscriptions and state machines are added and removed with
+ * them, within about a second. All meters are removed when the node or this binder is closed.
  */
 public final class RaftLogMetrics implements MeterBinder, AutoCloseable {
   private final RaftLogNode node;
@@ -70,7 +70,13 @@ public final class RaftLogMetrics implements MeterBinder, AutoCloseable {
     NodeMeters shared = new NodeMeters(node, meters);
     Feed feed =
         node.observe(
-            (log, usage) -> new LogMeters(log, usage, meters.another("log", log.id()), shared));
+            (log, usage) ->
+                new LogMeters(
+                    log,
+                    usage,
+                    () -> node.stateStatus(log.id()),
+                    meters.another("log", log.id()),
+                    shared));
     var unused = feed.ended().whenComplete((done, thrown) -> meters.remove());
     return feed;
   }

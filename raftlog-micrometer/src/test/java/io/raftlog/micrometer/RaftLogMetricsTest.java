@@ -9,14 +9,18 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.raftlog.LogOptions;
+import io.raftlog.LogRecord;
 import io.raftlog.LogStatus;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.ReadOptions;
+import io.raftlog.StateMachine;
 import io.raftlog.Subscription;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -124,6 +128,22 @@ class RaftLogMetricsTest {
   }
 
   @Test
+  void shouldShowAStoppedStateMachineUntilItIsClosed() throws Exception {
+    RaftLogNode node = observed(1);
+    try (var machine = node.replicated("orders", Broken::new)) {
+      until(() -> registry.find("raftlog.state.delay").gauge() != null && node.isReady());
+      assertThat(gauge("raftlog.state.stopped")).isZero();
+
+      assertThat(machine.submit(new byte[1])).failsWithin(Duration.ofSeconds(30));
+
+      assertThat(gauge("raftlog.state.stopped")).isEqualTo(1);
+      assertThat(gauge("raftlog.state.ready")).isZero();
+      checkThatMetersAreDocumented();
+    }
+    until(() -> !registry.scrape().contains("raftlog_state_"));
+  }
+
+  @Test
   void shouldAddAndRemoveTheMetersOfALog() throws Exception {
     RaftLogNode node = observed(1);
     int before = registry.getMeters().size();
@@ -200,6 +220,10 @@ class RaftLogMetricsTest {
 
     await().untilAsserted(() -> assertThat(registry.scrape()).contains(used));
 
+    checkThatMetersAreDocumented();
+  }
+
+  private void checkThatMetersAreDocumented() throws Exception {
     String page = Files.readString(Path.of("../docs/metrics.md"));
     registry.forEachMeter(meter -> assertThat(page).contains("`" + meter.getId().getName() + "`"));
   }
@@ -244,5 +268,18 @@ class RaftLogMetricsTest {
     return registry.get(name).timers().stream()
         .mapToDouble(timer -> timer.totalTime(TimeUnit.MILLISECONDS))
         .sum();
+  }
+
+  private static final class Broken implements StateMachine {
+    @Override
+    public byte[] apply(LogRecord command) {
+      throw new IllegalStateException("no such item");
+    }
+
+    @Override
+    public void save(DataOutputStream out) {}
+
+    @Override
+    public void load(DataInputStream in) {}
   }
 }

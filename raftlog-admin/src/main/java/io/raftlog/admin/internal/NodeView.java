@@ -5,6 +5,7 @@ import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
 import io.raftlog.PeerStatus;
 import io.raftlog.RaftLog;
+import io.raftlog.StateStatus;
 import io.raftlog.SubscriptionStatus;
 import java.util.List;
 import java.util.UUID;
@@ -22,7 +23,12 @@ public record NodeView(
     boolean removed,
     List<Log> logs,
     @Nullable List<String> unconfigured) {
-  /** See {@link LogStatus}. */
+  /**
+   * See {@link LogStatus}.
+   *
+   * @param ready of the replica alone, as earlier versions of the command line expect
+   * @param stateMachine null without one, and from an earlier version
+   */
   public record Log(
       String log,
       LogStatus.Role role,
@@ -40,9 +46,10 @@ public record NodeView(
       @Nullable DiskSpace disk,
       List<String> fullDisks,
       List<Peer> peers,
-      List<SubscriptionStatus> subscriptions) {
+      List<SubscriptionStatus> subscriptions,
+      @Nullable Machine stateMachine) {
     /** A learner's node is ready although its replicas do not vote. */
-    public static Log of(RaftLog log, boolean isNodeReady) {
+    public static Log of(RaftLog log, @Nullable StateStatus state, boolean isNodeReady) {
       LogStatus status = log.status();
       return new Log(
           log.id(),
@@ -61,7 +68,31 @@ public record NodeView(
           status.disk().orElse(null),
           status.fullDisks().stream().map(NodeId::value).toList(),
           status.peers().stream().map(Peer::of).toList(),
-          log.subscriptions());
+          log.subscriptions(),
+          state == null ? null : Machine.of(state));
+    }
+  }
+
+  /** See {@link StateStatus}. */
+  public record Machine(
+      StateStatus.Phase phase,
+      boolean ready,
+      long nextOffset,
+      long lag,
+      long delayMillis,
+      @Nullable String failure,
+      @Nullable String snapshotFailure,
+      @Nullable String difference) {
+    static Machine of(StateStatus status) {
+      return new Machine(
+          status.phase(),
+          status.isReady(),
+          status.nextOffset(),
+          status.lag(),
+          status.delay().toMillis(),
+          status.failure().orElse(null),
+          status.snapshotFailure().orElse(null),
+          status.difference().orElse(null));
     }
   }
 

@@ -12,6 +12,7 @@ import io.raftlog.RaftLog;
 import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
+import io.raftlog.StateStatus;
 import io.raftlog.internal.backup.BackupTarget;
 import io.raftlog.internal.backup.LogExport;
 import io.raftlog.internal.catalog.Catalog;
@@ -228,6 +229,14 @@ public final class Node {
   public <S extends StateMachine> Replicated<S> replicated(
       String logId, Supplier<S> factory, StateOptions options) {
     return logs.replicated(logId, factory, options);
+  }
+
+  /** See {@link io.raftlog.RaftLogNode#stateStatus}. */
+  public Optional<StateStatus> stateStatus(String logId) {
+    return Optional.ofNullable(logId.equals(Catalog.LOG_ID) ? null : logs.byLogId(logId))
+        .flatMap(LocalLog::machine)
+        .flatMap(MachineThreads::machine)
+        .map(Replicated::status);
   }
 
   /** See {@link io.raftlog.RaftLogNode#removeStateMachine}. */
