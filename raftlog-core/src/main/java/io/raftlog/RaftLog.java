@@ -375,6 +375,9 @@ public interface RaftLog {
    * {@link NoLeaderException} when no candidate leads after four election timeouts. Calling again
    * is always safe.
    *
+   * <p>A member that {@link RaftLogNode.Builder#leadsOnlyIfItMust} is chosen last. If it is named
+   * here and takes over, it keeps the leadership as any other member would.
+   *
    * @param candidates the ids of the members that may take over; none for any other member
    * @return the new leader. A later election may choose another one
    * @throws IllegalArgumentException when an id is malformed

@@ -340,6 +340,7 @@ public final class RaftLogNode implements AutoCloseable {
     private @Nullable Transport transport;
     private @Nullable NodeStorage storage;
     private @Nullable Executor callbacks;
+    private boolean leadsOnlyIfItMust;
 
     private Builder(String nodeId) {
       this.nodeId = Objects.requireNonNull(nodeId, "node id must not be null");
@@ -468,6 +469,23 @@ public final class RaftLogNode implements AutoCloseable {
     }
 
     /**
+     * Keeps the leadership of all logs away from this node, for instance because it is far from the
+     * others. It still votes and stores every record. It leads a log only while no voter without
+     * this option can, and hands the log over when one has caught up. An election that only such a
+     * node can win takes two election timeouts longer.
+     *
+     * <p>A {@link RaftLog#transferLeadership} that names this node overrides the option for that
+     * log, until the next change of its leader.
+     *
+     * @param onlyIfItMust false by default; may differ from node to node and from start to start
+     * @return this builder
+     */
+    public Builder leadsOnlyIfItMust(boolean onlyIfItMust) {
+      leadsOnlyIfItMust = onlyIfItMust;
+      return this;
+    }
+
+    /**
      * Checks the configuration and starts the node. Blocks while it opens the storage and binds the
      * address; does not wait for other nodes or a leader. To start a node again, use a new builder
      * with a new storage and transport.
@@ -503,7 +521,14 @@ public final class RaftLogNode implements AutoCloseable {
         throw new IllegalArgumentException("node cannot start: " + String.join("; ", found));
       }
       return new NodeConfig(
-          id, cluster, checkedMembers, givenTransport, givenStorage, logs, callbacks);
+          id,
+          cluster,
+          checkedMembers,
+          givenTransport,
+          givenStorage,
+          logs,
+          callbacks,
+          leadsOnlyIfItMust);
     }
   }
 }

@@ -30,6 +30,9 @@ final class ElasticCluster implements AutoCloseable {
   /** Whether the nodes that start from now on take their transport for a real network. */
   boolean isNetwork;
 
+  /** The nodes that lead only if they must, from their next start on. */
+  Set<String> reluctant = Set.of();
+
   private final Map<String, MemoryStorage> storages = new HashMap<>();
   private final Map<String, Set<String>> configured = new HashMap<>();
   private final Map<String, RaftLogNode> nodes = new ConcurrentHashMap<>();
@@ -51,6 +54,7 @@ final class ElasticCluster implements AutoCloseable {
     RaftLogNode.Builder builder =
         RaftLogNode.builder(id)
             .cluster("test")
+            .leadsOnlyIfItMust(reluctant.contains(id))
             .transport(isNetwork ? asNetwork(network.transport()) : network.transport())
             .storage(storages.get(id));
     configured.get(id).forEach(member -> builder.member(member, "at-" + member));

@@ -5,6 +5,7 @@ import io.raftlog.internal.core.Effects.Notice;
 import io.raftlog.internal.message.Envelope;
 import io.raftlog.internal.message.PreVoteRequest;
 import io.raftlog.internal.message.PreVoteResponse;
+import io.raftlog.internal.message.TimeoutNow;
 import io.raftlog.internal.message.VoteRequest;
 import io.raftlog.internal.message.VoteResponse;
 import java.util.List;
@@ -151,8 +152,18 @@ final class Elections {
     if (response.granted()) {
       preCandidate.tally.grant(envelope.from(), envelope.fromIncarnation());
       if (isWon(preCandidate.tally)) {
-        stand(false, nowNanos);
+        standInTurn(nowNanos);
       }
+    }
+  }
+
+  private void standInTurn(long nowNanos) {
+    long wait = state.reluctance.waitNanos(state.term(), nowNanos);
+    if (wait == 0) {
+      stand(false, nowNanos);
+    } else {
+      state.electionDeadlineNanos =
+          nowNanos + wait + state.random.nextLong(state.config.heartbeatNanos());
     }
   }
 
@@ -221,10 +232,14 @@ final class Elections {
     }
   }
 
-  void onTimeoutNow(Envelope envelope, long term, long nowNanos) {
-    boolean fromLeader = term == state.term() && envelope.from().equals(state.role().leader());
+  void onTimeoutNow(Envelope envelope, TimeoutNow request, long nowNanos) {
+    boolean fromLeader =
+        request.term() == state.term() && envelope.from().equals(state.role().leader());
     if (fromLeader && state.cluster.standing() == Standing.VOTER) {
       stand(true, nowNanos);
+      if (request.isNamed()) {
+        state.reluctance.namedFor(state.term());
+      }
     }
   }
 

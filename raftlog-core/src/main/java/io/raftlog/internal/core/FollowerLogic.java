@@ -234,6 +234,12 @@ final class FollowerLogic {
   private void sendSuccess(NodeId leader, Follower follower, long match, boolean isDeferrable) {
     state.outbox.sendNow(
         leader,
-        AppendResponse.matched(state.term(), follower.requestId, match, wantsCommit, isDeferrable));
+        AppendResponse.matched(
+            state.term(),
+            follower.requestId,
+            match,
+            wantsCommit,
+            isDeferrable,
+            state.reluctance.isShown(state.term())));
   }
 }

@@ -97,6 +97,9 @@ final class FollowerProgress {
   /** Whether an append or a read on the follower's node waits for a commit. */
   boolean wantsCommit;
 
+  /** Whether it leads only if it must; see {@link Reluctance}. */
+  boolean isReluctant;
+
   /** Whether it gets no entries, because its disk has no room. */
   boolean isPaused;
 

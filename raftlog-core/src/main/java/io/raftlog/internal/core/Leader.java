@@ -27,6 +27,9 @@ final class Leader implements Role {
   /** The voter to which leadership is being transferred, or null. */
   @Nullable NodeId transferTarget;
 
+  /** Whether the application has named the target of the current transfer. */
+  boolean isTargetNamed;
+
   /** When the current or last transfer is given up; initially the time of the election. */
   long transferDeadlineNanos;
 

@@ -227,6 +227,7 @@ final class LeaderLogic {
     p.ackedRequestId = Math.max(p.ackedRequestId, response.requestId());
     p.wantsCommit = response.wantsCommit();
     if (response.success()) {
+      p.isReluctant = response.isReluctant();
       Invariants.check(
           response.matchIndex() <= state.log.lastIndex(),
           "a follower acknowledged entries beyond the leader's log",
@@ -332,13 +333,17 @@ final class LeaderLogic {
       leader.transferTarget = null;
     }
     state.hasYielded &= leader.transferTarget != null;
-    // Wait for an election timeout after the last transfer or the election: the last target may
-    // still be a candidate, and a second one would split the vote.
-    if (leader.lag.measure(nowNanos)
-        && nowNanos - leader.transferDeadlineNanos >= state.config.electionTimeoutNanos()) {
-      startTransfer(node -> true, nowNanos);
-      state.hasYielded = leader.transferTarget != null;
+    if (leader.lag.measure(nowNanos) && mayTransferAgain(nowNanos)) {
+      yieldTo(node -> true, false, nowNanos);
     }
+  }
+
+  /**
+   * Whether an election timeout has passed since the last transfer or the election. Before, the
+   * last target may still be a candidate, and a second one would split the vote.
+   */
+  private boolean mayTransferAgain(long nowNanos) {
+    return nowNanos - leader.transferDeadlineNanos >= state.config.electionTimeoutNanos();
   }
 
   /**
@@ -359,31 +364,86 @@ final class LeaderLogic {
     if (state.cluster.standing() == Standing.LEARNER && !leader.isLeaving) {
       leader.isLeaving = true;
       leader.transferTarget = null;
-      startTransfer(node -> true, nowNanos);
+      startTransfer(node -> true, false, nowNanos);
     }
     return leader.isLeaving
         && leader.transferTarget != null
         && nowNanos - leader.transferDeadlineNanos < 0;
   }
 
-  void startTransfer(Predicate<NodeId> isEligible, long nowNanos) {
+  void yieldTo(Predicate<NodeId> isEligible, boolean areNamed, long nowNanos) {
+    startTransfer(isEligible, areNamed, nowNanos);
+    FollowerProgress target =
+        leader.transferTarget == null ? null : leader.tracker.of(leader.transferTarget);
+    state.hasYielded |= target != null;
+    if (target != null && target.isReluctant) {
+      state.reluctance.yielded(state.term() + 1);
+    }
+  }
+
+  boolean hasSuccessor(long nowNanos) {
+    return state.reluctance.handsBack(state.term())
+        && leader.tracker.followers().stream().anyMatch(p -> isPreferred(p, nowNanos));
+  }
+
+  /**
+   * A transfer to a node that is gone holds up appends for an election timeout. So the successor
+   * must have answered just now: the previous leader may have handed over in order to close.
+   */
+  void handBack(Predicate<NodeId> isEligible, long nowNanos) {
+    if (!mayTransferAgain(nowNanos) || state.reluctance.isPausing(nowNanos)) {
+      return;
+    }
+    startTransfer(
+        node -> {
+          FollowerProgress p = leader.tracker.of(node);
+          return p != null
+              && isPreferred(p, nowNanos)
+              && leader.hasHeard(node, nowNanos - state.config.heartbeatNanos())
+              && isEligible.test(node);
+        },
+        false,
+        nowNanos);
+    if (leader.transferTarget != null) {
+      state.reluctance.attempted(leader.transferTarget, nowNanos);
+    }
+  }
+
+  void startTransfer(Predicate<NodeId> isEligible, boolean areNamed, long nowNanos) {
     if (leader.transferTarget != null) {
       return;
     }
-    Membership membership = state.log.membership();
+    List<FollowerProgress> eligible =
+        leader.tracker.followers().stream()
+            .filter(p -> mayLead(p) && isEligible.test(p.node()))
+            .toList();
+    boolean hasPreferred = eligible.stream().anyMatch(p -> isPreferred(p, nowNanos));
     FollowerProgress best = null;
-    for (FollowerProgress p : leader.tracker.followers()) {
-      boolean mayLead =
-          membership != null && !membership.isJoint() && membership.contains(p.member());
-      if (mayLead && isEligible.test(p.node()) && (best == null || isBetterTarget(p, best))) {
+    for (FollowerProgress p : eligible) {
+      if (!(hasPreferred && p.isReluctant) && (best == null || isBetterTarget(p, best))) {
         best = p;
       }
     }
     if (best != null) {
       leader.transferTarget = best.node();
+      leader.isTargetNamed = areNamed;
       leader.transferDeadlineNanos = nowNanos + state.config.electionTimeoutNanos();
       continueTransfer();
     }
+  }
+
+  private boolean mayLead(FollowerProgress p) {
+    Membership membership = state.log.membership();
+    return membership != null && !membership.isJoint() && membership.contains(p.member());
+  }
+
+  /** Whether a follower goes before the reluctant ones: it is none, and can take over now. */
+  private boolean isPreferred(FollowerProgress p, long nowNanos) {
+    return !p.isReluctant
+        && mayLead(p)
+        && p.matchIndex() > 0
+        && (leader.isCaughtUp(p.node()) || p.matchIndex() >= state.commitIndex())
+        && leader.hasHeard(p.node(), nowNanos - state.config.electionTimeoutNanos());
   }
 
   private static boolean isBetterTarget(FollowerProgress p, FollowerProgress best) {
@@ -397,7 +457,8 @@ final class LeaderLogic {
     if (leader.transferTarget != null) {
       FollowerProgress p = leader.tracker.of(leader.transferTarget);
       if (p != null && p.matchIndex() == state.log.lastIndex()) {
-        state.outbox.sendNow(p.node(), new TimeoutNow(state.term()));
+        state.outbox.sendNow(
+            p.node(), new TimeoutNow(state.term(), leader.isTargetNamed && p.isReluctant));
       }
     }
   }

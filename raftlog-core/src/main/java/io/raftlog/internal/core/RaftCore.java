@@ -18,6 +18,7 @@ import io.raftlog.internal.message.Envelope;
 import io.raftlog.internal.message.PreVoteRequest;
 import io.raftlog.internal.message.PreVoteResponse;
 import io.raftlog.internal.message.RaftMessage;
+import io.raftlog.internal.message.TimeoutNow;
 import io.raftlog.internal.message.VoteRequest;
 import io.raftlog.internal.message.VoteResponse;
 import java.util.List;
@@ -118,7 +119,7 @@ public final class RaftCore {
       case VOTE_RESPONSE -> elections.onVoteResponse(envelope, (VoteResponse) message, nowNanos);
       case APPEND_REQUEST -> following.onAppendRequest(envelope, (AppendRequest) message, nowNanos);
       case APPEND_RESPONSE -> onAppendResponse(envelope, (AppendResponse) message, nowNanos);
-      case TIMEOUT_NOW -> elections.onTimeoutNow(envelope, message.term(), nowNanos);
+      case TIMEOUT_NOW -> elections.onTimeoutNow(envelope, (TimeoutNow) message, nowNanos);
       default -> throw new IllegalArgumentException("not for the core: " + message.kind());
     }
   }
@@ -170,8 +171,9 @@ public final class RaftCore {
   }
 
   /**
-   * Transfers leadership to the voter with the highest matchIndex (thesis §3.10). Refuses proposals
-   * meanwhile, for at most an election timeout. Does nothing if this replica does not lead.
+   * Transfers leadership to the voter with the highest matchIndex (thesis §3.10), but to a
+   * reluctant one last. Refuses proposals meanwhile, for at most an election timeout. Does nothing
+   * if this replica does not lead.
    */
   public void transferLeadership(long nowNanos) {
     transferLeadership(node -> true, nowNanos);
@@ -180,14 +182,31 @@ public final class RaftCore {
   /** Transfers leadership to the best of the eligible voters, if there is one. */
   public void transferLeadership(Predicate<NodeId> isEligible, long nowNanos) {
     if (role() instanceof Leader leader) {
-      leader.leading.startTransfer(isEligible, nowNanos);
+      leader.leading.startTransfer(isEligible, false, nowNanos);
     }
   }
 
-  /** Transfers leadership for a lasting reason, so that {@link #hasYielded} holds afterwards. */
-  public void yieldLeadership(Predicate<NodeId> isEligible, long nowNanos) {
-    transferLeadership(isEligible, nowNanos);
-    state.hasYielded |= isTransferring();
+  /**
+   * Transfers leadership for a lasting reason, so that {@link #hasYielded} holds afterwards.
+   *
+   * @param areNamed whether the application has named the eligible voters
+   */
+  public void yieldLeadership(Predicate<NodeId> isEligible, boolean areNamed, long nowNanos) {
+    if (role() instanceof Leader leader) {
+      leader.leading.yieldTo(isEligible, areNamed, nowNanos);
+    }
+  }
+
+  /** Whether this replica leads only because it had to, and a voter could take over. */
+  public boolean hasSuccessor(long nowNanos) {
+    return role() instanceof Leader leader && leader.leading.hasSuccessor(nowNanos);
+  }
+
+  /** Transfers leadership to an eligible successor, when that is due; see {@link Reluctance}. */
+  public void handBack(Predicate<NodeId> isEligible, long nowNanos) {
+    if (role() instanceof Leader leader) {
+      leader.leading.handBack(isEligible, nowNanos);
+    }
   }
 
   /** Whether this replica's last leadership ended on request, or because of its slow disk. */

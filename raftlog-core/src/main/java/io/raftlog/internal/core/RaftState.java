@@ -20,6 +20,7 @@ final class RaftState {
   final PendingWrites writes;
   final PeerRecognition cluster;
   final RandomGenerator random;
+  final Reluctance reluctance;
   final Outbox outbox = new Outbox(this);
   long electionDeadlineNanos;
 
@@ -51,6 +52,7 @@ final class RaftState {
   RaftState(CoreConfig config, Recovered recovered, RandomGenerator random) {
     this.config = config;
     this.random = random;
+    this.reluctance = new Reluctance(config);
     this.plan = config.plan();
     this.hardState = recovered.hardState();
     this.log = new EntryLog(recovered);
@@ -107,6 +109,7 @@ final class RaftState {
         setHardState(new HardState(term(), hardState.votedFor(), unformed));
       }
     }
+    reluctance.follows(leader);
     setRole(new Follower(leader, hardStateWriteId));
     resetElectionDeadline(nowNanos);
   }

@@ -15,6 +15,7 @@ package io.raftlog.internal.message;
  * @param wantsCommit whether an append or a read on the sender's node waits for a commit, so that
  *     the leader should report commits at once
  * @param isDeferrable whether it answers a deferrable request and has no news either
+ * @param isReluctant on success, whether the sender leads only if it must
  */
 public record AppendResponse(
     long term,
@@ -26,14 +27,46 @@ public record AppendResponse(
     long conflictTerm,
     long conflictFirstIndex,
     boolean wantsCommit,
-    boolean isDeferrable)
+    boolean isDeferrable,
+    boolean isReluctant)
     implements RaftMessage {
+
+  /** A response that does not say that its sender is reluctant. */
+  public AppendResponse(
+      long term,
+      long requestId,
+      boolean success,
+      long matchIndex,
+      long rejectedIndex,
+      long conflictIndex,
+      long conflictTerm,
+      long conflictFirstIndex,
+      boolean wantsCommit,
+      boolean isDeferrable) {
+    this(
+        term,
+        requestId,
+        success,
+        matchIndex,
+        rejectedIndex,
+        conflictIndex,
+        conflictTerm,
+        conflictFirstIndex,
+        wantsCommit,
+        isDeferrable,
+        false);
+  }
 
   /** The sender has the leader's log up to an index, durably. */
   public static AppendResponse matched(
-      long term, long requestId, long index, boolean wantsCommit, boolean isIdle) {
+      long term,
+      long requestId,
+      long index,
+      boolean wantsCommit,
+      boolean isIdle,
+      boolean isReluctant) {
     return new AppendResponse(
-        term, requestId, true, index, 0, 0, 0, 0, wantsCommit, isIdle && !wantsCommit);
+        term, requestId, true, index, 0, 0, 0, 0, wantsCommit, isIdle && !wantsCommit, isReluctant);
   }
 
   /** The sender lacks the entry before those of a request of its own term. */

@@ -256,7 +256,8 @@ final class LocalLogs implements LogHost {
             heap.maxFollowerBytes(),
             MAX_FOLLOWER_REQUESTS,
             options.maxInFlightBytes(),
-            new LogSettings(options.maxProducers(), options.producerExpiry().toNanos()));
+            new LogSettings(options.maxProducers(), options.producerExpiry().toNanos()),
+            config.leadsOnlyIfItMust());
     return new ReplicaConfig(
         logId,
         storageId,

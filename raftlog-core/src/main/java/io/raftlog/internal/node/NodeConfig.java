@@ -25,11 +25,13 @@ public record NodeConfig(
     Transport transport,
     NodeStorage storage,
     Map<String, LogOptions> logs,
-    @Nullable Executor callbacks) {
+    @Nullable Executor callbacks,
+    boolean leadsOnlyIfItMust) {
   /** Most members of a cluster. */
   public static final int MAX_MEMBERS = Membership.MAX_VOTERS;
 
   NodeConfig with(NodeStorage other) {
-    return new NodeConfig(id, clusterId, members, transport, other, logs, callbacks);
+    return new NodeConfig(
+        id, clusterId, members, transport, other, logs, callbacks, leadsOnlyIfItMust);
   }
 }

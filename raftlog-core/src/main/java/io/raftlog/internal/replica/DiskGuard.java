@@ -145,6 +145,12 @@ final class DiskGuard {
     return blockingIds;
   }
 
+  /** Whether a member has not reported a full disk. */
+  boolean hasRoom(NodeId member) {
+    int index = members.indexOf(member);
+    return index >= 0 && reports[index].fullMembers() == 0;
+  }
+
   /** Notes the report in a message that is not of an earlier term. */
   void received(Envelope envelope) {
     int sender = members.indexOf(envelope.from());

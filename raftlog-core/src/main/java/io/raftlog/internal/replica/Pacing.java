@@ -67,8 +67,11 @@ public final class Pacing {
   }
 
   /** Whether this log's heartbeats would carry no news from this replica. */
-  public boolean isSettled() {
-    return quiescence.isSettled() && disks.isCalm() && !parts.applier().isRestoring();
+  public boolean isSettled(long nowNanos) {
+    return quiescence.isSettled()
+        && !core.hasSuccessor(nowNanos)
+        && disks.isCalm()
+        && !parts.applier().isRestoring();
   }
 
   /** See {@link Quiescence#vouch}. */

@@ -221,8 +221,8 @@ public final class Replica {
   }
 
   /** Queues a transfer of leadership for the loop; any thread. */
-  void transferLeadership(List<NodeId> candidates) {
-    loop.execute(() -> core.yieldLeadership(candidates::contains, roundNanos));
+  void transferLeadership(List<NodeId> candidates, boolean areNamed) {
+    loop.execute(() -> core.yieldLeadership(candidates::contains, areNamed, roundNanos));
   }
 
   /** Begins to close; leadership is handed over first. Any thread; see {@link #isClosed}. */
@@ -286,6 +286,9 @@ public final class Replica {
     trimming.propose(admission, nowNanos);
     dispatcher.dispatch(admission, nowNanos);
     disks.work(admission, nowNanos);
+    if (core.hasSuccessor(nowNanos)) {
+      core.handBack(disks::hasRoom, nowNanos); // a full leader would hand over again
+    }
     reading.ask(nowNanos);
     core.wantCommit(!pending.isEmpty() || !reading.isEmpty() || trimming.hasCalls());
     perform(core.takeEffects(nowNanos), nowNanos);

@@ -22,6 +22,7 @@ public final class TransferCall {
 
   private final Replica replica;
   private final List<NodeId> candidates;
+  private final boolean areNamed;
   private final ObjLongConsumer<Runnable> timer;
   private final Executor callbacks;
   private final CompletableFuture<NodeId> result = new CompletableFuture<>();
@@ -34,6 +35,7 @@ public final class TransferCall {
         ids.isEmpty()
             ? replica.status().peers().stream().map(PeerStatus::node).toList()
             : ids.stream().map(NodeId::new).toList();
+    this.areNamed = !ids.isEmpty();
     this.timer = timer;
     this.callbacks = callbacks;
   }
@@ -55,7 +57,7 @@ public final class TransferCall {
     if (connected.isEmpty()) {
       return refuse("no connected member among the candidates " + candidates, status);
     }
-    replica.transferLeadership(connected);
+    replica.transferLeadership(connected, areNamed);
     poll(ELECTION_TIMEOUTS * replica.config().core().electionTimeoutNanos());
     return result;
   }

@@ -153,7 +153,7 @@ public final class ScheduledLog {
       links.hasPlacementChanged = true;
     }
     links.hasPlacementChanged |= isLinked && core.isChangingMembers();
-    long next = present != null && pacing.isSettled() ? hashOfState() : NONE;
+    long next = present != null && pacing.isSettled(nowNanos) ? hashOfState() : NONE;
     if (next != state) {
       withdraw();
       state = next;

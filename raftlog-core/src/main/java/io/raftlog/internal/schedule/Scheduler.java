@@ -72,6 +72,7 @@ public final class Scheduler {
 
   private long evictedAtAge;
   private int nextMeasured;
+  private boolean isReluctant;
   private boolean isDiskFull;
   private long slowUntilNanos;
   private volatile boolean isClosing;
@@ -102,6 +103,7 @@ public final class Scheduler {
     logs.add(log);
     byStorageId.put(replica.config().storageId(), log);
     links.count(log);
+    isReluctant = log.core.config().isReluctant(); // the same for all logs
     maybeEvict(log); // for the entries that it has replayed
     log.awaitsElection = links.hasManyLogs && !log.core.peers().isEmpty();
     log.deadlineNanos = log.awaitsElection ? log.core.nextDeadlineNanos() : clock.getAsLong();
@@ -242,7 +244,11 @@ public final class Scheduler {
   private void beat(long nowNanos) {
     measureDisk();
     boolean isFitToLead =
-        links.hasManyLogs && !isClosing && !isDiskFull && nowNanos - slowUntilNanos >= 0;
+        links.hasManyLogs
+            && !isReluctant
+            && !isClosing
+            && !isDiskFull
+            && nowNanos - slowUntilNanos >= 0;
     links.beat(isFitToLead, nowNanos);
     spread.work(isFitToLead, nowNanos);
   }

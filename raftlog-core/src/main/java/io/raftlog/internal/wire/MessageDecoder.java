@@ -50,7 +50,9 @@ final class MessageDecoder {
       case VOTE_RESPONSE -> voteResponse(header.getVoteResponse());
       case APPEND_REQUEST -> appendRequest(header.getAppendRequest());
       case APPEND_RESPONSE -> appendResponse(header.getAppendResponse());
-      case TIMEOUT_NOW -> new TimeoutNow(natural("term", header.getTimeoutNow().getTerm()));
+      case TIMEOUT_NOW ->
+          new TimeoutNow(
+              natural("term", header.getTimeoutNow().getTerm()), header.getTimeoutNow().getNamed());
       case FORWARD_REQUEST -> forwardRequest(header.getForwardRequest());
       case FORWARD_RESPONSE -> forwardResponse(header.getForwardResponse());
       case READ_INDEX_REQUEST -> readIndexRequest(header.getReadIndexRequest());
@@ -133,7 +135,8 @@ final class MessageDecoder {
         natural("conflict_term", wire.getConflictTerm()),
         natural("conflict_first_index", wire.getConflictFirstIndex()),
         wire.getWantsCommit(),
-        wire.getDeferrable());
+        wire.getDeferrable(),
+        wire.getReluctant());
   }
 
   private static ForwardRequest forwardRequest(Header.ForwardRequest wire) {

@@ -122,12 +122,16 @@ final class MessageEncoder {
         .setConflictTerm(message.conflictTerm())
         .setConflictFirstIndex(message.conflictFirstIndex())
         .setWantsCommit(message.wantsCommit())
+        .setReluctant(message.isReluctant())
         .setDeferrable(message.isDeferrable())
         .build();
   }
 
   private static Header.TimeoutNow timeoutNow(TimeoutNow message) {
-    return Header.TimeoutNow.newBuilder().setTerm(message.term()).build();
+    return Header.TimeoutNow.newBuilder()
+        .setTerm(message.term())
+        .setNamed(message.isNamed())
+        .build();
   }
 
   private static Header.ForwardRequest forwardRequest(ForwardRequest message) {

@@ -55,7 +55,14 @@ class LocalLogsTest {
   private static Node start(NodeStorage storage) {
     return Node.start(
         new NodeConfig(
-            A, "c", Map.of(A, "a"), new MemoryNetwork().transport(), storage, Map.of(), null));
+            A,
+            "c",
+            Map.of(A, "a"),
+            new MemoryNetwork().transport(),
+            storage,
+            Map.of(),
+            null,
+            false));
   }
 
   private static RaftLog openWithOneRecord(Node node) {

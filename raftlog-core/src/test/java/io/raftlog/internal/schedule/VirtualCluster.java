@@ -6,11 +6,13 @@ import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
 import io.raftlog.Retention;
 import io.raftlog.internal.core.state.CoreConfig;
+import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.entry.LogSettings;
 import io.raftlog.internal.entry.ProducerId;
 import io.raftlog.internal.entry.RecordBodies;
 import io.raftlog.internal.log.Journal;
 import io.raftlog.internal.message.Envelope;
+import io.raftlog.internal.message.TimeoutNow;
 import io.raftlog.internal.port.Callbacks;
 import io.raftlog.internal.port.FeatureLevels;
 import io.raftlog.internal.port.MemoryBudget;
@@ -63,6 +65,8 @@ final class VirtualCluster {
     Optional<DiskSpace> disk = Optional.empty();
     Scheduler scheduler;
     boolean isUp;
+    boolean isReluctant;
+    boolean ignoresTransfers;
     int featureLevel = FeatureLevels.OWN;
     private boolean isWoken;
 
@@ -81,14 +85,15 @@ final class VirtualCluster {
           new CoreConfig(
               id,
               incarnation,
-              IDS,
+              MemberPlan.configured(IDS),
               TIMEOUT,
               BEAT,
               1 << 16,
               1 << 20,
               64,
               1 << 20,
-              new LogSettings(100, Long.MAX_VALUE));
+              new LogSettings(100, Long.MAX_VALUE),
+              isReluctant);
       for (int i = 0; i < logs; i++) {
         String name = "log" + i;
         Slot slot = scheduler.newSlot();
@@ -142,6 +147,9 @@ final class VirtualCluster {
       logFrames++;
       Addressed addressed = codec.decode(frame.header());
       Envelope sent = addressed.envelope();
+      if (ignoresTransfers && sent.message() instanceof TimeoutNow) {
+        return;
+      }
       int level = Math.min(sent.featureLevel(), Math.min(featureLevel, from.featureLevel));
       scheduler.log(addressed.logId()).receive(sent.with(sent.message(), level), frame.body());
     }
@@ -189,10 +197,11 @@ final class VirtualCluster {
     }
   }
 
-  VirtualCluster(int logs, Retention retention, long seed) {
+  VirtualCluster(int logs, Retention retention, long seed, String... reluctant) {
     this.logs = logs;
     this.retention = retention;
     this.random = new SplittableRandom(seed);
+    hosts.forEach(host -> host.isReluctant = List.of(reluctant).contains(host.id.value()));
     hosts.forEach(Host::restart);
   }
 

@@ -83,6 +83,7 @@ final class RandomEnvelopes {
               natural(),
               natural(),
               random.nextBoolean(),
+              random.nextBoolean(),
               random.nextBoolean());
       case TRIM_REQUEST ->
           new TrimRequest(
@@ -97,7 +98,7 @@ final class RandomEnvelopes {
       case SNAPSHOT_RESPONSE -> new SnapshotResponse(natural(), natural(), random.nextInt(1 << 30));
       case REPAIR_REQUEST -> new RepairRequest(natural(), natural());
       case REPAIR_RESPONSE -> new RepairResponse(natural(), natural());
-      case TIMEOUT_NOW -> new TimeoutNow(natural());
+      case TIMEOUT_NOW -> new TimeoutNow(natural(), random.nextBoolean());
       case FORWARD_REQUEST -> new ForwardRequest(natural(), natural(), natural(), natural());
       case FORWARD_RESPONSE ->
           new ForwardResponse(

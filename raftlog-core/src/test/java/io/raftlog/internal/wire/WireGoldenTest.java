@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -78,6 +79,22 @@ class WireGoldenTest {
 
     // then
     assertThat(addressed).as(WHEN_CHANGED).isEqualTo(new Addressed(LOG_ID, sample(kind)));
+  }
+
+  @Test
+  void shouldWriteAndReadTheGoldenBytesOfReluctance() {
+    assertGolden(
+        "wire/append_response_reluctant",
+        formed(AppendResponse.matched(7, 300, 1010, false, false, true)));
+    assertGolden("wire/timeout_now_named", formed(new TimeoutNow(7, true)));
+  }
+
+  private void assertGolden(String file, Envelope envelope) {
+    ByteBuffer header = codec.encode(LOG_ID, envelope);
+    byte[] bytes = new byte[header.remaining()];
+    header.get(bytes);
+    GoldenBytes.assertGolden(file, bytes, WHEN_CHANGED);
+    assertThat(codec.decode(ByteBuffer.wrap(bytes))).isEqualTo(new Addressed(LOG_ID, envelope));
   }
 
   private static String file(RaftMessage.Kind kind) {

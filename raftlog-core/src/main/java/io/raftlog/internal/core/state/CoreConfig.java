@@ -21,6 +21,7 @@ import java.util.UUID;
  * @param maxInflightRequests most requests sent to one follower and not yet acknowledged
  * @param maxUncommittedBytes most bytes of entries proposed and not yet committed
  * @param settings the limits of the producer table; used only when the log is formed
+ * @param isReluctant whether this node leads only if it must
  */
 public record CoreConfig(
     NodeId self,
@@ -32,7 +33,34 @@ public record CoreConfig(
     long maxInflightBytes,
     int maxInflightRequests,
     long maxUncommittedBytes,
-    LogSettings settings) {
+    LogSettings settings,
+    boolean isReluctant) {
+  /** The settings of a node that leads as readily as any. */
+  public CoreConfig(
+      NodeId self,
+      UUID incarnation,
+      MemberPlan plan,
+      long electionTimeoutNanos,
+      long heartbeatNanos,
+      int maxAppendBytes,
+      long maxInflightBytes,
+      int maxInflightRequests,
+      long maxUncommittedBytes,
+      LogSettings settings) {
+    this(
+        self,
+        incarnation,
+        plan,
+        electionTimeoutNanos,
+        heartbeatNanos,
+        maxAppendBytes,
+        maxInflightBytes,
+        maxInflightRequests,
+        maxUncommittedBytes,
+        settings,
+        false);
+  }
+
   /** The settings of a node that knows only its configured members. */
   public CoreConfig(
       NodeId self,
