@@ -8,6 +8,8 @@ import io.raftlog.jepsen.history.Event;
 import io.raftlog.jepsen.history.HistoryWriter;
 import io.raftlog.jepsen.nemesis.Fault;
 import io.raftlog.jepsen.nemesis.Nemesis;
+import io.raftlog.jepsen.node.NodeMain;
+import io.raftlog.jepsen.node.Registers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -84,10 +86,15 @@ final class Run {
   private void countSnapshots(Cluster cluster, HistoryWriter history) throws IOException {
     for (String node : cluster.containers()) {
       Path log = options.folder().resolve("nodes").resolve(node + ".log");
-      try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
-        long count = lines.filter(line -> line.contains(INSTALLED)).count();
-        history.nemesis(Event.SNAPSHOTS, "", String.valueOf(count));
-      }
+      history.nemesis(Event.SNAPSHOTS, "", countLines(log, INSTALLED, "log=" + NodeMain.LOG_ID));
+      history.nemesis(Event.LOADS, "", countLines(log, Registers.LOADED));
+    }
+  }
+
+  private static String countLines(Path file, String... parts) throws IOException {
+    try (Stream<String> lines = Files.lines(file, StandardCharsets.ISO_8859_1)) {
+      return String.valueOf(
+          lines.filter(line -> Stream.of(parts).allMatch(line::contains)).count());
     }
   }
 
@@ -114,10 +121,25 @@ final class Run {
     if (options.retentionKib() > 0 && !cluster.askAny("retain " + Long.MAX_VALUE)) {
       history.nemesis(Event.UNRESOLVED, "", "changeRetention");
     }
+    nemesis.checkNodes();
+    readNodes(cluster, history);
+    nemesis.checkNodes();
+  }
+
+  private void readNodes(Cluster cluster, HistoryWriter history) throws InterruptedException {
     FinalReads reads = new FinalReads(history, cluster);
     for (String node : cluster.nodes()) {
       if (!reads.read(node, FINAL_READ_SECONDS)) {
         history.nemesis(Event.NOT_READ, "", node);
+        continue;
+      }
+      if (options.workloads().contains(Workload.CREATE)
+          && !reads.readCreatedLogs(node, FINAL_READ_SECONDS)) {
+        history.nemesis(Event.NOT_READ, "", "the created logs of " + node);
+      }
+      if (options.workloads().contains(Workload.MACHINE)
+          && !reads.readMachine(node, FINAL_READ_SECONDS)) {
+        history.nemesis(Event.NOT_READ, "", "the state machine of " + node);
       }
     }
   }

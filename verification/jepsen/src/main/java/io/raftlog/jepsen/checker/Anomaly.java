@@ -48,6 +48,18 @@ public enum Anomaly {
   NOT_READMITTED,
   /** A change of members did not complete, or a removed node did not learn of it. */
   NOT_CHANGED,
+  /** A created log is not on a node in the end, or two calls for one name got different logs. */
+  LOST_LOG,
+  /** A deleted log was found again, or a node has a log that no call can have created. */
+  UNDELETED_LOG,
+  /** A created log has no leader on a node, long after all faults were healed. */
+  LEADERLESS_LOG,
+  /** A command's answer is not the model's, or a request id got two different answers. */
+  WRONG_ANSWER,
+  /** A query saw a state that the model never has, or a node does not end in the model's state. */
+  WRONG_STATE,
+  /** The order of commands and queries contradicts real time. */
+  STALE_STATE,
   /** An answer that the contract does not allow. */
   UNEXPECTED_ERROR,
   /**
@@ -55,7 +67,7 @@ public enum Anomaly {
    * long.
    */
   UNAVAILABLE,
-  /** A process ended by itself, or failed to start. */
+  /** A process, a node or its state machine stopped by itself, or a node failed to start. */
   NODE_DIED,
   /** Clients had operations without an outcome long after all faults were healed. */
   UNRESOLVED,

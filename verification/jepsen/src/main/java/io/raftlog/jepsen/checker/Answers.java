@@ -3,6 +3,7 @@ package io.raftlog.jepsen.checker;
 import io.raftlog.jepsen.history.Event;
 import io.raftlog.jepsen.history.Operation;
 import io.raftlog.jepsen.history.RecordedRun;
+import io.raftlog.jepsen.node.NodeMain;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -54,7 +55,9 @@ final class Answers {
 
   static void check(RecordedRun run, Findings findings) {
     for (Operation operation : run.operations()) {
-      if (operation.completed() != null && !operation.ok()) {
+      if (operation.completed() != null
+          && !operation.ok()
+          && !operation.error().equals(NodeMain.NO_SUCH_LOG)) {
         if (operation.f().equals(Event.APPEND)) {
           append(operation, operation.completed(), findings);
         } else if (!allowed(operation.f()).contains(operation.error())) {
@@ -66,7 +69,7 @@ final class Answers {
 
   private static Set<String> allowed(String f) {
     return switch (f) {
-      case Event.CLAIM -> APPEND_ERRORS;
+      case Event.CLAIM, Event.CREATE, Event.DELETE, Event.SUBMIT -> APPEND_ERRORS;
       case Event.COMMIT -> COMMIT_ERRORS;
       case Event.DELIVER -> DELIVER_ERRORS;
       default -> READ_ERRORS;

@@ -12,13 +12,30 @@ public final class Findings {
   /** The number of examples that are kept for each kind of anomaly. */
   private static final int MAX_EXAMPLES = 5;
 
-  private final Map<Anomaly, Integer> counts = new EnumMap<>(Anomaly.class);
-  private final Map<Anomaly, List<String>> examples = new EnumMap<>(Anomaly.class);
+  private final Map<Anomaly, Integer> counts;
+  private final Map<Anomaly, List<String>> examples;
+  private final String prefix;
+
+  Findings() {
+    this(new EnumMap<>(Anomaly.class), new EnumMap<>(Anomaly.class), "");
+  }
+
+  private Findings(
+      Map<Anomaly, Integer> counts, Map<Anomaly, List<String>> examples, String prefix) {
+    this.counts = counts;
+    this.examples = examples;
+    this.prefix = prefix;
+  }
+
+  /** Returns a view that begins each description with a prefix. */
+  Findings prefixed(String text) {
+    return new Findings(counts, examples, text);
+  }
 
   void add(Anomaly anomaly, Supplier<String> what) {
     int count = counts.merge(anomaly, 1, Integer::sum);
     if (count <= MAX_EXAMPLES) {
-      examples.computeIfAbsent(anomaly, any -> new ArrayList<>()).add(what.get());
+      examples.computeIfAbsent(anomaly, any -> new ArrayList<>()).add(prefix + what.get());
     }
   }
 

@@ -3,6 +3,7 @@ package io.raftlog.jepsen.checker;
 import io.raftlog.jepsen.history.Event;
 import io.raftlog.jepsen.history.Operation;
 import io.raftlog.jepsen.history.RecordedRun;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -16,12 +17,18 @@ public record Verdict(Findings findings, List<String> brokenRules, Availability 
   /** Checks a run. */
   public static Verdict on(RecordedRun run) {
     Findings findings = new Findings();
-    new FinalLogs(run, findings).check();
-    new Reads(run, findings).check();
-    Answers.check(run, findings);
-    new DurableSubscriptions(run, findings).check();
-    new Trims(run, findings).check();
-    List<String> broken = SimulatorRules.check(run, findings);
+    List<String> broken = new ArrayList<>(checkLog(run, findings));
+    run.createdLogs()
+        .forEach(
+            (id, log) -> {
+              // A log that was not read is reported as lost, leaderless, unseen or unresolved.
+              if (!log.finalLogs().isEmpty()) {
+                String prefix = "log " + id + ": ";
+                checkLog(log, findings.prefixed(prefix)).forEach(rule -> broken.add(prefix + rule));
+              }
+            });
+    new CreatedLogs(run, findings).check();
+    new MachineModel(run, findings).check();
     Availability availability = Availability.of(run);
     availability.check(findings);
     noted(run, findings);
@@ -29,6 +36,16 @@ public record Verdict(Findings findings, List<String> brokenRules, Availability 
       findings.add(Anomaly.NOTHING_DONE, () -> "nothing was appended, or nothing read in the end");
     }
     return new Verdict(findings, broken, availability);
+  }
+
+  /** Checks the history of one log, and returns the simulator's rules that it breaks. */
+  private static List<String> checkLog(RecordedRun run, Findings findings) {
+    new FinalLogs(run, findings).check();
+    new Reads(run, findings).check();
+    Answers.check(run, findings);
+    new DurableSubscriptions(run, findings).check();
+    new Trims(run, findings).check();
+    return SimulatorRules.check(run, findings);
   }
 
   private static void noted(RecordedRun run, Findings findings) {
@@ -44,6 +61,10 @@ public record Verdict(Findings findings, List<String> brokenRules, Availability 
                         + " at "
                         + event.micros() / 1_000_000
                         + " s, see its log");
+        case Event.STOPPED ->
+            findings.add(
+                Anomaly.NODE_DIED,
+                () -> "by " + event.micros() / 1_000_000 + " s, " + event.text("value"));
         case Event.UNRESOLVED ->
             findings.add(Anomaly.UNRESOLVED, () -> event.text("value") + " had something left");
         case Event.NOT_READ ->

@@ -83,9 +83,14 @@ abstract class Client {
     return drained;
   }
 
+  /** Tells the thread to end, and does not wait for it. */
+  final void interrupt() {
+    thread.interrupt();
+  }
+
   /** Ends the thread. Open requests complete without an answer. */
   void end() throws InterruptedException {
-    thread.interrupt();
+    interrupt();
     thread.join();
   }
 
@@ -125,6 +130,12 @@ abstract class Client {
     return running.isEmpty() ? null : running.get(random.nextInt(running.size()));
   }
 
+  /** Returns a connection to a random node, or null if that node cannot be reached now. */
+  final @Nullable NodeConnection connectToAny() {
+    String node = anyNode();
+    return node == null ? null : connect(node);
+  }
+
   /** Returns a connection to a node, or null if the node cannot be reached now. */
   final @Nullable NodeConnection connect(String node) {
     NodeConnection connection = connections.get(node);
@@ -137,7 +148,7 @@ abstract class Client {
       return null;
     }
     try {
-      NodeConnection opened = NodeConnection.open(servers.control(node));
+      NodeConnection opened = servers.open(node);
       connections.put(node, opened);
       return opened;
     } catch (IOException notThere) {

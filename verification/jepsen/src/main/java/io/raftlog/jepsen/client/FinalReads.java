@@ -3,9 +3,12 @@ package io.raftlog.jepsen.client;
 import io.raftlog.jepsen.history.Event;
 import io.raftlog.jepsen.history.HistoryWriter;
 import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
-/** Reads the whole log from a node at the end of a run. */
+/** Reads the logs and the state machine of a node at the end of a run. */
 public final class FinalReads {
   private static final int MAX_RECORDS = 500;
   private static final long TIMEOUT_MILLIS = 10_000;
@@ -31,7 +34,7 @@ public final class FinalReads {
     long offset = 0;
     long end = -1;
     while (System.nanoTime() - deadline < 0) {
-      try (NodeConnection connection = NodeConnection.open(servers.control(node))) {
+      try (NodeConnection connection = servers.open(node)) {
         while (System.nanoTime() - deadline < 0) {
           Answer answer = readOnce(connection, node, end < 0, offset);
           if (end < 0 && answer.isTrimmed() && answer.number(1) > offset) {
@@ -55,6 +58,67 @@ public final class FinalReads {
     return false;
   }
 
+  /**
+   * Records which created logs a node has, when all of them have a leader or the time is up. Then
+   * reads each that has one.
+   *
+   * @return whether all was read in time
+   */
+  public boolean readCreatedLogs(String node, long seconds) throws InterruptedException {
+    // A deletion completes when the node has applied all earlier changes, also if it finds no log.
+    if (!await(node, "delete none", Answer::ok, seconds).ok()) {
+      return false;
+    }
+    Answer logs = await(node, "logs", answer -> answer.ok() && ids(answer, 1).isEmpty(), seconds);
+    if (!logs.ok()) {
+      return false;
+    }
+    history.logs(node, ids(logs, 0), ids(logs, 1));
+    for (String id : ids(logs, 0)) {
+      if (!new FinalReads(history.ofLog(id), new CreatedLog(servers, id)).read(node, seconds)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static List<String> ids(Answer logs, int field) {
+    return Arrays.stream(logs.fields().get(field).split(",", -1))
+        .filter(id -> !id.isEmpty())
+        .toList();
+  }
+
+  /**
+   * Reads the state of a node's machine.
+   *
+   * @return whether the node answered in time
+   */
+  public boolean readMachine(String node, long seconds) throws InterruptedException {
+    String process = Event.FINAL + node;
+    long op = history.call(process, Event.QUERY, node, Event.LINEARIZABLE);
+    Answer answer = await(node, Event.QUERY + " " + Event.LINEARIZABLE, Answer::ok, seconds);
+    MachineClient.record(history, process, op, Event.QUERY, answer);
+    return answer.ok();
+  }
+
+  /** Repeats a request until its answer is as wanted or the time is up. Returns the last answer. */
+  private Answer await(String node, String request, Predicate<Answer> wanted, long seconds)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    while (true) {
+      Answer answer;
+      try (NodeConnection connection = servers.open(node)) {
+        answer = connection.ask(request, 2 * TIMEOUT_MILLIS);
+      } catch (IOException notThere) {
+        answer = Answer.NONE;
+      }
+      if (wanted.test(answer) || System.nanoTime() - deadline > 0) {
+        return answer;
+      }
+      TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+    }
+  }
+
   private Answer readOnce(NodeConnection connection, String node, boolean linearizable, long offset)
       throws InterruptedException {
     String process = Event.FINAL + node;
@@ -67,7 +131,7 @@ public final class FinalReads {
     return answer;
   }
 
-  private static int records(Answer answer) {
+  static int records(Answer answer) {
     String records = answer.fields().get(1);
     return records.isEmpty() ? 0 : records.split(",", -1).length;
   }

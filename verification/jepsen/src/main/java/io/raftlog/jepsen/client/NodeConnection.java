@@ -35,6 +35,7 @@ public final class NodeConnection implements Closeable {
   private final BufferedReader in;
   private final Writer out;
   private final String session;
+  private final String prefix;
 
   /** Guards the writer and the fields below. */
   private final ReentrantLock lock = new ReentrantLock();
@@ -43,7 +44,8 @@ public final class NodeConnection implements Closeable {
   private long lastId;
   private boolean closed;
 
-  private NodeConnection(Socket socket) throws IOException {
+  private NodeConnection(Socket socket, String prefix) throws IOException {
+    this.prefix = prefix;
     this.socket = socket;
     this.in =
         new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
@@ -65,12 +67,17 @@ public final class NodeConnection implements Closeable {
    * @throws IOException if no node answers at the address
    */
   public static NodeConnection open(InetSocketAddress address) throws IOException {
+    return open(address, "");
+  }
+
+  /** Connects to a node, and puts a prefix before each request. */
+  static NodeConnection open(InetSocketAddress address, String prefix) throws IOException {
     Socket socket = new Socket();
     try {
       socket.connect(address, CONNECT_TIMEOUT_MILLIS);
       socket.setTcpNoDelay(true);
       socket.setSoTimeout(CONNECT_TIMEOUT_MILLIS);
-      NodeConnection connection = new NodeConnection(socket);
+      NodeConnection connection = new NodeConnection(socket, prefix);
       Thread reader = new Thread(connection::readAnswers, "client-reader");
       reader.setDaemon(true);
       reader.start();
@@ -97,7 +104,7 @@ public final class NodeConnection implements Closeable {
     try {
       if (!closed) {
         open.put(++lastId, new Request(System.nanoTime(), handler));
-        out.write(lastId + " " + request + "\n");
+        out.write(lastId + " " + prefix + request + "\n");
         out.flush();
         return;
       }

@@ -4,6 +4,11 @@ package io.raftlog.jepsen.client;
 final class Requests {
   private Requests() {}
 
+  /** Begins a request for a created log. */
+  static String on(String logId) {
+    return "on " + logId + " ";
+  }
+
   static String read(
       boolean linearizable, long offset, int maxRecords, long timeoutMillis, long waitMillis) {
     return "read "

@@ -1,5 +1,6 @@
 package io.raftlog.jepsen.client;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 
@@ -10,4 +11,9 @@ public interface Servers {
 
   /** The address of a node's control port. */
   InetSocketAddress control(String node);
+
+  /** Connects to a node; see {@link NodeConnection#open}. */
+  default NodeConnection open(String node) throws IOException {
+    return NodeConnection.open(control(node));
+  }
 }

@@ -92,6 +92,42 @@ public enum Workload {
       }
       return clients;
     }
+  },
+
+  /** Clients that create logs, use them, delete them, and create them again. */
+  CREATE {
+    @Override
+    List<Client> clients(Setting setting) {
+      List<Client> clients = new ArrayList<>();
+      for (int i = 0; i < CREATORS; i++) {
+        clients.add(
+            new LogCreator(
+                "c" + i,
+                setting.random().split(),
+                setting.history(),
+                setting.servers(),
+                1_000.0 * CREATORS * 10 / setting.appendsPerSecond()));
+      }
+      return clients;
+    }
+  },
+
+  /** Clients of a replicated state machine, which repeat their request ids. */
+  MACHINE {
+    @Override
+    List<Client> clients(Setting setting) {
+      List<Client> clients = new ArrayList<>();
+      for (int i = 0; i < SUBMITTERS; i++) {
+        clients.add(
+            new MachineClient(
+                "m" + i,
+                setting.random().split(),
+                setting.history(),
+                setting.servers(),
+                1_000.0 * SUBMITTERS * 2 / setting.appendsPerSecond()));
+      }
+      return clients;
+    }
   };
 
   /**
@@ -117,6 +153,8 @@ public enum Workload {
   private static final int PRODUCERS = 8;
   private static final int STORMERS = 4;
   private static final int READERS = 6;
+  private static final int CREATORS = 3;
+  private static final int SUBMITTERS = 3;
 
   /** The number of consumers that share a subscription. */
   private static final int CONSUMERS = 2;

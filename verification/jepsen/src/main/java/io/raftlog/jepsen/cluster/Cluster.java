@@ -48,6 +48,10 @@ public final class Cluster implements Servers, Closeable {
 
   private final Set<Topology.Direction> cut = new TreeSet<>();
   private final Map<String, LinkShape> shapes = new TreeMap<>();
+
+  /** What has stopped by itself on which node, until {@link #takeStops}. */
+  private final Set<String> stops = new TreeSet<>();
+
   private final Consumer<Topology> listener;
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -272,6 +276,7 @@ public final class Cluster implements Servers, Closeable {
   }
 
   private void down(Collection<String> names) {
+    askForStops(names);
     up.removeAll(names);
     paused.removeAll(names);
     tell();
@@ -305,6 +310,7 @@ public final class Cluster implements Servers, Closeable {
   /** Pauses those of the nodes that are up. */
   public void pause(Collection<String> given) {
     List<String> names = given.stream().filter(up::contains).toList();
+    askForStops(names);
     up.removeAll(names);
     paused.addAll(names);
     tell();
@@ -359,6 +365,7 @@ public final class Cluster implements Servers, Closeable {
 
   /** Fills a node's disk completely. */
   public void fillDisk(String name) {
+    askForStops(List.of(name));
     up.remove(name);
     full.add(name);
     tell();
@@ -438,6 +445,35 @@ public final class Cluster implements Servers, Closeable {
   /** The nodes that should have a process, but whose process has ended. */
   public List<String> dead() {
     return running.stream().filter(name -> !node(name).isAlive()).toList();
+  }
+
+  /** Describes each node that has stopped by itself while its process ran, since the last call. */
+  public List<String> takeStops() {
+    askForStops(nodes());
+    List<String> taken = List.copyOf(stops);
+    stops.clear();
+    return taken;
+  }
+
+  /**
+   * Also called before each fault that would hide a stop. A node may stop while its disk is full,
+   * and when it is being removed.
+   */
+  private void askForStops(Collection<String> names) {
+    Set<String> staying = voterSets.get(voterSets.size() - 1);
+    try {
+      for (String name : names) {
+        if (up.contains(name) && !full.contains(name) && staying.contains(name)) {
+          node(name)
+              .ask("health")
+              .map(Answer::fields)
+              .filter(words -> !words.isEmpty())
+              .ifPresent(words -> stops.add(name + " has stopped: " + String.join(" ", words)));
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /** Marks a node as down, after its process has ended by itself. */

@@ -49,6 +49,30 @@ public record Event(long micros, String process, Type type, String f, long op, J
   /** Commits a position of a durable subscription. */
   public static final String COMMIT = "commit";
 
+  /** Creates a log, or finds it. */
+  public static final String CREATE = "create";
+
+  /** Deletes a created log. */
+  public static final String DELETE = "delete";
+
+  /** Submits a command with a request id to the state machine. */
+  public static final String SUBMIT = "submit";
+
+  /** Reads the state of the state machine. */
+  public static final String QUERY = "query";
+
+  /** The argument of a query that must see all answered commands. */
+  public static final String LINEARIZABLE = "linearizable";
+
+  /** Has the created logs of one node at the end. */
+  public static final String LOGS = "logs";
+
+  /** Has the number of snapshots that one node's state machine loaded in the whole run. */
+  public static final String LOADS = "loads";
+
+  /** A node or its state machine has stopped by itself, while the process runs on. */
+  public static final String STOPPED = "stopped";
+
   /** The nemesis begins to inject a fault. */
   public static final String STRIKE = "strike";
 

@@ -25,6 +25,7 @@ public final class HistoryReader {
   private final List<Event> nemesis = new ArrayList<>();
   private final Map<String, List<RecordKey>> finalLogs = new TreeMap<>();
   private final Map<String, Long> finalStarts = new TreeMap<>();
+  private final Map<String, HistoryReader> createdLogs = new LinkedHashMap<>();
 
   /** The first record that a subscription delivered at each offset. */
   private final Map<Long, RecordKey> archive = new HashMap<>();
@@ -42,7 +43,7 @@ public final class HistoryReader {
     HistoryReader reader = new HistoryReader();
     try (BufferedReader lines = Files.newBufferedReader(file)) {
       for (@Nullable String line = lines.readLine(); line != null; line = lines.readLine()) {
-        reader.replay(Event.parse(line));
+        reader.route(Event.parse(line));
       }
     }
     return reader.finish();
@@ -51,13 +52,26 @@ public final class HistoryReader {
   /** Reads a history from its lines. */
   public static RecordedRun parse(List<String> lines) {
     HistoryReader reader = new HistoryReader();
-    lines.forEach(line -> reader.replay(Event.parse(line)));
+    lines.forEach(line -> reader.route(Event.parse(line)));
     return reader.finish();
   }
 
   private RecordedRun finish() {
+    Map<String, RecordedRun> created = new LinkedHashMap<>();
+    createdLogs.forEach((id, reader) -> created.put(id, reader.finish()));
     return new RecordedRun(
-        List.copyOf(operations.values()), nemesis, history, Map.copyOf(finalLogs), finalStarts);
+        List.copyOf(operations.values()),
+        nemesis,
+        history,
+        Map.copyOf(finalLogs),
+        finalStarts,
+        created);
+  }
+
+  private void route(Event event) {
+    String log = event.text("log");
+    (log.isEmpty() ? this : createdLogs.computeIfAbsent(log, any -> new HistoryReader()))
+        .replay(event);
   }
 
   private void replay(Event event) {
@@ -95,7 +109,7 @@ public final class HistoryReader {
     } else if (event.f().equals(Event.DELIVER)) {
       delivered(invoked.event(), event);
     } else if (append == null) {
-      return; // claims and commits are needed only as operations
+      return; // the other calls are needed only as operations
     } else if (event.type() == Event.Type.OK) {
       history.acknowledged(append, event.number("offset"), event.text("outcome"));
     } else {

@@ -19,12 +19,15 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /** Writes the history of a run while it happens. Thread-safe. */
 public final class HistoryWriter implements Closeable {
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock;
   private final Writer out;
   private final Map<String, LongAdder> counters = new ConcurrentHashMap<>();
-  private final long startNanos = System.nanoTime();
+  private final long startNanos;
   private final AtomicLong acknowledgedEnd = new AtomicLong();
-  private long lastOp;
+  private final AtomicLong lastOp;
+
+  /** The id of the created log whose operations this writer records; else empty. */
+  private final String log;
 
   /**
    * Starts a history.
@@ -34,6 +37,25 @@ public final class HistoryWriter implements Closeable {
    */
   public HistoryWriter(Path file) throws IOException {
     out = Files.newBufferedWriter(file);
+    lock = new ReentrantLock();
+    startNanos = System.nanoTime();
+    lastOp = new AtomicLong();
+    log = "";
+  }
+
+  private HistoryWriter(HistoryWriter whole, String log) {
+    this.out = whole.out;
+    this.lock = whole.lock;
+    this.startNanos = whole.startNanos;
+    this.lastOp = whole.lastOp;
+    this.log = log;
+  }
+
+  /**
+   * Returns a writer into the same file for a created log. It has its own counts. Do not close it.
+   */
+  public HistoryWriter ofLog(String id) {
+    return new HistoryWriter(this, id);
   }
 
   /** Microseconds since the start of the run. */
@@ -179,6 +201,41 @@ public final class HistoryWriter implements Closeable {
     write(process, Event.Type.OK, Event.COMMIT, op, new JsonObject());
   }
 
+  /** Records that a client creates or deletes a log, or calls the state machine. */
+  public long call(String process, String f, String session, String argument) {
+    JsonObject details = new JsonObject();
+    details.addProperty("session", session);
+    details.addProperty("argument", argument);
+    return invoke(process, f, details);
+  }
+
+  /**
+   * Records that such a call has succeeded.
+   *
+   * @param offset that of a command; for a query that of the newest snapshot; else -1
+   */
+  public void answered(String process, long op, String f, String result, long offset) {
+    JsonObject details = new JsonObject();
+    details.addProperty("result", result);
+    details.addProperty("offset", offset);
+    write(process, Event.Type.OK, f, op, details);
+  }
+
+  /** Records the ids of a node's created logs at the end: those with a leader, and the others. */
+  public void logs(String node, List<String> led, List<String> leaderless) {
+    JsonObject details = new JsonObject();
+    details.addProperty("node", node);
+    details.add("led", array(led));
+    details.add("leaderless", array(leaderless));
+    write("nemesis", Event.Type.INFO, Event.LOGS, 0, details);
+  }
+
+  private static JsonArray array(List<String> texts) {
+    JsonArray array = new JsonArray();
+    texts.forEach(array::add);
+    return array;
+  }
+
   /** Records an event of the nemesis. */
   public void nemesis(String f, String fault, String value) {
     JsonObject details = new JsonObject();
@@ -196,12 +253,8 @@ public final class HistoryWriter implements Closeable {
    */
   public void state(List<String> up, List<String> cut, boolean majority) {
     JsonObject details = new JsonObject();
-    JsonArray upArray = new JsonArray();
-    up.forEach(upArray::add);
-    JsonArray cutArray = new JsonArray();
-    cut.forEach(cutArray::add);
-    details.add("up", upArray);
-    details.add("cut", cutArray);
+    details.add("up", array(up));
+    details.add("cut", array(cut));
     details.addProperty("majority", majority);
     write("nemesis", Event.Type.INFO, Event.STATE, 0, details);
   }
@@ -209,15 +262,18 @@ public final class HistoryWriter implements Closeable {
   private long invoke(String process, String f, JsonObject details) {
     lock.lock();
     try {
-      lastOp++;
-      write(process, Event.Type.INVOKE, f, lastOp, details);
-      return lastOp;
+      long op = lastOp.incrementAndGet();
+      write(process, Event.Type.INVOKE, f, op, details);
+      return op;
     } finally {
       lock.unlock();
     }
   }
 
   private void write(String process, Event.Type type, String f, long op, JsonObject details) {
+    if (!log.isEmpty()) {
+      details.addProperty("log", log);
+    }
     lock.lock();
     try {
       out.write(new Event(micros(), process, type, f, op, details).toLine());

@@ -19,6 +19,16 @@ public record Operation(Event invoked, @Nullable Event completed) {
     return completed != null && completed.type() == Event.Type.OK;
   }
 
+  /** The argument of a call that {@link HistoryWriter#call} has recorded. */
+  public String argument() {
+    return invoked.text("argument");
+  }
+
+  /** The result of such a call; empty if there is none. */
+  public String result() {
+    return completed == null ? "" : completed.text("result");
+  }
+
   /** The name of the exception's class; empty if there is none. */
   public String error() {
     return completed == null ? "" : completed.text("error");

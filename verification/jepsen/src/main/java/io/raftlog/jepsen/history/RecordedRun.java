@@ -14,13 +14,21 @@ import java.util.Map;
  * @param finalLogs the log of each node, as read at the end, by the node's name. Records before the
  *     node's start offset are those that subscriptions delivered
  * @param finalStarts the start offset of each node at the end
+ * @param createdLogs the appends and reads of each created log, by its id. The other components do
+ *     not have them
  */
 public record RecordedRun(
     List<Operation> operations,
     List<Event> nemesis,
     History history,
     Map<String, List<RecordKey>> finalLogs,
-    Map<String, Long> finalStarts) {
+    Map<String, Long> finalStarts,
+    Map<String, RecordedRun> createdLogs) {
+  /** The operations with a name, in the order of the calls. */
+  public List<Operation> operations(String f) {
+    return operations.stream().filter(operation -> operation.f().equals(f)).toList();
+  }
+
   /** The highest start offset of a node at the end. */
   public long startOffset() {
     return finalStarts.values().stream().max(Long::compare).orElse(0L);
@@ -31,10 +39,10 @@ public record RecordedRun(
     return nemesis.stream().anyMatch(event -> event.f().equals(Event.RETENTION));
   }
 
-  /** The number of snapshots that all nodes installed. */
-  public long snapshots() {
+  /** The sum of a number that each node has, such as {@link Event#SNAPSHOTS}. */
+  public long total(String f) {
     return nemesis.stream()
-        .filter(event -> event.f().equals(Event.SNAPSHOTS))
+        .filter(event -> event.f().equals(f))
         .mapToLong(event -> event.number("value"))
         .sum();
   }

@@ -8,7 +8,7 @@
  * of the run), {@code process}, {@code type} and {@code f} (the operation's name). Types are {@code
  * invoke}, {@code ok}, {@code fail} (definitely without effect) and {@code info} (outcome unknown,
  * or an event that is not a client's). Calls and completions also have {@code op}, the number of
- * the operation.
+ * the operation. Appends and reads of a created log have {@code log}, its id.
  */
 @NullMarked
 package io.raftlog.jepsen.history;

@@ -69,6 +69,7 @@ public final class Nemesis {
   public void run(long seconds, boolean changesMembers) throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     while (sleep(MIN_QUIET_MILLIS, MAX_QUIET_MILLIS, deadline)) {
+      checkNodes();
       if (changesMembers) {
         if (!strikeDuringAChange(deadline)) {
           return;
@@ -159,6 +160,14 @@ public final class Nemesis {
       history.nemesis(Event.HEAL, one.fault().label(), one.strike().value());
     }
     doing = "quiet";
+    checkNodes();
+  }
+
+  /**
+   * Records the nodes that have stopped by themselves, and starts those whose process has ended.
+   */
+  public void checkNodes() throws InterruptedException {
+    cluster.takeStops().forEach(stop -> history.nemesis(Event.STOPPED, "none", stop));
     for (String node : cluster.dead()) {
       history.nemesis(Event.DIED, "none", node);
       cluster.noticeDeath(node);

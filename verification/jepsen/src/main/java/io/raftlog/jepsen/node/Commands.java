@@ -9,18 +9,27 @@ import io.raftlog.OffsetOutOfRangeException;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogException;
+import io.raftlog.RaftLogNode;
 import io.raftlog.ReadOptions;
+import io.raftlog.Replicated;
 import io.raftlog.Retention;
 import io.raftlog.SequenceGapException;
+import io.raftlog.StateStatus;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +43,13 @@ import org.jspecify.annotations.Nullable;
  * N commit CLAIM POSITION                             N ok
  * N retain BYTES                                      N ok
  * N add NODE, N remove NODE, N replace OLD NEW        N ok
+ * N create NAME                                       N ok NAME@FORMATION
+ * N delete NAME                                       N ok
+ * N on NAME@FORMATION append…|read…                   as above, for a created log
+ * N logs                                              N ok LED,LED,… LEADERLESS,LEADERLESS,…
+ * N submit REQUEST_ID                                 N ok ANSWER OFFSET
+ * N query local|linearizable                          N ok STATE SNAPSHOT_OFFSET
+ * N health                                            N ok [WHAT HAS STOPPED]
  * N status                                            N ok ROLE TERM LEADER VOTING END
  * N shape PEER DELAY JITTER BYTES_BETWEEN_FLIPS       N ok
  *                                                     N fail|info EXCEPTION DETAIL
@@ -45,6 +61,10 @@ import org.jspecify.annotations.Nullable;
  * -1.
  */
 final class Commands {
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
+
+  private final RaftLogNode node;
+  private final Replicated<Registers> machine;
   private final RaftLog log;
   private final Members members;
   private final Map<String, String> addresses;
@@ -52,9 +72,14 @@ final class Commands {
   private final Subscribers subscribers;
 
   Commands(
-      RaftLog log, Members members, Map<String, String> addresses, Map<String, LinkProxy> links) {
-    this.log = log;
-    this.members = members;
+      RaftLogNode node,
+      Replicated<Registers> machine,
+      Map<String, String> addresses,
+      Map<String, LinkProxy> links) {
+    this.node = node;
+    this.machine = machine;
+    this.log = node.log(NodeMain.LOG_ID);
+    this.members = node.members();
     this.addresses = addresses;
     this.subscribers = new Subscribers(log);
     this.links = links;
@@ -65,8 +90,19 @@ final class Commands {
     Consumer<String> reply = text -> answer.accept(fields[0] + " " + text);
     try {
       switch (fields[1]) {
-        case "append" -> append(fields, reply);
-        case "read" -> read(fields, reply);
+        case "append" -> append(log, fields, reply);
+        case "read" -> read(log, fields, reply);
+        case "on" -> onCreatedLog(fields, reply);
+        case "create" ->
+            answer(
+                node.createLog(fields[2], NodeMain.logOptions().build()),
+                created -> "ok " + id(fields[2], created),
+                reply);
+        case "delete" -> answer(node.deleteLog(fields[2]), nothing -> "ok", reply);
+        case "logs" -> reply.accept(createdLogs());
+        case "submit" -> submit(fields[2], reply);
+        case "query" -> query(fields[2], reply);
+        case "health" -> reply.accept(("ok " + whatHasStopped()).strip());
         case "claim" -> answer(subscribers.claim(fields[2]), text -> "ok " + text, reply);
         case "deliver" ->
             reply.accept(deliver(Long.parseLong(fields[2]), Integer.parseInt(fields[3])));
@@ -94,16 +130,102 @@ final class Commands {
   }
 
   private CompletableFuture<Void> change(String[] fields) {
-    String node = fields[fields.length - 1];
-    String address = addresses.getOrDefault(node, "");
+    String member = fields[fields.length - 1];
+    String address = addresses.getOrDefault(member, "");
     return switch (fields[1]) {
-      case "add" -> members.add(node, address);
-      case "remove" -> members.remove(node);
-      default -> members.replace(fields[2], node, address);
+      case "add" -> members.add(member, address);
+      case "remove" -> members.remove(member);
+      default -> members.replace(fields[2], member, address);
     };
   }
 
-  private void append(String[] fields, Consumer<String> reply) {
+  /** A node that lags may lack the log, or still have an earlier one of that name. */
+  private void onCreatedLog(String[] fields, Consumer<String> reply) {
+    String name = fields[2].split("@", 2)[0];
+    Optional<RaftLog> created = find(name).filter(found -> id(name, found).equals(fields[2]));
+    String[] request = Arrays.copyOfRange(fields, 2, fields.length);
+    if (created.isEmpty()) {
+      reply.accept("fail " + NodeMain.NO_SUCH_LOG + " -1");
+    } else if (request[1].equals("append")) {
+      append(created.get(), request, reply);
+    } else {
+      read(created.get(), request, reply);
+    }
+  }
+
+  private Optional<RaftLog> find(String name) {
+    try {
+      return Optional.of(node.log(name));
+    } catch (IllegalArgumentException absent) {
+      return Optional.empty();
+    }
+  }
+
+  private static String id(String name, RaftLog log) {
+    return name + "@" + log.status().formationId().map(UUID::toString).orElse("unformed");
+  }
+
+  private String createdLogs() {
+    List<String> led = new ArrayList<>();
+    List<String> leaderless = new ArrayList<>();
+    for (String name : node.logs()) {
+      if (!name.equals(NodeMain.LOG_ID) && !name.equals(NodeMain.MACHINE_LOG_ID)) {
+        find(name)
+            .ifPresent(
+                one -> (one.status().leader().isPresent() ? led : leaderless).add(id(name, one)));
+      }
+    }
+    return "ok " + String.join(",", led) + " " + String.join(",", leaderless);
+  }
+
+  private void submit(String requestId, Consumer<String> reply) {
+    answer(
+        machine.submit(requestId, Registers.command(requestId)),
+        result ->
+            "ok " + new String(result.value(), StandardCharsets.UTF_8) + " " + result.offset(),
+        reply);
+  }
+
+  private void query(String consistency, Consumer<String> reply) {
+    ReadOptions options =
+        ReadOptions.DEFAULT.withConsistency(consistency(consistency)).withTimeout(QUERY_TIMEOUT);
+    answer(
+        machine.query(options, Registers::summary),
+        state -> "ok " + state + " " + machine.status().snapshotOffset(),
+        reply);
+  }
+
+  /** Returns an empty string if the node and its machine work. */
+  private String whatHasStopped() {
+    if (members.isRemoved()) {
+      return "it takes itself for removed";
+    }
+    if (!node.isAlive()) {
+      String failures =
+          statuses()
+              .flatMap(status -> status.failure().stream())
+              .distinct()
+              .collect(Collectors.joining("; "));
+      return "it is not alive: " + failures.replace('\n', ' ');
+    }
+    StateStatus state = machine.status();
+    return state.phase() == StateStatus.Phase.STOPPED || state.phase() == StateStatus.Phase.CLOSED
+        ? "its state machine is "
+            + state.phase()
+            + ": "
+            + state.failure().orElse("").replace('\n', ' ')
+        : "";
+  }
+
+  private Stream<LogStatus> statuses() {
+    return node.logs().stream().flatMap(name -> find(name).stream()).map(RaftLog::status);
+  }
+
+  private static Consistency consistency(String name) {
+    return name.equals("local") ? Consistency.LOCAL : Consistency.LINEARIZABLE;
+  }
+
+  private static void append(RaftLog log, String[] fields, Consumer<String> reply) {
     List<byte[]> payloads = new ArrayList<>();
     for (String payload : fields[4].split(",", -1)) {
       payloads.add(Base64.getDecoder().decode(payload));
@@ -114,11 +236,10 @@ final class Commands {
         reply);
   }
 
-  private void read(String[] fields, Consumer<String> reply) {
+  private static void read(RaftLog log, String[] fields, Consumer<String> reply) {
     ReadOptions options =
         ReadOptions.DEFAULT
-            .withConsistency(
-                fields[2].equals("local") ? Consistency.LOCAL : Consistency.LINEARIZABLE)
+            .withConsistency(consistency(fields[2]))
             .withMaxRecords(Integer.parseInt(fields[4]))
             .withTimeout(Duration.ofMillis(Long.parseLong(fields[5])))
             .withWaitFor(Duration.ofMillis(Long.parseLong(fields[6])));
@@ -156,6 +277,7 @@ final class Commands {
     return text.toString();
   }
 
+  /** VOTING covers all logs: the next disk may be emptied only when each has its voters back. */
   private String status(LogStatus status) {
     return "ok "
         + (members.isRemoved() ? NodeMain.REMOVED : status.role())
@@ -164,7 +286,7 @@ final class Commands {
         + " "
         + status.leader().map(NodeId::toString).orElse("-")
         + " "
-        + status.voting()
+        + (node.isReady() && statuses().allMatch(LogStatus::voting))
         + " "
         + status.endOffset();
   }

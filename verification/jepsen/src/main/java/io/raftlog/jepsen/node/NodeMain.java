@@ -2,6 +2,9 @@ package io.raftlog.jepsen.node;
 
 import io.raftlog.LogOptions;
 import io.raftlog.RaftLogNode;
+import io.raftlog.Replicated;
+import io.raftlog.Retention;
+import io.raftlog.StateOptions;
 import io.raftlog.netty.NettyTransport;
 import io.raftlog.rocksdb.RocksDbStorage;
 import java.io.IOException;
@@ -26,7 +29,13 @@ public final class NodeMain {
   private static final int FIRST_PROXY_PORT = 7600;
 
   /** The name of the log. */
-  static final String LOG_ID = "jepsen";
+  public static final String LOG_ID = "jepsen";
+
+  /** The name of the state machine's log. */
+  static final String MACHINE_LOG_ID = "machine";
+
+  /** The error of a request for a created log that the node does not have, or not yet. */
+  public static final String NO_SUCH_LOG = "NoSuchLog";
 
   /**
    * Shorter than the time that clients wait, so that they receive the answer that the outcome is
@@ -37,7 +46,16 @@ public final class NodeMain {
   /** Small, so that many reads go to the disk. */
   private static final long CACHE_BYTES = 1 << 20;
 
+  /** Snapshots are as frequent as their length allows. */
+  private static final StateOptions STATE_OPTIONS =
+      StateOptions.DEFAULT.withSnapshotBytes(4 << 10).withCompareInterval(Duration.ofSeconds(10));
+
   private NodeMain() {}
+
+  /** The options that all logs share. */
+  static LogOptions.Builder logOptions() {
+    return LogOptions.builder().appendTimeout(APPEND_TIMEOUT).cacheBytes(CACHE_BYTES);
+  }
 
   /**
    * Runs a node until the process receives a signal to end, and closes it then.
@@ -66,9 +84,8 @@ public final class NodeMain {
             .transport(
                 NettyTransport.builder().bindAddress(addresses.get(id) + ":" + RAFT_PORT).build())
             .storage(RocksDbStorage.at(Path.of(arguments[1])))
-            .log(
-                LOG_ID,
-                LogOptions.builder().appendTimeout(APPEND_TIMEOUT).cacheBytes(CACHE_BYTES).build());
+            .log(LOG_ID, logOptions().build())
+            .log(MACHINE_LOG_ID, logOptions().retention(Retention.NEEDED).build());
     for (Map.Entry<String, String> member : addresses.entrySet()) {
       String address = member.getValue() + ":" + RAFT_PORT;
       if (proxied) {
@@ -81,9 +98,9 @@ public final class NodeMain {
       member.setValue(address);
     }
     RaftLogNode node = builder.start();
+    Replicated<Registers> machine = node.replicated(MACHINE_LOG_ID, Registers::new, STATE_OPTIONS);
     String session = id + "/" + UUID.randomUUID().toString().substring(0, 8);
     Runtime.getRuntime().addShutdownHook(new Thread(node::close, "close"));
-    new ControlServer(session, new Commands(node.log(LOG_ID), node.members(), addresses, links))
-        .listen(CONTROL_PORT);
+    new ControlServer(session, new Commands(node, machine, addresses, links)).listen(CONTROL_PORT);
   }
 }

@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Writes verdict.md and the plots into a run's folder, and prints a summary. */
 public final class Report {
@@ -71,7 +72,9 @@ public final class Report {
     if (run.hasRetention()) {
       summary.append(trimming()).append('\n');
     }
-    changes().ifPresent(line -> summary.append(line).append('\n'));
+    Stream.of(changes(), createdLogs(), machine())
+        .flatMap(Optional::stream)
+        .forEach(line -> summary.append(line).append('\n'));
     summary.append(
         String.format(
             Locale.ROOT,
@@ -96,16 +99,54 @@ public final class Report {
     return counts.isEmpty() ? Optional.empty() : Optional.of("Changes of members: " + counts + ".");
   }
 
+  private Optional<String> createdLogs() {
+    List<String> created = succeeded(Event.CREATE);
+    long names = created.stream().map(log -> log.split("#", 2)[0]).distinct().count();
+    return created.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            String.format(
+                Locale.ROOT,
+                "Logs created: %,d, of these %,d with the name of a deleted one. Deleted: %,d. Their records: %,d.",
+                created.size(),
+                created.size() - names,
+                succeeded(Event.DELETE).size(),
+                run.createdLogs().values().stream().mapToLong(log -> log.log().size()).sum()));
+  }
+
+  private Optional<String> machine() {
+    int commands = succeeded(Event.SUBMIT).size();
+    long answers = run.operations(Event.SUBMIT).stream().filter(Operation::ok).count();
+    return commands == 0
+        ? Optional.empty()
+        : Optional.of(
+            String.format(
+                Locale.ROOT,
+                "Commands of the state machine: %,d. Repeated answers: %,d. Snapshots loaded: %,d.",
+                commands,
+                answers - commands,
+                run.total(Event.LOADS)));
+  }
+
+  /** The different arguments with which an operation has succeeded. */
+  private List<String> succeeded(String f) {
+    return run.operations(f).stream()
+        .filter(Operation::ok)
+        .map(Operation::argument)
+        .distinct()
+        .toList();
+  }
+
   private String trimming() {
     return String.format(
         Locale.ROOT,
         "The log was trimmed before offset %,d. Snapshots installed: %,d.",
         run.startOffset(),
-        run.snapshots());
+        run.total(Event.SNAPSHOTS));
   }
 
   private long count(String f) {
-    return run.operations().stream().filter(operation -> operation.f().equals(f)).count();
+    return run.operations(f).size();
   }
 
   private void anomalies() {
@@ -132,13 +173,19 @@ public final class Report {
     for (Operation operation : run.operations()) {
       counts.merge("| " + operation.f() + " | " + outcome(operation), 1, Integer::sum);
     }
+    for (RecordedRun log : run.createdLogs().values()) {
+      for (Operation operation : log.operations()) {
+        counts.merge(
+            "| created logs: " + operation.f() + " | " + outcome(operation), 1, Integer::sum);
+      }
+    }
     counts.forEach((what, count) -> line(what + " | " + number(count) + " |"));
     line("");
     line("Records in the log: " + number(run.log().size()) + ".");
     if (run.hasRetention()) {
       line(trimming());
     }
-    changes().ifPresent(this::line);
+    Stream.of(changes(), createdLogs(), machine()).flatMap(Optional::stream).forEach(this::line);
   }
 
   private static String outcome(Operation operation) {

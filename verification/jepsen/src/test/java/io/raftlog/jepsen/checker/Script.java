@@ -12,6 +12,7 @@ final class Script {
   private final List<String> lines = new ArrayList<>();
   private long micros;
   private long lastOp;
+  private String log = "";
 
   Script() {
     nemesis("state", "'up':['n1','n2','n3'],'cut':[],'majority':true");
@@ -23,11 +24,17 @@ final class Script {
     return this;
   }
 
+  /** The following lines belong to a created log, or to none if the id is empty. */
+  Script inLog(String id) {
+    log = id;
+    return this;
+  }
+
   private void line(String process, String type, String f, String details) {
     micros += 1_000_000;
     lines.add(
-        "{'t':%d,'process':'%s','type':'%s','f':'%s',%s}"
-            .formatted(micros, process, type, f, details)
+        "{'t':%d,'process':'%s','type':'%s','f':'%s','log':'%s',%s}"
+            .formatted(micros, process, type, f, log, details)
             .replace('\'', '"'));
   }
 
@@ -121,6 +128,21 @@ final class Script {
         "commit",
         "'op':%d,'claim':%d,'offset':%d".formatted(++lastOp, claim, offset));
     line("s", type, "commit", "'op':%d,'error':'%s'".formatted(lastOp, error));
+    return this;
+  }
+
+  /** A log is created or deleted, or the state machine is called; returns the operation. */
+  long call(String process, String f, String session, String argument) {
+    line(
+        process,
+        "invoke",
+        f,
+        "'op':%d,'session':'%s','argument':'%s'".formatted(++lastOp, session, argument));
+    return lastOp;
+  }
+
+  Script answered(long op, String f, String result, long offset) {
+    line("c", "ok", f, "'op':%d,'result':'%s','offset':%d".formatted(op, result, offset));
     return this;
   }
 

@@ -240,6 +240,22 @@ class VerdictTest {
   }
 
   @Test
+  void shouldCatchANodeThatStoppedWhileItsProcessRan() {
+    script.append("p0/0v0", 0).nemesis("stopped", "'fault':'none','value':'n2 has stopped'");
+    script.finalLog("p0/0v0");
+
+    assertOnly(Anomaly.NODE_DIED);
+  }
+
+  @Test
+  void shouldCatchANodeThatRefusedItsStart() {
+    script.append("p0/0v0", 0).nemesis("not-started", "'fault':'kill-one','value':'n2'");
+    script.finalLog("p0/0v0");
+
+    assertOnly(Anomaly.NODE_DIED);
+  }
+
+  @Test
   void shouldCatchAppendsWithoutAnOutcome() {
     script.append("p0/0v0", 0).nemesis("unresolved", "'fault':'','value':'p0'");
     script.finalLog("p0/0v0");

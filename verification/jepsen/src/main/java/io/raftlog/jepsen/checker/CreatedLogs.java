@@ -1,0 +1,103 @@
+package io.raftlog.jepsen.checker;
+
+import io.raftlog.jepsen.history.Event;
+import io.raftlog.jepsen.history.Operation;
+import io.raftlog.jepsen.history.RecordedRun;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Checks which created logs exist: in the answers of {@code createLog}, and on all nodes at the
+ * end. Calls name a log as {@code NAME#LIFE}, and nodes as {@code NAME@FORMATION}, its id.
+ */
+final class CreatedLogs {
+  private final RecordedRun run;
+  private final Findings findings;
+
+  /** The id of each log whose deletion was not called, by {@code NAME#LIFE}. */
+  private final Map<String, String> existing = new LinkedHashMap<>();
+
+  /** The ids of the logs whose deletion was called, by {@code NAME#LIFE}. */
+  private final Map<String, String> deleting = new HashMap<>();
+
+  private final Set<String> deletedIds = new HashSet<>();
+
+  /** Names that may exist at the end, because a call has failed and may take effect at any time. */
+  private final Set<String> uncertainNames = new HashSet<>();
+
+  CreatedLogs(RecordedRun run, Findings findings) {
+    this.run = run;
+    this.findings = findings;
+  }
+
+  void check() {
+    for (Operation operation : run.operations()) {
+      if (operation.f().equals(Event.CREATE)) {
+        created(operation);
+      } else if (operation.f().equals(Event.DELETE)) {
+        deleted(operation);
+      }
+    }
+    for (Event event : run.nemesis()) {
+      if (event.f().equals(Event.LOGS)) {
+        checkNode(event);
+      }
+    }
+    if (!run.operations(Event.CREATE).isEmpty()
+        && run.createdLogs().values().stream().allMatch(log -> log.log().isEmpty())) {
+      findings.add(Anomaly.NOTHING_DONE, () -> "no created log has a record");
+    }
+  }
+
+  private void created(Operation create) {
+    if (!create.ok()) {
+      uncertainNames.add(create.argument().split("#", 2)[0]);
+      return;
+    }
+    String id = create.result();
+    String first = existing.computeIfAbsent(create.argument(), any -> id);
+    if (!first.equals(id)) {
+      findings.add(Anomaly.LOST_LOG, () -> "another call has found " + first + ": " + create);
+    }
+    if (deletedIds.contains(id)) {
+      findings.add(Anomaly.UNDELETED_LOG, () -> "a deleted log was found: " + create);
+    }
+  }
+
+  private void deleted(Operation delete) {
+    String created = existing.remove(delete.argument());
+    if (created != null) {
+      deleting.put(delete.argument(), created);
+    }
+    String id = deleting.get(delete.argument());
+    if (id != null && delete.ok()) {
+      deletedIds.add(id);
+    }
+  }
+
+  private void checkNode(Event listing) {
+    String node = listing.text("node");
+    Set<String> ids = new HashSet<>(listing.texts("led"));
+    for (String id : listing.texts("leaderless")) {
+      ids.add(id);
+      findings.add(Anomaly.LEADERLESS_LOG, () -> id + " has no leader on " + node);
+    }
+    for (String id : existing.values()) {
+      if (!ids.contains(id)) {
+        findings.add(Anomaly.LOST_LOG, () -> id + " is not on " + node);
+      }
+    }
+    for (String id : ids) {
+      boolean mayExist =
+          existing.containsValue(id)
+              || deleting.containsValue(id)
+              || uncertainNames.contains(id.split("@", 2)[0]);
+      if (deletedIds.contains(id) || !mayExist) {
+        findings.add(Anomaly.UNDELETED_LOG, () -> id + " is on " + node);
+      }
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package io.raftlog.jepsen.node;
+
+import io.raftlog.LogRecord;
+import io.raftlog.StateMachine;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * The state machine of the nodes. Every answer depends on all earlier commands and on their order.
+ * The checker runs an instance without raftlog as its model. Owned by the machine's thread.
+ */
+public final class Registers implements StateMachine {
+  /** The line that a node logs when its machine has loaded a snapshot. */
+  public static final String LOADED = "the registers are loaded from a snapshot";
+
+  /** Enough for a snapshot of more than one part. */
+  private static final int CELLS = 10_000;
+
+  /** Large, so that snapshots are due often. */
+  private static final int COMMAND_BYTES = 1_000;
+
+  private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
+
+  private final long[] cells = new long[CELLS];
+  private long count;
+  private long digest;
+
+  /** Creates the empty state. */
+  public Registers() {}
+
+  /** The command that is submitted with a request id. */
+  public static byte[] command(String requestId) {
+    return Arrays.copyOf(requestId.getBytes(StandardCharsets.UTF_8), COMMAND_BYTES);
+  }
+
+  @Override
+  public byte[] apply(LogRecord command) {
+    return apply(command.payloadBytes()).getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Applies a command, and returns the answer: {@code COUNT:DIGEST}. */
+  public String apply(byte[] command) {
+    int cell = Math.floorMod(digest, CELLS);
+    digest = Long.rotateLeft((digest + cells[cell] + Arrays.hashCode(command)) * MULTIPLIER, 31);
+    cells[cell] = digest;
+    count++;
+    return count + ":" + Long.toHexString(digest);
+  }
+
+  /** The whole state in short: {@code COUNT:DIGEST:CHECKSUM}. */
+  public String summary() {
+    return count
+        + ":"
+        + Long.toHexString(digest)
+        + ":"
+        + Integer.toHexString(Arrays.hashCode(cells));
+  }
+
+  @Override
+  public void save(DataOutputStream out) throws IOException {
+    out.writeLong(count);
+    out.writeLong(digest);
+    for (long cell : cells) {
+      out.writeLong(cell);
+    }
+  }
+
+  @Override
+  public void load(DataInputStream in) throws IOException {
+    count = in.readLong();
+    digest = in.readLong();
+    for (int i = 0; i < CELLS; i++) {
+      cells[i] = in.readLong();
+    }
+    System.out.println(LOADED);
+  }
+}
