@@ -172,24 +172,27 @@ public enum Workload {
   public static final class Running {
     private static final long POLL_MILLIS = 100;
 
-    /** A list of clients for each workload. */
-    private final List<List<Client>> clients;
+    private final List<Client> consumers = new ArrayList<>();
+    private final List<Client> others = new ArrayList<>();
 
     /** Starts the clients of some workloads. */
     public Running(List<Workload> workloads, Setting setting) {
-      clients = workloads.stream().sorted().map(workload -> workload.clients(setting)).toList();
-      clients.forEach(all -> all.forEach(Client::start));
+      for (Workload workload : workloads.stream().sorted().toList()) {
+        (workload == SUBSCRIBE ? consumers : others).addAll(workload.clients(setting));
+      }
+      others.forEach(Client::start);
+      consumers.forEach(Client::start);
     }
 
     /**
-     * Stops new work, and waits until all operations are complete. This happens workload by
-     * workload, so that consumers know the end of the log when their turn comes. Ends all clients
-     * after that, or when the time is up.
+     * Stops new work, and waits until all operations are complete. Consumers come last, so that
+     * they know the end of the log. Ends all clients after that, or when the time is up.
      *
      * @return the names of the clients that did not complete their operations
      */
     public List<String> drain(long seconds) throws InterruptedException {
       long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+      List<List<Client>> clients = List.of(others, consumers);
       List<String> left = new ArrayList<>();
       for (List<Client> all : clients) {
         all.forEach(Client::stop);
