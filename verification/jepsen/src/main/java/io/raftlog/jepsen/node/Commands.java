@@ -212,8 +212,7 @@ final class Commands {
     return state.phase() == StateStatus.Phase.STOPPED || state.phase() == StateStatus.Phase.CLOSED
         ? "its state machine is "
             + state.phase()
-            + ": "
-            + state.failure().orElse("").replace('\n', ' ')
+            + state.failure().map(reason -> ": " + reason).orElse("").replace('\n', ' ')
         : "";
   }
 
