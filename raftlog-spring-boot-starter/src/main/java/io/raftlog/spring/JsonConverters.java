@@ -1,11 +1,14 @@
 package io.raftlog.spring;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -14,7 +17,29 @@ import tools.jackson.databind.json.JsonMapper;
  * version.
  */
 final class JsonConverters {
+  /** One of the starter's own converters. */
+  interface Json extends PayloadConverter {
+    /** Throws {@link IllegalArgumentException} if no payload can become this type. */
+    void checkReadable(Type type);
+  }
+
   private JsonConverters() {}
+
+  /**
+   * Reads an empty object. Jackson tells a fault of the type from a fault of the input by the
+   * exception, for which the function returns the faulty class.
+   */
+  private static void probe(
+      Json converter, Type type, Function<Exception, @Nullable Class<?>> faultyClass) {
+    try {
+      var unused = converter.read(new byte[] {'{', '}'}, type);
+    } catch (IOException | RuntimeException e) {
+      if (faultyClass.apply(e) == ResolvableType.forType(type).toClass()) {
+        throw new IllegalArgumentException(
+            "Jackson cannot create its parameter " + type.getTypeName(), e);
+      }
+    }
+  }
 
   /** Prefers a mapper that is a bean to a new one, and then Jackson 3 to Jackson 2. */
   static PayloadConverter find(ConfigurableListableBeanFactory beans) {
@@ -29,7 +54,7 @@ final class JsonConverters {
     return has2 ? new Jackson2(beans) : new Missing();
   }
 
-  private static final class Jackson3 implements PayloadConverter {
+  private static final class Jackson3 implements Json {
     private final JsonMapper mapper;
 
     Jackson3(ListableBeanFactory beans) {
@@ -44,6 +69,18 @@ final class JsonConverters {
     }
 
     @Override
+    public void checkReadable(Type type) {
+      probe(
+          this,
+          type,
+          e ->
+              e instanceof tools.jackson.databind.exc.InvalidDefinitionException fault
+                      && fault.getType() != null
+                  ? fault.getType().getRawClass()
+                  : null);
+    }
+
+    @Override
     public byte[] write(Object value) {
       return mapper.writeValueAsBytes(value);
     }
@@ -54,7 +91,7 @@ final class JsonConverters {
     }
   }
 
-  private static final class Jackson2 implements PayloadConverter {
+  private static final class Jackson2 implements Json {
     private final ObjectMapper mapper;
 
     Jackson2(ListableBeanFactory beans) {
@@ -69,6 +106,17 @@ final class JsonConverters {
     }
 
     @Override
+    public void checkReadable(Type type) {
+      probe(
+          this,
+          type,
+          e ->
+              e instanceof InvalidDefinitionException fault && fault.getType() != null
+                  ? fault.getType().getRawClass()
+                  : null);
+    }
+
+    @Override
     public byte[] write(Object value) throws IOException {
       return mapper.writeValueAsBytes(value);
     }
@@ -80,9 +128,14 @@ final class JsonConverters {
   }
 
   /** For an application without Jackson, which can still use text and bytes. */
-  static final class Missing implements PayloadConverter {
-    static final String REASON =
+  static final class Missing implements Json {
+    private static final String REASON =
         "payloads other than String, byte[] and ByteBuffer need Jackson or a PayloadConverter bean";
+
+    @Override
+    public void checkReadable(Type type) {
+      throw new IllegalArgumentException(REASON);
+    }
 
     @Override
     public byte[] write(Object value) {

@@ -1,26 +1,29 @@
 package io.raftlog.spring;
 
+import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.AppendResult;
 import io.raftlog.BackpressureException;
 import io.raftlog.Failure;
 import io.raftlog.Header;
+import io.raftlog.LogStatus;
 import io.raftlog.Message;
+import io.raftlog.NoLeaderException;
 import io.raftlog.NodeClosedException;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogException;
 import io.raftlog.UnknownProducerException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
-import java.util.Queue;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A producer that has ended is replaced only when all its appends have an outcome, so that
  * repeated appends keep their order.
+ *
+ * <p>A producer cannot take an append back. So an append with a time limit stays in the queue while
+ * no leader is known: from there it can be withdrawn.
  */
 final class LazyProducer {
   /** The window of a producer, so that it can take the whole queue at once. */
@@ -41,12 +47,17 @@ final class LazyProducer {
   private static final long RETRY_MILLIS = 100;
 
   private record Append(
-      long number, List<Message> messages, long bytes, CompletableFuture<AppendResult> result) {}
+      long number,
+      List<Message> messages,
+      long bytes,
+      boolean hasLimit,
+      CompletableFuture<AppendResult> result) {}
 
   private final RaftLog log;
   private final String id;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Queue<Append> queue = new PriorityQueue<>(Comparator.comparingLong(Append::number));
+  private final NavigableSet<Append> queue =
+      new TreeSet<>(Comparator.comparingLong(Append::number));
   private final List<Runnable> afterUnlock = new ArrayList<>();
   private @Nullable Producer producer;
   private @Nullable CompletableFuture<Void> idle;
@@ -55,6 +66,9 @@ final class LazyProducer {
 
   /** Appends and registrations that have no outcome yet. */
   private int inFlight;
+
+  /** Whether the queue waits for a timer, which looks for a leader again. */
+  private boolean paused;
 
   private boolean closed;
 
@@ -67,14 +81,18 @@ final class LazyProducer {
     return log;
   }
 
-  CompletableFuture<AppendResult> append(List<Message> messages) {
+  CompletableFuture<AppendResult> append(List<Message> messages, @Nullable Duration limit) {
     CompletableFuture<AppendResult> result = new CompletableFuture<>();
     long bytes = messages.stream().mapToLong(LazyProducer::bytes).sum();
     update(
         () -> {
           if (queue.isEmpty()
               || (queue.size() < MAX_QUEUED_APPENDS && queuedBytes + bytes <= MAX_QUEUED_BYTES)) {
-            enqueue(new Append(nextNumber++, messages, bytes, result));
+            Append append = new Append(nextNumber++, messages, bytes, limit != null, result);
+            enqueue(append);
+            if (limit != null) {
+              afterUnlock.add(() -> expireAfter(limit, append));
+            }
           } else {
             result.completeExceptionally(
                 new BackpressureException(
@@ -83,6 +101,36 @@ final class LazyProducer {
           }
         });
     return result;
+  }
+
+  private void expireAfter(Duration limit, Append append) {
+    // Unlike a delayed executor, this timer releases the append as soon as it has an outcome.
+    CompletableFuture<Boolean> due =
+        new CompletableFuture<Boolean>()
+            .completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
+    var unusedExpiry = due.thenRunAsync(() -> update(() -> expire(append, limit)));
+    var unusedRelease = append.result().whenComplete((result, failure) -> due.cancel(false));
+  }
+
+  private void expire(Append append, Duration limit) {
+    String prefix = "log \"" + log.id() + "\": ";
+    if (dequeue(append)) {
+      fail(
+          append,
+          new NoLeaderException(
+              prefix
+                  + "no leader within "
+                  + limit.toMillis()
+                  + " ms; nothing was appended, so the call may be repeated"));
+    } else {
+      fail(
+          append,
+          new AppendOutcomeUnknownException(
+              prefix
+                  + "no outcome within "
+                  + limit.toMillis()
+                  + " ms; the template keeps trying, so a repeated call may append the record twice"));
+    }
   }
 
   private static long bytes(Message message) {
@@ -99,10 +147,17 @@ final class LazyProducer {
     queuedBytes += append.bytes();
   }
 
-  private void drain(Consumer<Append> action) {
-    while (!queue.isEmpty()) {
-      action.accept(queue.remove());
+  private boolean dequeue(Append append) {
+    boolean wasQueued = queue.remove(append);
+    if (wasQueued) {
+      queuedBytes -= append.bytes();
     }
+    return wasQueued;
+  }
+
+  private void failQueue(Throwable failure) {
+    queue.forEach(append -> fail(append, failure));
+    queue.clear();
     queuedBytes = 0;
   }
 
@@ -126,21 +181,42 @@ final class LazyProducer {
   private void advance() {
     if (closed) {
       dropProducer();
-      drain(
-          append ->
-              fail(
-                  append,
-                  new NodeClosedException("the RaftLogTemplate is closed; nothing was appended")));
+      failQueue(new NodeClosedException("the RaftLogTemplate is closed; nothing was appended"));
     }
     Producer current = producer;
     if (current != null) {
-      drain(append -> send(current, append));
-    } else if (inFlight == 0 && !queue.isEmpty()) {
+      sendQueue(current);
+    } else if (inFlight == 0 && !paused && !queue.isEmpty()) {
       follow(() -> log.producer(id), this::registered);
     }
     CompletableFuture<Void> waiter = idle;
-    if (waiter != null && inFlight == 0) {
+    if (waiter != null && inFlight == 0 && queue.isEmpty()) {
       afterUnlock.add(() -> waiter.complete(null));
+    }
+  }
+
+  private void sendQueue(Producer current) {
+    while (!queue.isEmpty()) {
+      Append append = queue.first();
+      if (append.hasLimit() && waitsForLeader()) {
+        pause();
+        return;
+      }
+      dequeue(append);
+      send(current, append);
+    }
+  }
+
+  private boolean waitsForLeader() {
+    LogStatus status = log.status();
+    return status.isAlive() && status.leader().isEmpty();
+  }
+
+  private void pause() {
+    if (!paused) {
+      paused = true;
+      CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS)
+          .execute(() -> update(() -> paused = false));
     }
   }
 
@@ -174,11 +250,9 @@ final class LazyProducer {
     if (failure == null) {
       producer = registered;
     } else if (Failure.of(failure).retry() == Failure.Retry.LATER) {
-      inFlight++; // The pause keeps the next registration back.
-      CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS)
-          .execute(() -> update(() -> inFlight--));
+      pause();
     } else {
-      drain(append -> fail(append, failure));
+      failQueue(failure);
     }
   }
 

@@ -38,6 +38,9 @@ final class ListenerLoop implements Runnable {
   /** A cluster that works commits much sooner; one that does not must not delay a shutdown. */
   private static final long LAST_COMMIT_SECONDS = 2;
 
+  private static final Duration LOG_POLL = Duration.ofMillis(100);
+  private static final long POLLS_PER_WARNING = 600;
+
   private record Activity(State state, String problem) {}
 
   private final RaftLogNode node;
@@ -129,6 +132,10 @@ final class ListenerLoop implements Runnable {
     if (failedTenures > 0) {
       tenure.pause(retries.backoffAfter(failedTenures));
     }
+    if (!listener.deadLetterLog().isEmpty()) {
+      awaitLog(listener.deadLetterLog());
+    }
+    awaitLog(listener.log());
     RaftLog log = node.log(listener.log());
     if (!log.status().isAlive()) {
       throw new NodeClosedException("the replica is " + log.status().role());
@@ -148,6 +155,19 @@ final class ListenerLoop implements Runnable {
       tenure.check();
       deliverBatch(log);
       failedTenures = 0;
+    }
+  }
+
+  /** A created log is missing before its creation, and on a node with an empty disk. */
+  private void awaitLog(String id) throws Tenure.Ended, InterruptedException {
+    for (long polls = 0; !node.logs().contains(id); polls++) {
+      if (polls % POLLS_PER_WARNING == 0) {
+        String problem =
+            "waits for log \"" + id + "\", which is neither in raftlog.logs nor created yet";
+        activity = new Activity(State.RETRYING, problem);
+        LOG.warn("{} {}; this node has {}", label, problem, node.logs());
+      }
+      tenure.pause(LOG_POLL);
     }
   }
 
@@ -243,14 +263,18 @@ final class ListenerLoop implements Runnable {
             failure);
         break;
       }
-      // The exception's message may quote the payload, which health checks must not show.
-      activity =
-          new Activity(
-              State.RETRYING, failure.getClass().getName() + " at offset " + record.offset());
+      activity = new Activity(State.RETRYING, describe(failure) + " at offset " + record.offset());
       LOG.warn("{} offset={} attempt {} has failed", label, record.offset(), attempt, failure);
       tenure.pause(retries.backoffAfter(attempt));
     }
     enter(State.ACTIVE);
+  }
+
+  /** A foreign exception's message may quote the payload, which health checks must not show. */
+  private static String describe(Throwable failure) {
+    return failure instanceof Payloads.NotAnArrayException
+        ? String.valueOf(failure.getMessage())
+        : failure.getClass().getName();
   }
 
   private void enter(State state) {

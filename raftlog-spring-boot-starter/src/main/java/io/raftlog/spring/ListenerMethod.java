@@ -21,7 +21,7 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
 
-/** A checked method with {@link RaftLogListener}, with its placeholders resolved. Immutable. */
+/** A checked method with {@link RaftLogListener}, with its names resolved. Immutable. */
 record ListenerMethod(
     String name,
     Object bean,
@@ -37,7 +37,7 @@ record ListenerMethod(
       Object bean,
       Method method,
       RaftLogListener annotation,
-      UnaryOperator<String> placeholders) {
+      UnaryOperator<String> names) {
     Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
     Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
     ReflectionUtils.makeAccessible(invocable);
@@ -53,9 +53,9 @@ record ListenerMethod(
             .map(parameter -> GenericTypeResolver.resolveType(parameter, type))
             .toList(),
         annotation,
-        placeholders.apply(annotation.log()),
-        placeholders.apply(annotation.subscription()),
-        placeholders.apply(annotation.deadLetterLog()));
+        names.apply(annotation.log()),
+        names.apply(annotation.subscription()),
+        names.apply(annotation.deadLetterLog()));
   }
 
   private static boolean isAsync(Method method, Class<?> type) {
@@ -68,6 +68,7 @@ record ListenerMethod(
     Assert.isTrue(
         !parameters.isEmpty() && payloads <= 1, "it must take a payload, a LogRecord, or both");
     Assert.isTrue(annotation.attempts() >= 0, "attempts must not be negative");
+    Names.checkLog("log", log);
     if (!annotation.subscription().isEmpty()) {
       Names.check("subscription", subscription);
     }
@@ -76,6 +77,7 @@ record ListenerMethod(
           annotation.attempts() == 0,
           "attempts needs a deadLetterLog: without one, a record is repeated until it succeeds");
     } else {
+      Names.checkLog("deadLetterLog", deadLetterLog);
       Assert.isTrue(!subscription.isEmpty(), "deadLetterLog needs a subscription");
       Assert.isTrue(!deadLetterLog.equals(log), "deadLetterLog must differ from log");
       Names.check("the producer of dead letters", DeadLetters.writerName(log, subscription));

@@ -27,7 +27,7 @@ public record ListenerStatus(
     STANDBY,
     /** Handles records, or waits for the next. */
     ACTIVE,
-    /** Repeats a record, or a call of the log, that has failed. */
+    /** Repeats a record or a call of the log that has failed, or waits for a missing log. */
     RETRYING,
     /** Does not run. */
     STOPPED

@@ -2,7 +2,7 @@ package io.raftlog.spring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** Checks the names of producers and subscriptions at the start, before their first use. */
+/** Checks the names of logs, producers and subscriptions at the start, before their first use. */
 final class Names {
   private static final int MAX_BYTES = 255;
 
@@ -13,6 +13,13 @@ final class Names {
     if (bytes == 0 || bytes > MAX_BYTES) {
       throw new IllegalArgumentException(
           what + " \"" + name + "\" must have 1 to " + MAX_BYTES + " bytes of UTF-8, has " + bytes);
+    }
+  }
+
+  static void checkLog(String what, String id) {
+    if (!id.matches("[A-Za-z0-9._-]{1,64}")) {
+      throw new IllegalArgumentException(
+          what + " \"" + id + "\" must be one id of 1 to 64 letters, digits, '.', '_' or '-'");
     }
   }
 }

@@ -62,7 +62,7 @@ final class NodeBuilders {
           "raftlog.options." + log + " is not among raftlog.logs " + properties.logs());
     }
     properties.logs().forEach(log -> node.log(log, options(log, properties)));
-    return node;
+    return node.leadsOnlyIfItMust(properties.leadsOnlyIfItMust());
   }
 
   /**
@@ -100,7 +100,13 @@ final class NodeBuilders {
     try {
       LogOptions.Builder options = LogOptions.builder();
       apply(properties.defaults(), options);
-      set(properties.options().get(log), own -> apply(own, options));
+      RaftLogProperties.Log.Retention kept = properties.defaults().retention();
+      RaftLogProperties.Log own = properties.options().get(log);
+      if (own != null) {
+        apply(own, options);
+        kept = own.retention() == null ? kept : own.retention().withDefaults(kept);
+      }
+      set(kept, given -> options.retention(retention(given)));
       return options.build();
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
@@ -120,7 +126,6 @@ final class NodeBuilders {
     setBytes(log.cacheBytes(), options::cacheBytes);
     set(log.maxProducers(), options::maxProducers);
     set(log.producerExpiry(), options::producerExpiry);
-    set(log.retention(), kept -> options.retention(retention(kept)));
   }
 
   private static int asInt(long bytes) {
@@ -129,6 +134,8 @@ final class NodeBuilders {
   }
 
   private static Retention retention(RaftLogProperties.Log.Retention kept) {
+    // Otherwise the log would keep nothing, by omission.
+    Assert.isTrue(kept.age() != null || kept.bytes() != null, "a retention needs age or bytes");
     return new Retention(
         Objects.requireNonNullElse(kept.age(), Duration.ZERO),
         kept.bytes() == null ? 0 : kept.bytes().toBytes(),

@@ -3,14 +3,35 @@ package io.raftlog.spring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.LogRecord;
+import io.raftlog.Message;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.Assert;
 
 /** Converts text and bytes, and leaves other types to a {@link PayloadConverter}. */
 final class Payloads {
+  /** Explains the failure of a parameter that was probably meant as a batch. */
+  static final class NotAnArrayException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    NotAnArrayException(Type type, Throwable cause) {
+      super(
+          "the parameter "
+              + type.getTypeName()
+              + " means one record with a JSON array, not a batch of records; the payload is no array",
+          cause);
+    }
+  }
+
+  private static final Set<Type> UNCONVERTED =
+      Set.of(LogRecord.class, byte[].class, ByteBuffer.class, String.class);
+
   private Payloads() {}
 
   static byte[] write(Object value, PayloadConverter converter) {
@@ -28,8 +49,31 @@ final class Payloads {
     }
   }
 
-  static boolean needsConverter(Type type) {
-    return !Set.of(LogRecord.class, byte[].class, ByteBuffer.class, String.class).contains(type);
+  /**
+   * Refuses a listener's parameter that no payload can become: every record would be a dead letter.
+   */
+  static void checkReadable(Type type, PayloadConverter converter) {
+    if (UNCONVERTED.contains(type)) {
+      return;
+    }
+    Assert.isTrue(
+        !namesRecord(ResolvableType.forType(type), new HashSet<>()),
+        "it cannot take "
+            + type.getTypeName()
+            + ": a listener gets one record at a time, as its payload, as a LogRecord, or both");
+    if (converter instanceof JsonConverters.Json json) {
+      json.checkReadable(type);
+    }
+  }
+
+  private static boolean namesRecord(ResolvableType type, Set<Type> seen) {
+    if (!seen.add(type.getType())) {
+      return false; // A bound such as T extends Comparable<T>.
+    }
+    return type.toClass() == LogRecord.class
+        || type.toClass() == Message.class
+        || (type.isArray() && namesRecord(type.getComponentType(), seen))
+        || Stream.of(type.getGenerics()).anyMatch(generic -> namesRecord(generic, seen));
   }
 
   static @Nullable Object read(LogRecord record, Type type, PayloadConverter converter)
@@ -43,9 +87,23 @@ final class Payloads {
     if (type.equals(String.class)) {
       return UTF_8.newDecoder().decode(record.payload()).toString();
     }
-    return type.equals(byte[].class)
-        ? record.payloadBytes()
-        : converter.read(record.payloadBytes(), type);
+    byte[] payload = record.payloadBytes();
+    return type.equals(byte[].class) ? payload : convert(payload, type, converter);
+  }
+
+  private static @Nullable Object convert(byte[] payload, Type type, PayloadConverter converter)
+      throws IOException {
+    try {
+      return converter.read(payload, type);
+    } catch (IOException | RuntimeException e) {
+      Class<?> raw = ResolvableType.forType(type).toClass();
+      if (converter instanceof JsonConverters.Json
+          && (raw.isArray() || Iterable.class.isAssignableFrom(raw))
+          && !new String(payload, UTF_8).stripLeading().startsWith("[")) {
+        throw new NotAnArrayException(type, e);
+      }
+      throw e;
+    }
   }
 
   static byte[] copy(ByteBuffer buffer) {

@@ -4,6 +4,7 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.admin.AdminServer;
 import java.util.Objects;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
@@ -11,12 +12,17 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.ApplicationAvailabilityBean;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Role;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
+import org.springframework.util.Assert;
 
 /**
  * Starts a node from {@link RaftLogProperties}, without waiting for the other members. At a
@@ -31,6 +37,13 @@ public final class RaftLogAutoConfiguration {
   RaftLogAutoConfiguration() {}
 
   @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static ConfigurationPropertiesBindHandlerAdvisor raftLogPropertiesBinding(
+      ConfigurableEnvironment environment) {
+    return handler -> new PropertiesBinding(handler, environment);
+  }
+
+  @Bean
   @Lazy(false) // The other members need this one, whether the application uses it or not.
   @ConditionalOnMissingBean
   RaftLogNode raftLogNode(
@@ -39,12 +52,21 @@ public final class RaftLogAutoConfiguration {
       ObjectProvider<SslBundles> bundles,
       ObjectProvider<RaftLogNodeCustomizer> customizers) {
     RaftLogNode.Builder builder =
-        NodeBuilders.from(
-            properties,
-            environment.getProperty("spring.application.name"),
-            name -> bundles.getObject().getBundle(name));
+        StartFailure.ofProperties(
+            () ->
+                NodeBuilders.from(
+                    properties,
+                    environment.getProperty("spring.application.name"),
+                    name -> bundles.getObject().getBundle(name)));
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
-    return builder.start();
+    return StartFailure.ofProperties(builder::start);
+  }
+
+  @Bean
+  @Lazy(false)
+  @ConditionalOnProperty(name = "spring.main.keep-alive", matchIfMissing = true)
+  KeepAlive raftLogKeepAlive(RaftLogNode node) {
+    return new KeepAlive(node);
   }
 
   @Bean
@@ -58,7 +80,14 @@ public final class RaftLogAutoConfiguration {
   RaftLogTemplate raftLogTemplate(
       RaftLogNode node, PayloadConverter converter, RaftLogProperties properties) {
     String producerId = Objects.requireNonNullElse(properties.producerId(), "spring/" + node.id());
-    return new RaftLogTemplate(node, producerId, converter, properties.shutdownTimeout());
+    return StartFailure.ofProperties(
+        () -> {
+          // Instances with the same unresolved placeholder would fence each other.
+          Assert.isTrue(
+              !producerId.contains("${"),
+              "set the placeholder in raftlog.producer-id=" + producerId);
+          return new RaftLogTemplate(node, producerId, converter, properties.shutdownTimeout());
+        });
   }
 
   @Bean
@@ -83,9 +112,13 @@ public final class RaftLogAutoConfiguration {
   @Lazy(false)
   @ConditionalOnMissingBean
   @ConditionalOnProperty(name = "raftlog.admin.enabled", havingValue = "true")
+  @Conditional(AdminCondition.class)
   AdminServer raftLogAdminServer(
       RaftLogNode node, RaftLogProperties properties, ObjectProvider<SslBundles> bundles) {
-    return NodeBuilders.admin(node, properties.admin(), name -> bundles.getObject().getBundle(name))
-        .start();
+    return StartFailure.ofProperties(
+        () ->
+            NodeBuilders.admin(
+                    node, properties.admin(), name -> bundles.getObject().getBundle(name))
+                .start());
   }
 }

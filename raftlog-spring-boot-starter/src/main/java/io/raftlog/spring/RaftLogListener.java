@@ -18,13 +18,14 @@ import java.lang.annotation.Target;
  * <p>The method takes the payload, as the {@link PayloadConverter} reads it, or the {@link
  * io.raftlog.LogRecord}, or both. It returns nothing, or a {@link
  * java.util.concurrent.CompletionStage}, which is awaited. When it fails, it is called again with
- * the same record. All strings may have <code>${placeholders}</code>.
+ * the same record. All strings may have <code>${placeholders}</code> and <code>#{expressions}
+ * </code>.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 public @interface RaftLogListener {
-  /** {@return the id of the log} */
+  /** {@return the id of the log, for which the listener waits while this node does not have it} */
   String log();
 
   /**

@@ -7,15 +7,17 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
-import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.BeanExpressionException;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanExpressionContext;
+import org.springframework.beans.factory.config.BeanExpressionResolver;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.core.MethodIntrospector;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.util.Assert;
 
@@ -62,55 +64,71 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
 
   @Override
   public void afterSingletonsInstantiated() {
-    for (String name : beans.getBeanNamesForType(Object.class)) {
-      Class<?> type = AutoProxyUtils.determineTargetClass(beans, name);
-      if (type != null
-          && !ScopedProxyUtils.isScopedTarget(name)
-          && !type.getName().startsWith("org.springframework.")) {
-        MethodIntrospector.MetadataLookup<RaftLogListener> lookup =
-            method -> AnnotatedElementUtils.findMergedAnnotation(method, RaftLogListener.class);
-        MethodIntrospector.selectMethods(type, lookup)
-            .forEach((method, annotation) -> add(name, method, annotation));
-      }
+    ListenerSearch search = new ListenerSearch(beans);
+    List<String> names = List.of(beans.getBeanNamesForType(Object.class));
+    names.forEach(search::createIfItMayListen);
+    for (String name : names) {
+      search
+          .listenersOf(name)
+          .forEach(
+              (method, annotation) -> add(name, () -> beans.getBean(name), method, annotation));
     }
+    // For lazy beans that the search has missed. Added last, so it gets the proxy of a bean that
+    // has one.
+    beans.addBeanPostProcessor(
+        new BeanPostProcessor() {
+          @Override
+          public Object postProcessAfterInitialization(Object bean, String name) {
+            if (beans.containsBeanDefinition(name)
+                && beans.getMergedBeanDefinition(name).isSingleton()) {
+              search
+                  .listenersIn(name, AopProxyUtils.ultimateTargetClass(bean))
+                  .forEach((method, annotation) -> add(name, () -> bean, method, annotation));
+            }
+            return bean;
+          }
+        });
   }
 
-  private void add(String beanName, Method method, RaftLogListener annotation) {
+  private void add(
+      String beanName, Supplier<Object> bean, Method method, RaftLogListener annotation) {
+    lock.lock();
     try {
       Assert.isTrue(beans.isSingleton(beanName), "its bean must be a singleton");
       ListenerMethod listener =
-          ListenerMethod.of(
-              beanName,
-              beans.getBean(beanName),
-              method,
-              annotation,
-              environment::resolveRequiredPlaceholders);
-      checkLog(listener.log());
-      if (!listener.deadLetterLog().isEmpty()) {
-        checkLog(listener.deadLetterLog());
-      }
-      if (converter instanceof JsonConverters.Missing) {
-        Assert.isTrue(
-            listener.parameters().stream().noneMatch(Payloads::needsConverter),
-            JsonConverters.Missing.REASON);
-      }
+          ListenerMethod.of(beanName, bean.get(), method, annotation, this::resolve);
+      listener.parameters().forEach(type -> Payloads.checkReadable(type, converter));
       for (ListenerStatus other : statuses()) {
         boolean same =
             other.log().equals(listener.log())
                 && other.subscription().equals(listener.subscription());
         Assert.isTrue(!same || !listener.isDurable(), other.name() + " has the same subscription");
       }
-      loops.add(new ListenerLoop(node, listener, converter, properties.listener()));
-    } catch (IllegalArgumentException e) {
-      throw new IllegalStateException(
-          "@RaftLogListener " + beanName + "." + method.getName() + ": " + e.getMessage(), e);
+      ListenerLoop loop = new ListenerLoop(node, listener, converter, properties.listener());
+      loops.add(loop);
+      if (running) {
+        run(loop);
+      }
+    } catch (IllegalArgumentException | IllegalStateException | BeanExpressionException e) {
+      throw StartFailure.ofListener(
+          beanName + "." + method.getName(), String.valueOf(e.getMessage()), e);
+    } finally {
+      lock.unlock();
     }
   }
 
-  private void checkLog(String logId) {
-    Assert.isTrue(
-        node.logs().contains(logId),
-        "log \"" + logId + "\" is not among raftlog.logs " + node.logs());
+  /** Resolves placeholders and then expressions, as for {@code @Value}. */
+  private String resolve(String text) {
+    String resolved = environment.resolveRequiredPlaceholders(text);
+    BeanExpressionResolver expressions = beans.getBeanExpressionResolver();
+    Object value =
+        expressions == null
+            ? resolved
+            : expressions.evaluate(resolved, new BeanExpressionContext(beans, null));
+    if (value instanceof CharSequence || value instanceof Number || value instanceof Enum) {
+      return value.toString();
+    }
+    throw new IllegalArgumentException(text + " must give one name, gives " + value);
   }
 
   /** Starts the listeners, without waiting for the cluster. */
@@ -124,18 +142,19 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
       threads.removeIf(thread -> !thread.isAlive());
       Assert.state(threads.isEmpty(), "listeners have not ended since the last stop: " + threads);
       running = true;
-      for (ListenerLoop loop : loops) {
-        Thread thread =
-            new Thread(loop, "raftlog-" + node.id() + "-listener-" + loop.status().name());
-        thread.setDaemon(true);
-        thread.setContextClassLoader(beans.getBeanClassLoader());
-        threads.add(thread);
-        loop.resume();
-        thread.start();
-      }
+      loops.forEach(this::run);
     } finally {
       lock.unlock();
     }
+  }
+
+  private void run(ListenerLoop loop) {
+    Thread thread = new Thread(loop, "raftlog-" + node.id() + "-listener-" + loop.status().name());
+    thread.setDaemon(true);
+    thread.setContextClassLoader(beans.getBeanClassLoader());
+    threads.add(thread);
+    loop.resume();
+    thread.start();
   }
 
   /**

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.Assert;
@@ -13,27 +14,30 @@ import org.springframework.util.unit.DataSize;
 
 /**
  * The properties under {@code raftlog}. An unknown one fails the start, so that a typing error
- * cannot turn TLS off.
+ * cannot turn TLS off. An unknown environment variable or system property is named in a warning.
  *
  * @param enabled Whether to configure raftlog.
  * @param id Id of the member that this process is.
  * @param cluster Name of the cluster, which never changes. Defaults to spring.application.name.
  * @param data Directory of this node's records, on a local disk that outlives the process.
- * @param members Address (host:port) of each member by its id, including this node.
+ * @param members Address (host:port) of each member by its id, including this node. One text,
+ *     a=host:port,b=host:port, replaces all members of sources with a lower precedence.
  * @param logs Ids of the logs, the same in each process.
  * @param inMemory Whether to run a single node without network and disk, for tests. Ignores id,
- *     members, data and TLS.
+ *     members, data and TLS, and has an admin endpoint only on port 0.
  * @param producerId Producer id of the RaftLogTemplate, different in each process. Defaults to
  *     "spring/" and the node's id.
  * @param probes Whether the application's liveness and readiness include those of the node.
  * @param shutdownTimeout Time that a shutdown waits for listeners, and then again for appends.
  * @param defaults Options of all logs.
- * @param options Options of single logs by their ids, which override the defaults.
+ * @param options Options of single logs by their ids, which override the defaults option by option.
  * @param listener Start and retries of listeners.
  * @param transport Connections between nodes.
  * @param tls Encryption between nodes.
  * @param storage Files of this node.
  * @param admin Endpoint for the command line.
+ * @param leadsOnlyIfItMust Whether this node leads a log only while no other voter can, for
+ *     instance because it is far away.
  */
 @ConfigurationProperties(prefix = "raftlog", ignoreUnknownFields = false)
 public record RaftLogProperties(
@@ -53,7 +57,52 @@ public record RaftLogProperties(
     @DefaultValue Transport transport,
     @DefaultValue Tls tls,
     @DefaultValue Storage storage,
-    @DefaultValue Admin admin) {
+    @DefaultValue Admin admin,
+    @DefaultValue("false") boolean leadsOnlyIfItMust) {
+
+  /** Takes all properties. */
+  @ConstructorBinding
+  public RaftLogProperties {}
+
+  /** Creates the properties of a node that leads like any other. */
+  public RaftLogProperties(
+      boolean enabled,
+      @Nullable String id,
+      @Nullable String cluster,
+      @Nullable String data,
+      Map<String, String> members,
+      List<String> logs,
+      boolean inMemory,
+      @Nullable String producerId,
+      boolean probes,
+      Duration shutdownTimeout,
+      Log defaults,
+      Map<String, Log> options,
+      Listener listener,
+      Transport transport,
+      Tls tls,
+      Storage storage,
+      Admin admin) {
+    this(
+        enabled,
+        id,
+        cluster,
+        data,
+        members,
+        logs,
+        inMemory,
+        producerId,
+        probes,
+        shutdownTimeout,
+        defaults,
+        options,
+        listener,
+        transport,
+        tls,
+        storage,
+        admin,
+        false);
+  }
 
   /**
    * The options of a log; see {@link io.raftlog.LogOptions} for their defaults.
@@ -71,7 +120,7 @@ public record RaftLogProperties(
    * @param maxProducers Most producers that the log remembers. Fixed when the log is formed.
    * @param producerExpiry Time for which the log remembers an idle producer. Fixed when the log is
    *     formed.
-   * @param retention Records that the log keeps. Defaults to all.
+   * @param retention Records that the log keeps: forever, which is the default, needed, or options.
    */
   public record Log(
       @Nullable Duration electionTimeout,
@@ -98,9 +147,25 @@ public record RaftLogProperties(
         @DurationUnit(ChronoUnit.DAYS) @Nullable Duration age,
         @Nullable DataSize bytes,
         @Nullable DataSize heldBytes) {
-      /** Refuses a retention that would keep nothing by omission. */
-      public Retention {
-        Assert.isTrue(age != null || bytes != null, "a retention needs age or bytes");
+      static final Retention FOREVER =
+          new Retention(
+              io.raftlog.Retention.FOREVER.age(),
+              DataSize.ofBytes(Long.MAX_VALUE),
+              DataSize.ofBytes(Long.MAX_VALUE));
+      static final Retention NEEDED = new Retention(Duration.ZERO, DataSize.ofBytes(0), null);
+
+      /**
+       * Takes each missing option from the defaults. Forever is what holds without options, so it
+       * passes none on.
+       */
+      Retention withDefaults(@Nullable Retention defaults) {
+        if (defaults == null || defaults.equals(FOREVER)) {
+          return this;
+        }
+        return new Retention(
+            age != null ? age : defaults.age,
+            bytes != null ? bytes : defaults.bytes,
+            heldBytes != null ? heldBytes : defaults.heldBytes);
       }
     }
   }

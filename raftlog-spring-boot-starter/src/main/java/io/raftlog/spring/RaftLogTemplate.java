@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +22,8 @@ import org.slf4j.LoggerFactory;
  * Thread-safe; only {@link #close} blocks.
  *
  * <p>The first append to a log registers a producer. Appends wait for that, however long the
- * cluster takes to form. A producer that the log has forgotten is registered again.
+ * cluster takes to form, unless they have a time limit. A producer that the log has forgotten is
+ * registered again.
  */
 public final class RaftLogTemplate implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftLogTemplate.class);
@@ -65,8 +67,43 @@ public final class RaftLogTemplate implements AutoCloseable {
     return appendAll(logId, List.of(message(value)));
   }
 
-  /** Appends one record for each value, atomically; see {@link #append}. */
+  /**
+   * Appends one record with a time limit; see {@link #append(String, Object)}. After the limit the
+   * future fails with one of two exceptions:
+   *
+   * <ul>
+   *   <li>{@link io.raftlog.NoLeaderException}: the record is not in the log, and never will be.
+   *   <li>{@link io.raftlog.AppendOutcomeUnknownException}: the record was sent, and the template
+   *       keeps trying. A repeated call may append it twice.
+   * </ul>
+   *
+   * @param logId one of the node's logs
+   * @param value see {@link #message}
+   * @param timeout positive
+   * @return the record's offset
+   */
+  public CompletableFuture<AppendResult> append(String logId, Object value, Duration timeout) {
+    return appendAll(logId, List.of(message(value)), timeout);
+  }
+
+  /** Appends one record for each value, atomically; see {@link #append(String, Object)}. */
   public CompletableFuture<AppendResult> appendAll(String logId, List<?> values) {
+    return send(logId, values, null);
+  }
+
+  /**
+   * Appends one record for each value, atomically and with a time limit; see {@link #append(String,
+   * Object, Duration)}.
+   */
+  public CompletableFuture<AppendResult> appendAll(String logId, List<?> values, Duration timeout) {
+    if (timeout.isNegative() || timeout.isZero()) {
+      throw new IllegalArgumentException("timeout must be positive, is " + timeout);
+    }
+    return send(logId, values, timeout);
+  }
+
+  private CompletableFuture<AppendResult> send(
+      String logId, List<?> values, @Nullable Duration timeout) {
     if (values.isEmpty()) {
       throw new IllegalArgumentException("values must not be empty");
     }
@@ -75,7 +112,7 @@ public final class RaftLogTemplate implements AutoCloseable {
     if (closed) {
       producer.close();
     }
-    return producer.append(messages);
+    return producer.append(messages, timeout);
   }
 
   private LazyProducer producerOf(RaftLog log) {

@@ -31,6 +31,7 @@ class NodeBuildersTest {
                 "in-memory=true",
                 "logs=a,my_log.v1",
                 "defaults.retention.age=7",
+                "options[my_log.v1].retention.age=0",
                 "options[my_log.v1].retention.bytes=1KB")
             .start()) {
       assertThat(node.log("a").retention()).isEqualTo(Retention.ofAge(Duration.ofDays(7)));

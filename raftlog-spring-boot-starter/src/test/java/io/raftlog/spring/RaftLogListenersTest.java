@@ -39,8 +39,20 @@ class RaftLogListenersTest {
     }
   }
 
+  final class OnCreated {
+    @RaftLogListener(log = "created", subscription = "s", deadLetterLog = "dead")
+    void take(String text) {
+      calls.add(text);
+    }
+  }
+
+  static final class MeantAsBatch {
+    @RaftLogListener(log = "test")
+    void take(List<Integer> numbers) {}
+  }
+
   static final class Mistyped {
-    @RaftLogListener(log = "tset")
+    @RaftLogListener(log = "a, b")
     void take(String text) {}
   }
 
@@ -117,10 +129,39 @@ class RaftLogListenersTest {
   }
 
   @Test
+  void shouldWaitForLogsThatAreCreatedLater(TestCluster cluster) {
+    try (Application application = new Application(cluster.leader(), new OnCreated())) {
+      for (String log : List.of("dead", "created")) {
+        cluster.await(() -> application.status().problem().startsWith("waits for log \"" + log));
+        cluster.await(cluster.leader().createLog(log, TestCluster.quickOptions().build()));
+      }
+
+      cluster.await(application.template.append("created", "a"));
+
+      cluster.await(() -> calls.equals(List.of("a")));
+    }
+  }
+
+  @Test
+  void shouldSayThatAListIsNoBatch(TestCluster cluster) {
+    cluster.await(cluster.log().append("p", 0, "1".getBytes(UTF_8)));
+
+    try (var context =
+        Contexts.start(
+            beans -> {
+              beans.getBeanFactory().registerSingleton("node", cluster.leader());
+              beans.registerBean(MeantAsBatch.class);
+            })) {
+      RaftLogListeners listeners = context.getBean(RaftLogListeners.class);
+      cluster.await(() -> listeners.statuses().get(0).problem().contains("not a batch of records"));
+    }
+  }
+
+  @Test
   void shouldRefuseMethodsThatCannotWork(TestCluster cluster) {
     Map.of(
             new Mistyped(),
-            "\"tset\" is not among",
+            "must be one id",
             new Detached(),
             "not @Async",
             new Twice(),

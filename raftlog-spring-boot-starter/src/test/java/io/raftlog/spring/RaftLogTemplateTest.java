@@ -4,8 +4,10 @@ import static io.raftlog.spring.Application.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.BackpressureException;
 import io.raftlog.LogOptions;
+import io.raftlog.NoLeaderException;
 import io.raftlog.NodeClosedException;
 import io.raftlog.RaftLogException;
 import io.raftlog.RaftLogNode;
@@ -17,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("long")
 class RaftLogTemplateTest {
@@ -39,6 +43,49 @@ class RaftLogTemplateTest {
 
       cluster.await(CompletableFuture.allOf(first, second));
       assertThat(texts(cluster.records())).containsExactly("a", "b");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @RaftLogCluster(nodes = 2)
+  void shouldNeverAppendWhatHasTimedOutWithoutALeader(boolean registered, TestCluster cluster) {
+    RaftLogNode node = cluster.node("n1");
+    try (RaftLogTemplate template = template(node)) {
+      cluster.await(
+          registered
+              ? template.append("test", "a")
+              : node.log("test").append("p", 0, new byte[] {'a'}));
+      cluster.kill(cluster.node("n2"));
+      cluster.await(() -> node.log("test").status().leader().isEmpty());
+
+      var late = template.append("test", "late", Duration.ofMillis(50));
+      var patient = template.append("test", "b", Duration.ofMinutes(1));
+      var unlimited = template.append("test", "c");
+
+      assertThatThrownBy(() -> cluster.await(late)).isInstanceOf(NoLeaderException.class);
+      cluster.restart(cluster.node("n2"));
+      cluster.await(CompletableFuture.allOf(patient, unlimited));
+      assertThat(texts(cluster.records())).containsExactly("a", "b", "c");
+    }
+  }
+
+  @Test
+  void shouldTellThatAnAppendWhichWasSentMayBeInTheLog() {
+    // The leader stays for an election timeout after it has lost its majority.
+    LogOptions options = TestCluster.quickOptions().electionTimeout(Duration.ofSeconds(1)).build();
+    try (TestCluster cluster = TestCluster.builder().nodes(2).log("test", options).start();
+        RaftLogTemplate template = template(cluster.leader())) {
+      cluster.await(template.append("test", "a"));
+      cluster.cut(cluster.followers().get(0), cluster.leader());
+
+      var sent = template.append("test", "b", Duration.ofMillis(50));
+
+      assertThatThrownBy(() -> cluster.await(sent))
+          .isInstanceOf(AppendOutcomeUnknownException.class);
+      cluster.heal();
+      cluster.await(template.append("test", "c"));
+      assertThat(texts(cluster.records())).containsExactly("a", "b", "c");
     }
   }
 

@@ -5,6 +5,7 @@ import io.raftlog.NodeId;
 import io.raftlog.PeerStatus;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
+import io.raftlog.StateStatus;
 import io.raftlog.spring.RaftLogListeners;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -25,11 +26,11 @@ record NodeReport(RaftLogNode node, RaftLogListeners listeners) {
   }
 
   Map<String, Object> summary() {
-    return describe(log -> summaryOf(log.status()));
+    return describe(log -> summaryOf(log.id(), log.status()));
   }
 
   Map<String, Object> details() {
-    return describe(NodeReport::detailsOf);
+    return describe(this::detailsOf);
   }
 
   private Map<String, Object> describe(Function<RaftLog, Map<String, Object>> describer) {
@@ -53,12 +54,13 @@ record NodeReport(RaftLogNode node, RaftLogListeners listeners) {
     }
   }
 
-  private static Map<String, Object> summaryOf(LogStatus status) {
+  private Map<String, Object> summaryOf(String logId, LogStatus status) {
+    Optional<StateStatus> machine = node.stateStatus(logId);
     Map<String, Object> report = new LinkedHashMap<>();
     report.put("role", status.role());
     status.leader().ifPresent(leader -> report.put("leader", leader.value()));
     report.put("formed", status.formed());
-    report.put("ready", status.isReady());
+    report.put("ready", status.isReady() && machine.map(StateStatus::isReady).orElse(true));
     report.put(
         "unreachable",
         status.peers().stream()
@@ -66,12 +68,25 @@ record NodeReport(RaftLogNode node, RaftLogListeners listeners) {
             .map(peer -> peer.node().value())
             .toList());
     status.failure().ifPresent(failure -> report.put("failure", failure));
+    machine.ifPresent(state -> report.put("stateMachine", describeMachine(state)));
     return report;
   }
 
-  static Map<String, Object> detailsOf(RaftLog log) {
+  private static Map<String, Object> describeMachine(StateStatus state) {
+    Map<String, Object> report = new LinkedHashMap<>();
+    report.put("phase", state.phase());
+    report.put("nextOffset", state.nextOffset());
+    report.put("lag", state.lag());
+    report.put("delayMillis", state.delay().toMillis());
+    state.failure().ifPresent(failure -> report.put("failure", failure));
+    state.snapshotFailure().ifPresent(failure -> report.put("snapshotFailure", failure));
+    state.difference().ifPresent(difference -> report.put("difference", difference));
+    return report;
+  }
+
+  Map<String, Object> detailsOf(RaftLog log) {
     LogStatus status = log.status();
-    Map<String, Object> report = summaryOf(status);
+    Map<String, Object> report = summaryOf(log.id(), status);
     report.put("term", status.term());
     report.put("voting", status.voting());
     report.put("caughtUp", status.caughtUp());

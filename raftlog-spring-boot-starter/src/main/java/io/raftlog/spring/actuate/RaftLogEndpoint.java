@@ -24,6 +24,6 @@ public final class RaftLogEndpoint {
   /** {@return the state of one log; null, which is 404, when the node has no such log} */
   @ReadOperation
   public @Nullable Map<String, Object> log(@Selector String id) {
-    return report.findLog(id).map(NodeReport::detailsOf).orElse(null);
+    return report.findLog(id).map(report::detailsOf).orElse(null);
   }
 }

@@ -1,0 +1,152 @@
+package io.raftlog.spring;
+
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.CannotLoadBeanClassException;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.io.Resource;
+import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
+import org.springframework.core.type.AnnotationMetadata;
+import org.springframework.core.type.classreading.MetadataReaderFactory;
+import org.springframework.core.type.classreading.SimpleMetadataReaderFactory;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Finds the beans that have listeners. Creates a lazy bean only if it may have one. Owned by the
+ * thread that starts the application.
+ */
+final class ListenerSearch {
+  private static final Logger LOG = LoggerFactory.getLogger(ListenerSearch.class);
+
+  private final ConfigurableListableBeanFactory beans;
+  private final MetadataReaderFactory classFiles;
+  private final List<String> packages;
+
+  /** The application's classes that declare listeners; null until they are needed. */
+  private @Nullable List<Class<?>> listenerClasses;
+
+  ListenerSearch(ConfigurableListableBeanFactory beans) {
+    this.beans = beans;
+    classFiles = new SimpleMetadataReaderFactory(beans.getBeanClassLoader());
+    packages =
+        AutoConfigurationPackages.has(beans) ? AutoConfigurationPackages.get(beans) : List.of();
+  }
+
+  /**
+   * Creates a lazy bean that may have listeners. That can create others, so call this for all beans
+   * first.
+   */
+  void createIfItMayListen(String beanName) {
+    if (beans.containsSingleton(beanName) || !beans.containsBeanDefinition(beanName)) {
+      return;
+    }
+    BeanDefinition definition = beans.getMergedBeanDefinition(beanName);
+    Class<?> type = typeOf(beanName);
+    if (type != null
+        && definition.isSingleton()
+        && (!listenersIn(beanName, type).isEmpty() || mayHideListener(definition, type))) {
+      beans.getBean(beanName);
+    }
+  }
+
+  Map<Method, RaftLogListener> listenersOf(String beanName) {
+    Class<?> type = typeOf(beanName);
+    return type == null ? Map.of() : listenersIn(beanName, type);
+  }
+
+  private @Nullable Class<?> typeOf(String beanName) {
+    try {
+      return ScopedProxyUtils.isScopedTarget(beanName)
+          ? null
+          : AutoProxyUtils.determineTargetClass(beans, beanName);
+    } catch (CannotLoadBeanClassException e) {
+      return null; // A lazy bean of an absent library.
+    }
+  }
+
+  /** Any thread. */
+  Map<Method, RaftLogListener> listenersIn(String beanName, Class<?> type) {
+    MethodIntrospector.MetadataLookup<RaftLogListener> lookup =
+        method -> AnnotatedElementUtils.findMergedAnnotation(method, RaftLogListener.class);
+    try {
+      return MethodIntrospector.selectMethods(type, lookup);
+    } catch (IllegalStateException | LinkageError e) {
+      // A method names an absent type, so reflection lists none. The class file still does.
+      for (Class<?> part = type; part != null; part = part.getSuperclass()) {
+        if (declaresListener(part)) {
+          throw StartFailure.ofListener(beanName, "its class names a type that is absent", e);
+        }
+      }
+      return Map.of();
+    }
+  }
+
+  private boolean declaresListener(Class<?> type) {
+    try {
+      return declaresListener(classFiles.getMetadataReader(type.getName()).getAnnotationMetadata());
+    } catch (IOException e) {
+      return false; // A generated class has no file.
+    }
+  }
+
+  private static boolean declaresListener(AnnotationMetadata type) {
+    return type.hasAnnotatedMethods(RaftLogListener.class.getName());
+  }
+
+  /** Before a lazy bean exists, Spring knows only the return type of its {@code @Bean} method. */
+  private boolean mayHideListener(BeanDefinition definition, Class<?> declared) {
+    Method factory =
+        definition instanceof RootBeanDefinition root ? root.getResolvedFactoryMethod() : null;
+    return factory != null
+        && packages.stream().anyMatch(root -> contains(root, factory.getDeclaringClass()))
+        && listenerClasses().stream().anyMatch(declared::isAssignableFrom);
+  }
+
+  private static boolean contains(String root, Class<?> type) {
+    return root.isEmpty() ? type.getPackageName().isEmpty() : type.getName().startsWith(root + ".");
+  }
+
+  private List<Class<?>> listenerClasses() {
+    List<Class<?>> found = listenerClasses;
+    if (found == null) {
+      found = new ArrayList<>();
+      for (String root : packages) {
+        scan(root, found);
+      }
+      listenerClasses = found;
+    }
+    return found;
+  }
+
+  private void scan(String root, List<Class<?>> found) {
+    String files = root.isEmpty() ? "*.class" : root.replace('.', '/') + "/**/*.class";
+    ClassLoader loader = beans.getBeanClassLoader();
+    try {
+      for (Resource file :
+          new PathMatchingResourcePatternResolver(loader).getResources("classpath*:" + files)) {
+        AnnotationMetadata type = classFiles.getMetadataReader(file).getAnnotationMetadata();
+        if (declaresListener(type) && ClassUtils.isPresent(type.getClassName(), loader)) {
+          found.add(ClassUtils.resolveClassName(type.getClassName(), loader));
+        }
+      }
+    } catch (IOException e) {
+      LOG.warn(
+          "cannot search {} for listeners; those of lazy beans start when their bean is created",
+          root,
+          e);
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package io.raftlog.spring;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PlaceholdersResolver;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.PropertySource;
+
+/**
+ * Binds {@link RaftLogProperties} from {@link PropertySources} and with {@link PropertyValues}, and
+ * leaves the application's other properties alone. Stateless.
+ *
+ * <p>Spring's binder is told to skip the root. It then creates a default, which {@link #onCreate}
+ * replaces.
+ */
+final class PropertiesBinding extends AbstractBindHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(PropertiesBinding.class);
+
+  private final BindHandler springs;
+  private final ConfigurableEnvironment environment;
+
+  PropertiesBinding(BindHandler springs, ConfigurableEnvironment environment) {
+    super(springs);
+    this.springs = springs;
+    this.environment = environment;
+  }
+
+  private static boolean isOurs(Bindable<?> target) {
+    return target.getType().toClass() == RaftLogProperties.class;
+  }
+
+  @Override
+  public <T> @Nullable Bindable<T> onStart(
+      ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
+    return isOurs(target) ? null : super.onStart(name, target, context);
+  }
+
+  @Override
+  public Object onCreate(
+      ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
+    if (!isOurs(target)) {
+      return super.onCreate(name, target, context, result);
+    }
+    PlaceholdersResolver placeholders = placeholders(context);
+    PropertySources sources = new PropertySources(context.getSources(), placeholders);
+    sources
+        .ignored()
+        .forEach(
+            origin ->
+                LOG.warn(
+                    "{} is ignored: it names no property of raftlog, or a log that is not in raftlog.logs",
+                    origin));
+    return new Binder(sources.prepared(), placeholders, PropertyValues.conversions())
+        .bindOrCreate(name, target, springs);
+  }
+
+  /**
+   * The environment has the relaxed names; the binder may have further sources, of a placeholder
+   * configurer.
+   */
+  private PlaceholdersResolver placeholders(BindContext context) {
+    List<PropertySource<?>> sources = new ArrayList<>();
+    environment.getPropertySources().forEach(sources::add);
+    for (ConfigurationPropertySource source : context.getSources()) {
+      if (source.getUnderlyingSource() instanceof PropertySource<?> underlying
+          && !sources.contains(underlying)) {
+        sources.add(underlying);
+      }
+    }
+    return new PropertySourcesPlaceholdersResolver(sources);
+  }
+
+  @Override
+  public void onFinish(
+      ConfigurationPropertyName name,
+      Bindable<?> target,
+      BindContext context,
+      @Nullable Object result)
+      throws Exception {
+    if (!isOurs(target)) {
+      super.onFinish(name, target, context, result);
+    }
+  }
+}

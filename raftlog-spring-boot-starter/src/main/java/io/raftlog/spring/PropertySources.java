@@ -1,0 +1,204 @@
+package io.raftlog.spring;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PlaceholdersResolver;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
+import org.springframework.boot.origin.OriginTrackedValue;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+
+/**
+ * Prepares the application's property sources for the binder. They are ordered by precedence, the
+ * highest first. Owned by the thread that binds.
+ *
+ * <ol>
+ *   <li>Variables get the names of their properties, see {@link VariableNames}.
+ *   <li>The members are collected. A text with all members replaces those of lower sources.
+ *   <li>A retention's word and its options replace each other.
+ * </ol>
+ */
+final class PropertySources {
+  static final ConfigurationPropertyName MEMBERS = ConfigurationPropertyName.of("raftlog.members");
+
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^:}$]+)");
+
+  private final List<ConfigurationPropertySource> sources = new ArrayList<>();
+  private final PlaceholdersResolver placeholders;
+  private final List<String> ignored = new ArrayList<>();
+
+  PropertySources(Iterable<ConfigurationPropertySource> given, PlaceholdersResolver placeholders) {
+    this.placeholders = placeholders;
+    given.forEach(sources::add);
+    VariableNames names = variableNames();
+    for (int i = 0; i < sources.size(); i++) {
+      ConfigurationPropertySource source = sources.get(i);
+      if (isEnvironment(source)) {
+        sources.set(i, translate(source, names));
+      } else if (isSystemProperties(source)) {
+        findIgnoredIn(source, names);
+      }
+    }
+    collectMembers();
+    separateRetentions();
+  }
+
+  List<ConfigurationPropertySource> prepared() {
+    return sources;
+  }
+
+  /**
+   * The origins of variables and system properties that have no effect. Spring refuses only other
+   * unknown properties.
+   */
+  List<String> ignored() {
+    return ignored;
+  }
+
+  private static boolean isEnvironment(ConfigurationPropertySource source) {
+    return source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource
+        && source instanceof IterableConfigurationPropertySource;
+  }
+
+  private static boolean isSystemProperties(ConfigurationPropertySource source) {
+    return source.getUnderlyingSource() instanceof PropertySource<?> named
+        && named.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
+  }
+
+  private static List<ConfigurationProperty> propertiesOf(ConfigurationPropertySource source) {
+    return source instanceof IterableConfigurationPropertySource iterable
+        ? iterable.stream()
+            .filter(VariableNames::isOurs)
+            .map(source::getConfigurationProperty)
+            .filter(Objects::nonNull)
+            .toList()
+        : List.of();
+  }
+
+  private VariableNames variableNames() {
+    Binder binder = new Binder(sources, placeholders);
+    VariableNames names =
+        new VariableNames(
+            binder.bind("raftlog.id", String.class).orElse(""),
+            binder.bind("raftlog.logs", Bindable.setOf(String.class)).orElse(Set.of()));
+    for (ConfigurationPropertySource source : sources) {
+      ConfigurationProperty text = source.getConfigurationProperty(MEMBERS);
+      if (text != null) {
+        membersIn(text).keySet().forEach(names::addMember);
+      }
+      if (!isEnvironment(source)) {
+        entriesIn(source).keySet().forEach(names::addMember);
+        propertiesOf(source).forEach(property -> names.addSpelling(property.getName()));
+      }
+    }
+    return names;
+  }
+
+  private ConfigurationPropertySource translate(
+      ConfigurationPropertySource environment, VariableNames names) {
+    Map<String, Object> translated = new LinkedHashMap<>();
+    for (ConfigurationProperty variable : propertiesOf(environment)) {
+      if (!VariableNames.isOfAnotherProgram(variable)) {
+        names
+            .propertyOf(variable.getName())
+            .ifPresentOrElse(
+                name ->
+                    translated.put(
+                        name, OriginTrackedValue.of(variable.getValue(), variable.getOrigin())),
+                () -> ignore(variable));
+      }
+    }
+    return Objects.requireNonNull(
+        ConfigurationPropertySource.from(
+            new OriginTrackedMapPropertySource("variables", translated)));
+  }
+
+  private void findIgnoredIn(ConfigurationPropertySource source, VariableNames names) {
+    propertiesOf(source).stream()
+        .filter(property -> !names.isProperty(property.getName()))
+        .forEach(this::ignore);
+  }
+
+  private void ignore(ConfigurationProperty property) {
+    String name = VariableNames.squash(property.getName().toString());
+    boolean isInPlaceholder =
+        sources.stream()
+            .flatMap(source -> propertiesOf(source).stream())
+            .flatMap(other -> PLACEHOLDER.matcher(other.getValue().toString()).results())
+            .anyMatch(placeholder -> VariableNames.squash(placeholder.group(1)).equals(name));
+    if (!isInPlaceholder) {
+      ignored.add(String.valueOf(property.getOrigin()));
+    }
+  }
+
+  private void collectMembers() {
+    Map<String, String> members = new LinkedHashMap<>();
+    for (int i = sources.size() - 1; i >= 0; i--) {
+      ConfigurationProperty text = sources.get(i).getConfigurationProperty(MEMBERS);
+      if (text != null) {
+        members.clear();
+        members.putAll(membersIn(text));
+      }
+      members.putAll(entriesIn(sources.get(i)));
+      hide(i, name -> MEMBERS.equals(name) || MEMBERS.isAncestorOf(name));
+    }
+    MapConfigurationPropertySource collected = new MapConfigurationPropertySource();
+    members.forEach((id, address) -> collected.put(MEMBERS + "[" + id + "]", address));
+    sources.add(collected);
+  }
+
+  private Map<String, String> membersIn(ConfigurationProperty text) {
+    return PropertyValues.members(
+        String.valueOf(placeholders.resolvePlaceholders(text.getValue())));
+  }
+
+  private Map<String, String> entriesIn(ConfigurationPropertySource source) {
+    return new Binder(List.of(source.filter(MEMBERS::isAncestorOf)), placeholders)
+        .bind(MEMBERS, Bindable.mapOf(String.class, String.class))
+        .orElse(Map.of());
+  }
+
+  private void separateRetentions() {
+    for (int i = 0; i < sources.size(); i++) {
+      for (ConfigurationProperty property : propertiesOf(sources.get(i))) {
+        if (property
+            .getName()
+            .getLastElement(ConfigurationPropertyName.Form.UNIFORM)
+            .equals("retention")) {
+          separate(i, property.getName());
+        }
+      }
+    }
+  }
+
+  private void separate(int position, ConfigurationPropertyName word) {
+    if (sources.subList(0, position).stream()
+        .anyMatch(
+            higher -> higher.containsDescendantOf(word) == ConfigurationPropertyState.PRESENT)) {
+      hide(position, word::equals);
+    } else {
+      for (int lower = position + 1; lower < sources.size(); lower++) {
+        hide(lower, word::isAncestorOf);
+      }
+    }
+  }
+
+  private void hide(int position, Predicate<ConfigurationPropertyName> hidden) {
+    sources.set(position, sources.get(position).filter(hidden.negate()));
+  }
+}

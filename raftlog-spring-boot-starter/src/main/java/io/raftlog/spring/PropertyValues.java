@@ -1,0 +1,64 @@
+package io.raftlog.spring;
+
+import java.math.BigDecimal;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.springframework.core.convert.ConversionService;
+import org.springframework.core.convert.support.GenericConversionService;
+import org.springframework.util.Assert;
+import org.springframework.util.unit.DataSize;
+
+/** Parses the values that Spring does not. */
+final class PropertyValues {
+  private static final Pattern SIZE = Pattern.compile("([0-9]+(?:\\.[0-9]+)?) *(?:([KMGT])I?)?B?");
+
+  private PropertyValues() {}
+
+  static ConversionService conversions() {
+    GenericConversionService conversions = new GenericConversionService();
+    conversions.addConverter(String.class, DataSize.class, PropertyValues::size);
+    conversions.addConverter(
+        String.class, RaftLogProperties.Log.Retention.class, PropertyValues::retention);
+    return conversions;
+  }
+
+  /** All units are powers of 1,024, as in Spring. */
+  private static DataSize size(String text) {
+    Matcher parts = SIZE.matcher(text.strip().toUpperCase(Locale.ROOT));
+    String refusal = "\"" + text + "\" is not a size such as 500MB, 10GiB or 1.5G";
+    Assert.isTrue(parts.matches(), refusal);
+    int power = parts.group(2) == null ? 0 : "KMGT".indexOf(parts.group(2)) + 1;
+    Assert.isTrue(power > 0 || !parts.group(1).contains("."), refusal);
+    BigDecimal bytes = new BigDecimal(parts.group(1)).multiply(BigDecimal.valueOf(1024).pow(power));
+    return DataSize.ofBytes(bytes.toBigInteger().longValueExact());
+  }
+
+  private static RaftLogProperties.Log.Retention retention(String word) {
+    return switch (word.strip().toLowerCase(Locale.ROOT)) {
+      case "forever" -> RaftLogProperties.Log.Retention.FOREVER;
+      case "needed" -> RaftLogProperties.Log.Retention.NEEDED;
+      default ->
+          throw new IllegalArgumentException(
+              "a retention is forever or needed, or has options such as retention.age=7d; is \""
+                  + word
+                  + "\"");
+    };
+  }
+
+  /** Parses {@code a=host:port,b=host:port}. */
+  static Map<String, String> members(String text) {
+    Map<String, String> members = new LinkedHashMap<>();
+    for (String entry : text.isBlank() ? new String[0] : text.split(",", -1)) {
+      String[] parts = entry.split("=", 2);
+      Assert.isTrue(
+          parts.length == 2 && !parts[0].isBlank() && !parts[1].isBlank(),
+          "raftlog.members: a member must be id=host:port, is \"" + entry + "\"");
+      String other = members.put(parts[0].strip(), parts[1].strip());
+      Assert.isNull(other, "raftlog.members has \"" + parts[0].strip() + "\" twice");
+    }
+    return members;
+  }
+}

@@ -1,0 +1,58 @@
+package io.raftlog.spring;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+
+/**
+ * Starts application contexts with the starter. A setting is {@code NAME=value} for a variable,
+ * {@code -Dname=value} for a system property, {@code --name=value} for an argument, and otherwise a
+ * line of the application's file. Names of properties lack the prefix "raftlog.".
+ */
+final class Contexts {
+  private Contexts() {}
+
+  static AnnotationConfigApplicationContext start(String... settings) {
+    return start(context -> {}, settings);
+  }
+
+  static AnnotationConfigApplicationContext start(
+      Consumer<AnnotationConfigApplicationContext> beans, String... settings) {
+    AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+    context.setEnvironment(environment(settings));
+    beans.accept(context);
+    context.register(RaftLogAutoConfiguration.class);
+    context.refresh();
+    return context;
+  }
+
+  static StandardEnvironment environment(String... settings) {
+    Map<String, Object> arguments = new LinkedHashMap<>();
+    Map<String, Object> system = new LinkedHashMap<>();
+    Map<String, Object> variables = new LinkedHashMap<>();
+    Map<String, Object> file = new LinkedHashMap<>();
+    for (String setting : settings) {
+      String[] parts = setting.split("=", 2);
+      if (setting.startsWith("-")) {
+        (setting.startsWith("--") ? arguments : system)
+            .put("raftlog." + parts[0].substring(2), parts[1]);
+      } else if (Character.isUpperCase(setting.charAt(0))) {
+        variables.put(parts[0], parts[1]);
+      } else {
+        file.put("raftlog." + parts[0], parts[1]);
+      }
+    }
+    StandardEnvironment environment = new StandardEnvironment();
+    MutablePropertySources sources = environment.getPropertySources();
+    sources.addFirst(new MapPropertySource("arguments", arguments));
+    sources.addLast(new MapPropertySource("systemProperties", system));
+    sources.addLast(new SystemEnvironmentPropertySource("systemEnvironment", variables));
+    sources.addLast(new MapPropertySource("file", file));
+    return environment;
+  }
+}

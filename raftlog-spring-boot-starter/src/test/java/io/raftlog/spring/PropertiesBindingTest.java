@@ -1,0 +1,213 @@
+package io.raftlog.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlog.RaftLogNode;
+import io.raftlog.Retention;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.core.env.StandardEnvironment;
+
+class PropertiesBindingTest {
+  private static final Duration WEEK = Duration.ofDays(7);
+
+  private static RaftLogProperties bind(String... settings) {
+    StandardEnvironment environment = Contexts.environment(settings);
+    return new Binder(
+            ConfigurationPropertySources.from(environment.getPropertySources()),
+            new PropertySourcesPlaceholdersResolver(environment))
+        .bindOrCreate(
+            "raftlog",
+            Bindable.of(RaftLogProperties.class),
+            new PropertiesBinding(
+                new NoUnboundElementsBindHandler(BindHandler.DEFAULT), environment));
+  }
+
+  private static List<String> ignored(String... settings) {
+    StandardEnvironment environment = Contexts.environment(settings);
+    return new PropertySources(
+            ConfigurationPropertySources.from(environment.getPropertySources()),
+            new PropertySourcesPlaceholdersResolver(environment))
+        .ignored();
+  }
+
+  private static Retention retention(String... settings) {
+    String[] all =
+        Stream.concat(Stream.of("in-memory=true", "logs=a"), Stream.of(settings))
+            .toArray(String[]::new);
+    try (RaftLogNode node = NodeBuilders.from(bind(all), null, name -> null).start()) {
+      return node.log("a").retention();
+    }
+  }
+
+  @Test
+  void shouldBindVariablesInAContext() {
+    try (var context =
+        Contexts.start(
+            "RAFTLOG_IN_MEMORY=true",
+            "logs=order-events",
+            "RAFTLOG_OPTIONS_ORDER_EVENTS_RETENTION_AGE=7d")) {
+      assertThat(context.getBean(RaftLogNode.class).log("order-events").retention())
+          .isEqualTo(Retention.ofAge(WEEK));
+    }
+  }
+
+  @Test
+  void shouldRefuseAnUnknownPropertyInAFile() {
+    assertThatThrownBy(() -> Contexts.start("in-memory=true", "tls.bundel=nodes"))
+        .rootCause()
+        .hasMessageContaining("raftlog.tls.bundel");
+  }
+
+  @Test
+  void shouldReplaceLowerMembersByATextAndAmendItByHigherOnes() {
+    assertThat(
+            bind(
+                    "members.n1=h:1",
+                    "RAFTLOG_MEMBERS=a-0=h:2, B=${PEER}",
+                    "PEER=h:3",
+                    "--members.a-0=h:4")
+                .members())
+        .isEqualTo(Map.of("a-0", "h:4", "B", "h:3"));
+    assertThat(bind("members=a.b=h:1,c=h:2", "RAFTLOG_MEMBERS_A_B=h:3").members())
+        .isEqualTo(Map.of("a.b", "h:3", "c", "h:2"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"h:1", "a=h:1,a=h:2", "a=h:1,"})
+  void shouldRefuseAMalformedTextOfMembers(String text) {
+    assertThatThrownBy(() -> bind("RAFTLOG_MEMBERS=" + text))
+        .rootCause()
+        .hasMessageContaining("raftlog.members");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-", ".", "_"})
+  void shouldNameMembersInTheFormOfTheOwnId(String separator) {
+    String own = "orders" + separator + "0";
+
+    assertThat(
+            bind("RAFTLOG_ID=" + own, "RAFTLOG_MEMBERS_ORDERS0=h:1", "RAFTLOG_MEMBERS_ORDERS_1=h:2")
+                .members())
+        .isEqualTo(Map.of(own, "h:1", "orders" + separator + "1", "h:2"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {".order-events", "[order-events]"})
+  void shouldMergeAVariableWithTheFilesOptionsOfALog(String spelling) {
+    var log =
+        bind(
+                "RAFTLOG_LOGS_0=order-events",
+                "options" + spelling + ".append-timeout=1s",
+                "options" + spelling + ".max-producers=5",
+                "RAFTLOG_OPTIONS_ORDER_EVENTS_APPEND_TIMEOUT=2s")
+            .options()
+            .get("order-events");
+
+    assertThat(log.appendTimeout()).hasSeconds(2);
+    assertThat(log.maxProducers()).isEqualTo(5);
+  }
+
+  @Test
+  void shouldNotGuessBetweenTwoLogs() {
+    assertThat(bind("logs=a-b,ab", "RAFTLOG_OPTIONS_A_B_MAX_PRODUCERS=5").options())
+        .containsOnlyKeys("a-b");
+    assertThatThrownBy(() -> bind("logs=a-b,a.b", "RAFTLOG_OPTIONS_A_B_MAX_PRODUCERS=5"))
+        .rootCause()
+        .hasMessageContaining("may mean any of");
+  }
+
+  @Test
+  void shouldNameVariablesAndSystemPropertiesWithoutAnEffect() {
+    assertThat(
+            ignored(
+                "RAFTLOG_TLS_BUNDEL=secret",
+                "RAFTLOG_OPTIONS_OTHER_RETENTION_AGE=1",
+                "-Dtls.bundel=secret",
+                "-Din-memory=true",
+                "RAFTLOG_ID=a"))
+        .hasSize(3)
+        .asString()
+        .contains("RAFTLOG_TLS_BUNDEL", "RAFTLOG_OPTIONS_OTHER_RETENTION_AGE", "raftlog.tls.bundel")
+        .doesNotContain("secret");
+  }
+
+  @Test
+  void shouldLeaveVariablesOfOtherProgramsAndOfPlaceholdersAlone() {
+    String[] settings = {
+      "RAFTLOG_NODES=h", "RAFTLOG_TOKEN_FILE=f", "RAFTLOG_SERVICE_PORT_RAFT=1",
+          "RAFTLOG_PORT_7400_TCP_ADDR=h",
+      "RAFTLOG_MEMBERS_SERVICE_HOST=h", "RAFTLOG_MEMBERS_PORT=tcp://h:1", "RAFTLOG_SECRET=s",
+          "admin.token=${RAFTLOG_SECRET}"
+    };
+
+    assertThat(ignored(settings)).isEmpty();
+    assertThat(bind(settings).members()).isEmpty();
+    assertThat(bind(settings).admin().token()).isEqualTo("s");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10GB, 10240",
+    "10GiB, 10240",
+    "10 gib, 10240",
+    "10Gi, 10240",
+    "10G, 10240",
+    "1.5GB, 1536",
+    "1048576, 1"
+  })
+  void shouldReadSizesAsPeopleTypeThem(String size, long mebibytes) {
+    assertThat(bind("storage.disk-reserve-bytes=" + size).storage().diskReserveBytes().toBytes())
+        .isEqualTo(mebibytes << 20);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"10 gigs", "1,5GB", "1.5"})
+  void shouldShowTheFormOfASize(String size) {
+    assertThatThrownBy(() -> bind("defaults.cache-bytes=" + size))
+        .rootCause()
+        .hasMessageContaining("such as 500MB");
+  }
+
+  @Test
+  void shouldMergeARetentionOptionByOption() {
+    assertThat(
+            retention(
+                "defaults.retention.age=7d",
+                "defaults.retention.held-bytes=5",
+                "options.a.retention.bytes=1KB"))
+        .isEqualTo(new Retention(WEEK, 1024, 5));
+    assertThat(retention("defaults.retention=needed", "options.a.retention.held-bytes=5"))
+        .isEqualTo(Retention.NEEDED.withHeldBytes(5));
+    assertThatThrownBy(() -> retention("defaults.retention.held-bytes=5"))
+        .hasMessageContaining("needs age");
+  }
+
+  @Test
+  void shouldLetARetentionsWordAndItsOptionsReplaceEachOther() {
+    assertThat(retention("defaults.retention.age=7d", "options.a.retention=forever"))
+        .isEqualTo(Retention.FOREVER);
+    assertThat(retention("defaults.retention=FOREVER", "options.a.retention.age=7d"))
+        .isEqualTo(Retention.ofAge(WEEK));
+    assertThat(retention("options.a.retention.age=7d", "RAFTLOG_OPTIONS_A_RETENTION=needed"))
+        .isEqualTo(Retention.NEEDED);
+    assertThat(retention("defaults.retention=forever", "RAFTLOG_DEFAULTS_RETENTION_AGE=7"))
+        .isEqualTo(Retention.ofAge(WEEK));
+    assertThatThrownBy(() -> retention("defaults.retention=7d"))
+        .rootCause()
+        .hasMessageContaining("retention.age=7d");
+  }
+}

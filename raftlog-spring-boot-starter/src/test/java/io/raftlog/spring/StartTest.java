@@ -1,0 +1,114 @@
+package io.raftlog.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.raftlog.admin.AdminServer;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.boot.diagnostics.FailureAnalyzer;
+import org.springframework.core.io.support.SpringFactoriesLoader;
+
+class StartTest {
+  private static List<Thread> keepers() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().endsWith("-keep-alive"))
+        .toList();
+  }
+
+  private static FailureAnalysis analyze(Runnable start) {
+    FailureAnalyzer analyzer =
+        SpringFactoriesLoader.forDefaultResourceLocation()
+            .load(FailureAnalyzer.class, (type, name, failure) -> {})
+            .stream()
+            .filter(StartFailureAnalyzer.class::isInstance)
+            .findAny()
+            .orElseThrow();
+    return analyzer.analyze(catchThrowable(start::run));
+  }
+
+  @Test
+  void shouldKeepTheJvmRunningUntilTheContextIsClosed() throws Exception {
+    List<Thread> before = keepers();
+    var context = Contexts.start("in-memory=true");
+    List<Thread> added = keepers().stream().filter(thread -> !before.contains(thread)).toList();
+    assertThat(added).singleElement().matches(thread -> !thread.isDaemon());
+
+    context.close();
+
+    added.get(0).join(30_000);
+    assertThat(added.get(0).isAlive()).isFalse();
+  }
+
+  @Test
+  void shouldLetTheJvmEndWhenToldSo() {
+    try (var context = Contexts.start("in-memory=true", "SPRING_MAIN_KEEP_ALIVE=false")) {
+      assertThat(context.getBeansOfType(KeepAlive.class)).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"127.0.0.1:21950, 0", "127.0.0.1:0, 1"})
+  void shouldTakeNoFixedPortInMemory(String address, int servers) {
+    try (var context =
+        Contexts.start(
+            "in-memory=true",
+            "admin.enabled=true",
+            "admin.token=0123456789abcdef",
+            "admin.address=" + address)) {
+      assertThat(context.getBeansOfType(AdminServer.class)).hasSize(servers);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "logs=a, set raftlog.id",
+    "in-memory=true logs=a/b, log id must be",
+    "in-memory=true producer-id=${POD}, placeholder in raftlog.producer-id",
+    "in-memory=true admin.enabled=true admin.address=127.0.0.1:0, raftlog.admin.token"
+  })
+  void shouldExplainAMistakeInTheProperties(String settings, String explanation) {
+    assertThat(analyze(() -> Contexts.start(settings.split(" ", -1))).getDescription())
+        .contains(explanation)
+        .hasLineCount(1);
+  }
+
+  @Test
+  @Tag("long")
+  void shouldExplainARefusalOfTheNode(@TempDir Path data) throws Exception {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+      String address = "127.0.0.1:" + taken.getLocalPort();
+
+      FailureAnalysis analysis =
+          analyze(
+              () -> Contexts.start("id=a", "cluster=c", "data=" + data, "members.a=" + address));
+
+      assertThat(analysis.getDescription()).contains(address);
+      assertThat(analysis.getAction()).contains("raftlog.members");
+    }
+  }
+
+  @Test
+  void shouldLeaveTheStackTraceOfTheApplicationsOwnFailure() {
+    RaftLogNodeCustomizer faulty =
+        builder -> {
+          throw new IllegalArgumentException("a bug");
+        };
+
+    assertThat(
+            analyze(
+                () ->
+                    Contexts.start(
+                        context -> context.registerBean(RaftLogNodeCustomizer.class, () -> faulty),
+                        "in-memory=true")))
+        .isNull();
+  }
+}
