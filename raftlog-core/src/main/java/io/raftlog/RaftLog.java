@@ -350,6 +350,9 @@ public interface RaftLog {
    * {@link LogOptions#retention}. Any thread; never blocks. The future completes and fails like
    * that of {@link #trimBefore}.
    *
+   * <p>A retention with {@link Retention#maxBytes} waits until every member is known to run a
+   * version that has it, unless the stored retention has one already.
+   *
    * @param retention what the log keeps from now on
    * @return completes when the change is committed
    */

@@ -85,6 +85,8 @@ public final class RaftLogNode implements AutoCloseable {
    *
    * <p>The future fails as an append does; calling again is safe. It fails with {@link
    * IllegalStateException} when there are 4,096 created logs, or a member runs an older version.
+   * For the first log with {@link Retention#maxBytes}, every member must be known to run a version
+   * that has it.
    *
    * @param logId 1 to 64 letters, digits, dots, underscores and hyphens
    * @param options the same on all members; a log that exists keeps its own

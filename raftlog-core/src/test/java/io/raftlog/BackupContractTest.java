@@ -39,7 +39,7 @@ class BackupContractTest {
 
   @Test
   void shouldContinueWithEverythingInAClusterOfAnotherSize() throws IOException {
-    Retention retention = Retention.ofAge(Duration.ofDays(3));
+    Retention retention = Retention.ofAge(Duration.ofDays(3)).withMaxBytes(1 << 20);
     long timestamp;
     try (TrimmedCluster old = new TrimmedCluster(1, Retention.FOREVER)) {
       RaftLog log = old.leader();

@@ -168,25 +168,30 @@ final class Operations {
 
   private NodeView.LogChange create(AdminRequest request) throws IOException {
     String name = request.required("log");
-    Optional<Long> millis = request.number("keepMillis", 1, Long.MAX_VALUE);
-    Optional<Long> bytes = request.number("keepBytes", 1, Long.MAX_VALUE);
-    LogOptions.Builder options = LogOptions.builder();
-    if (millis.isPresent() || bytes.isPresent()) {
-      options.retention(
-          new Retention(
-              Duration.ofMillis(millis.orElse(0L)),
-              bytes.orElse(0L),
-              Retention.DEFAULT_HELD_BYTES));
-    }
+    LogOptions options = LogOptions.builder().retention(retention(request)).build();
     boolean existed = find(name).isPresent();
-    request.awaitChange(node.createLog(name, options.build()));
-    return new NodeView.LogChange(name, existed);
+    RaftLog log = request.awaitChange(node.createLog(name, options));
+    return new NodeView.LogChange(name, existed, NodeView.Kept.of(log.retention()));
+  }
+
+  private static Retention retention(AdminRequest request) {
+    Optional<Long> millis = request.number("keepMillis", 1, Long.MAX_VALUE);
+    Optional<Long> minBytes =
+        request
+            .number("minBytes", 1, Long.MAX_VALUE)
+            .or(() -> request.number("keepBytes", 1, Long.MAX_VALUE));
+    Retention kept =
+        millis.isEmpty() && minBytes.isEmpty()
+            ? Retention.FOREVER
+            : Retention.ofAge(Duration.ofMillis(millis.orElse(0L)))
+                .withMinBytes(minBytes.orElse(0L));
+    return kept.withMaxBytes(request.number("maxBytes", 1, Long.MAX_VALUE).orElse(Long.MAX_VALUE));
   }
 
   private NodeView.LogChange delete(AdminRequest request) throws IOException {
     String name = request.required("log");
     boolean existed = find(name).isPresent();
     request.awaitChange(node.deleteLog(name));
-    return new NodeView.LogChange(name, existed);
+    return new NodeView.LogChange(name, existed, null);
   }
 }

@@ -33,18 +33,24 @@ final class LogsCommand extends Action {
   @Nullable Duration age;
 
   @Option(
-      names = "--keep-size",
+      names = {"--min-size", "--keep-size"},
       paramLabel = "SIZE",
-      description = "create: keep at least this much, such as 10GiB.")
-  @Nullable String size;
+      description = "create: keep at least this much, however old, such as 1GiB.")
+  @Nullable String minSize;
+
+  @Option(
+      names = "--max-size",
+      paramLabel = "SIZE",
+      description = "create: never keep more than this, however young, such as 50GiB.")
+  @Nullable String maxSize;
 
   @Option(names = "--yes", description = "Confirm a deletion.")
   boolean yes;
 
   @Override
   Exit run(Terminal terminal) throws IOException {
-    if ((age != null || size != null) && !action.equals("create")) {
-      throw new Failure(Exit.USAGE, "--keep-for and --keep-size are only for create");
+    if ((age != null || minSize != null || maxSize != null) && !action.equals("create")) {
+      throw new Failure(Exit.USAGE, "--keep-for, --min-size and --max-size are only for create");
     }
     switch (action) {
       case "list" -> list(terminal);
@@ -80,12 +86,42 @@ final class LogsCommand extends Action {
         send(
             Endpoint.Query.of("logs/create")
                 .with("keepMillis", age == null ? null : age.toMillis())
-                .with("keepBytes", size == null ? null : Values.bytes(size)),
+                // Older nodes know minBytes only by this name.
+                .with("keepBytes", minSize == null ? null : Values.bytes(minSize))
+                .with("maxBytes", maxSize == null ? null : Values.bytes(maxSize)),
             terminal);
+    NodeView.Kept kept = done.retention();
+    if (maxSize != null && kept == null) {
+      throw new Failure(
+          Exit.FAILED,
+          "log "
+              + done.log()
+              + " exists now, but the node runs an older version and has ignored --max-size; update all nodes, then call changeRetention or create the log anew");
+    }
     terminal.text(
         "Log "
             + done.log()
-            + (done.existed() ? " exists already, and keeps its options." : " is created."));
+            + (done.existed() ? " exists already, and keeps its options." : " is created.")
+            + (kept == null ? "" : " " + describe(kept)));
+  }
+
+  private static String describe(NodeView.Kept kept) {
+    Long millis = kept.keepMillis();
+    Long minBytes = kept.minBytes();
+    Long maxBytes = kept.maxBytes();
+    List<String> parts = new ArrayList<>();
+    if (millis != null && millis > 0) {
+      parts.add("records for " + Values.text(Duration.ofMillis(millis)));
+    }
+    if (minBytes != null && minBytes > 0) {
+      parts.add("at least the newest " + Values.size(minBytes));
+    }
+    if (parts.isEmpty()) {
+      parts.add(minBytes == null ? "all records" : "only the records that are still needed");
+    }
+    return "It keeps "
+        + String.join(" and ", parts)
+        + (maxBytes == null ? "." : ", but never more than " + Values.size(maxBytes) + ".");
   }
 
   private void delete(Terminal terminal) throws IOException {

@@ -46,6 +46,17 @@ final class Values {
     };
   }
 
+  /** A duration as {@link #duration} takes it, in the largest unit that divides it. */
+  static String text(Duration duration) {
+    for (String unit : List.of("d", "h", "m", "s")) {
+      long millis = duration("1" + unit).toMillis();
+      if (duration.toMillis() % millis == 0) {
+        return duration.toMillis() / millis + unit;
+      }
+    }
+    return duration.toMillis() + "ms";
+  }
+
   static Instant instant(String text) {
     try {
       return DURATION.matcher(text).matches()

@@ -168,6 +168,20 @@ class RunningClusterTest {
   }
 
   @Test
+  void shouldTellAFloorFromACeiling() {
+    assertThat(shell.ok("logs create week --keep-for 7d --keep-size 1GiB --max-size 50GiB"))
+        .contains(
+            "keeps records for 7d and at least the newest 1.0 GiB, but never more than 50.0 GiB.");
+    assertThat(nodes.get(0).log("week").retention())
+        .isEqualTo(
+            Retention.ofAge(Duration.ofDays(7)).withMinBytes(1L << 30).withMaxBytes(50L << 30));
+    assertThat(shell.ok("logs create buffer --max-size 1GiB"))
+        .contains("keeps all records, but never more than 1.0 GiB.");
+    assertThat(shell.fails(Exit.FAILED, "logs create odd --min-size 2GiB --max-size 1GiB"))
+        .contains("must not be more than maxBytes");
+  }
+
+  @Test
   void shouldChangeLogsAndMembers() {
     shell.ok("logs create audit --keep-for 7d");
     assertThat(nodes.get(0).log("audit").retention())

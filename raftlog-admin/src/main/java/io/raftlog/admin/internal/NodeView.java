@@ -5,6 +5,7 @@ import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
 import io.raftlog.PeerStatus;
 import io.raftlog.RaftLog;
+import io.raftlog.Retention;
 import io.raftlog.StateStatus;
 import io.raftlog.SubscriptionStatus;
 import java.util.List;
@@ -111,6 +112,22 @@ public record NodeView(
   /** The answer to a transfer. */
   public record Leader(String log, String leader) {}
 
-  /** The answer to a creation or deletion, with whether the asked node had the log before. */
-  public record LogChange(String log, boolean existed) {}
+  /**
+   * The answer to a creation or deletion, with whether the asked node had the log before. The
+   * retention is absent after a deletion, and from versions without ceilings.
+   */
+  public record LogChange(String log, boolean existed, @Nullable Kept retention) {}
+
+  /**
+   * A {@link Retention}. Both of the first two are absent if it keeps all that fits, the last if it
+   * has no ceiling.
+   */
+  public record Kept(@Nullable Long keepMillis, @Nullable Long minBytes, @Nullable Long maxBytes) {
+    public static Kept of(Retention retention) {
+      Long maxBytes = retention.hasMaxBytes() ? retention.maxBytes() : null;
+      return retention.minBytes() == Long.MAX_VALUE
+          ? new Kept(null, null, maxBytes)
+          : new Kept(retention.age().toMillis(), retention.minBytes(), maxBytes);
+    }
+  }
 }

@@ -1,9 +1,9 @@
 package io.raftlog.internal.catalog;
 
 import io.raftlog.LogOptions;
-import io.raftlog.Retention;
 import io.raftlog.internal.entry.LogSettings;
 import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.entry.RetentionCodec;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -27,22 +27,21 @@ public record LogTemplate(List<Long> values, Membership founders) {
   /** The template of a log that begins with the voters of a membership. */
   public static LogTemplate of(LogOptions options, Membership present) {
     List<Long> values =
-        LongStream.of(
-                options.electionTimeout().toNanos(),
-                options.heartbeatInterval().toNanos(),
-                options.appendTimeout().toNanos(),
-                options.maxPayloadBytes(),
-                options.maxBatchBytes(),
-                replace(
-                    options.maxInFlightBytes(),
-                    LogOptions.DEFAULT_MAX_IN_FLIGHT_BYTES,
-                    OWN_DEFAULT),
-                options.maxInFlightAppends(),
-                options.maxWaitingReads(),
-                replace(options.cacheBytes(), LogOptions.DEFAULT_CACHE_BYTES, OWN_DEFAULT),
-                options.retention().age().toNanos(),
-                options.retention().bytes(),
-                options.retention().heldBytes())
+        LongStream.concat(
+                LongStream.of(
+                    options.electionTimeout().toNanos(),
+                    options.heartbeatInterval().toNanos(),
+                    options.appendTimeout().toNanos(),
+                    options.maxPayloadBytes(),
+                    options.maxBatchBytes(),
+                    replace(
+                        options.maxInFlightBytes(),
+                        LogOptions.DEFAULT_MAX_IN_FLIGHT_BYTES,
+                        OWN_DEFAULT),
+                    options.maxInFlightAppends(),
+                    options.maxWaitingReads(),
+                    replace(options.cacheBytes(), LogOptions.DEFAULT_CACHE_BYTES, OWN_DEFAULT)),
+                RetentionCodec.encode(options.retention()))
             .boxed()
             .toList();
     LogSettings settings =
@@ -64,7 +63,7 @@ public record LogTemplate(List<Long> values, Membership founders) {
         .maxInFlightAppends(value.next().intValue())
         .maxWaitingReads(value.next().intValue())
         .cacheBytes(replace(value.next(), OWN_DEFAULT, LogOptions.DEFAULT_CACHE_BYTES))
-        .retention(new Retention(Duration.ofNanos(value.next()), value.next(), value.next()))
+        .retention(RetentionCodec.decode(value::next))
         .maxProducers(founders.settings().maxProducers())
         .producerExpiry(Duration.ofNanos(founders.settings().producerExpiryNanos()))
         .build();

@@ -7,14 +7,17 @@ import io.raftlog.LogOptions;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogException;
+import io.raftlog.internal.catalog.Catalog;
 import io.raftlog.internal.catalog.CatalogCommands;
 import io.raftlog.internal.catalog.CatalogState;
 import io.raftlog.internal.catalog.CreatedLog;
 import io.raftlog.internal.catalog.Decision;
 import io.raftlog.internal.catalog.LogTemplate;
 import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.port.FeatureLevels;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.replica.Replica;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -23,6 +26,9 @@ import org.slf4j.LoggerFactory;
 /** Creates and deletes logs. Any thread. */
 public final class LogCalls {
   private static final Logger LOG = LoggerFactory.getLogger(LogCalls.class);
+
+  /** Heartbeats in which the catalog's leader hears the versions of all members that are up. */
+  private static final int VERSION_HEARTBEATS = 20;
 
   private final ClusterContext node;
   private final CatalogLog catalog;
@@ -67,8 +73,7 @@ public final class LogCalls {
     return client.call(
         () ->
             // A node that has just returned would name voters whose disks were replaced.
-            catalog
-                .latest()
+            latestThatCanStore(options, VERSION_HEARTBEATS)
                 .thenCompose(
                     state ->
                         client.inTime(
@@ -88,6 +93,40 @@ public final class LogCalls {
                                     "log "
                                         + name
                                         + " exists, but has elected no leader in time; call again"))));
+  }
+
+  /**
+   * The catalog's latest state. Refuses its first ceiling unless all members understand it. Each
+   * read of the catalog brings this node what its leader knows of their versions.
+   */
+  private CompletableFuture<CatalogState> latestThatCanStore(LogOptions options, int attempts) {
+    return catalog
+        .latest()
+        .thenCompose(
+            state -> {
+              List<NodeId> older =
+                  node.logs()
+                      .replica(Catalog.LOG_ID)
+                      .map(log -> log.members().peersBelow(FeatureLevels.CEILINGS))
+                      .orElse(List.of());
+              if (!options.retention().hasMaxBytes()
+                  || older.isEmpty()
+                  || state.logs().stream()
+                      .anyMatch(log -> log.template().options().retention().hasMaxBytes())) {
+                return CompletableFuture.completedFuture(state);
+              }
+              if (attempts == 0) {
+                throw new IllegalStateException(
+                    "nothing was created: a retention with maxBytes waits until all members are known to understand it; update or start "
+                        + older);
+              }
+              long dueNanos = System.nanoTime() + node.timing().heartbeatInterval().toNanos();
+              return client
+                  .inTime(
+                      local -> Optional.of(local).filter(any -> System.nanoTime() - dueNanos >= 0),
+                      "the versions of the members are not known")
+                  .thenCompose(local -> latestThatCanStore(options, attempts - 1));
+            });
   }
 
   /**

@@ -3,12 +3,12 @@ package io.raftlog.internal.entry;
 import io.raftlog.Retention;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The body of a trim entry; the newest one is in force. Big-endian: u64 start offset, u64 revision,
- * u8 whether there is a retention, and its u64 age in nanoseconds, u64 bytes and u64 held bytes.
+ * u8 whether there is a retention, and its numbers of 64 bits each ({@link RetentionCodec}), or
+ * three zeros.
  *
  * @param startOffset the first record that is retained
  * @param revision 0 before the log's first trim entry, 1 from then on, and one more for each change
@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 public record TrimState(long startOffset, long revision, @Nullable Retention retention) {
   public static final TrimState NONE = new TrimState(0, 0, null);
 
-  /** Length of the encoded form. */
-  public static final int BYTES = 5 * Long.BYTES + 1;
+  /** Length of the encoded form without a ceiling. */
+  private static final int BYTES = 5 * Long.BYTES + 1;
 
   /** Whether the log has a trim entry, so that all of its members must be able to trim. */
   public boolean isUsed() {
@@ -39,11 +39,20 @@ public record TrimState(long startOffset, long revision, @Nullable Retention ret
     return retention == null ? ofOptions : retention;
   }
 
+  /** Whether the stored retention has a ceiling, which takes feature level 6. */
+  public boolean hasCeiling() {
+    return retention != null && retention.hasMaxBytes();
+  }
+
+  public int encodedBytes() {
+    return BYTES + (hasCeiling() ? Long.BYTES : 0);
+  }
+
   public ByteBuffer encode() {
-    ByteBuffer to = ByteBuffer.allocate(BYTES).putLong(startOffset).putLong(revision);
+    ByteBuffer to = ByteBuffer.allocate(encodedBytes()).putLong(startOffset).putLong(revision);
     if (retention != null) {
-      to.put((byte) 1).putLong(retention.age().toNanos());
-      to.putLong(retention.bytes()).putLong(retention.heldBytes());
+      to.put((byte) 1);
+      RetentionCodec.encode(retention).forEachOrdered(to::putLong);
     }
     return to.clear();
   }
@@ -54,8 +63,7 @@ public record TrimState(long startOffset, long revision, @Nullable Retention ret
       long startOffset = from.getLong();
       long revision = from.getLong();
       boolean hasRetention = from.get() != 0;
-      Retention retention =
-          new Retention(Duration.ofNanos(from.getLong()), from.getLong(), from.getLong());
+      Retention retention = RetentionCodec.decode(from::getLong);
       if (startOffset < 0 || revision < 0) {
         throw new MalformedEntryException("a trim at " + startOffset + " of revision " + revision);
       }

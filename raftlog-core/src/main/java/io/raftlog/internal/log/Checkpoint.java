@@ -69,7 +69,9 @@ public record Checkpoint(
     int bytes =
         FIXED_BYTES
             + (membership == null ? 0 : membership.membership().encodedBytes())
-            + (trims ? TrimState.BYTES + marks.encodedBytes() + timeSteps.encodedBytes() : 0)
+            + (trims
+                ? tables.trim().encodedBytes() + marks.encodedBytes() + timeSteps.encodedBytes()
+                : 0)
             + PositionTableCodec.encodedBytes(tables.positions());
     ByteBuffer to = ByteBuffer.allocate(bytes);
     to.putInt(0).put(trims ? VERSION : UNTRIMMED_VERSION);

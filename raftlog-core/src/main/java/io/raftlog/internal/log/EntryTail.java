@@ -140,7 +140,7 @@ public final class EntryTail {
 
   /** Makes a trim entry. */
   public LogEntry trim(TrimState state, long index, long term) {
-    ByteBuffer entry = ByteBuffer.allocate(EntryLayout.HEADER_BYTES + TrimState.BYTES);
+    ByteBuffer entry = ByteBuffer.allocate(EntryLayout.HEADER_BYTES + state.encodedBytes());
     entry.duplicate().position(EntryLayout.HEADER_BYTES).put(state.encode());
     return seal(EntryKind.TRIM, entry, index, term);
   }

@@ -108,6 +108,12 @@ public final class Marks {
     return marks.get(at);
   }
 
+  /** The oldest mark that is followed by at most this many bytes. */
+  public Mark within(long bytes) {
+    long end = last().bytes();
+    return marks.stream().filter(mark -> end - mark.bytes() <= bytes).findFirst().orElseThrow();
+  }
+
   /**
    * The place before an applied entry after the base. Unless a mark is there, its bytes are
    * estimated from the marks around it.

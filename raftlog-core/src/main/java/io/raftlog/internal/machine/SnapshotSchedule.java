@@ -115,7 +115,7 @@ final class SnapshotSchedule {
     Optional<DiskSpace> disk = status.disk();
     return (!status.fullDisks().isEmpty() || (disk.isPresent() && disk.get().level().isFull()))
         && (disk.isEmpty() || snapshotBytes <= disk.get().freeBytes() / 2)
-        && log.replica.trims().retention().bytes() < Long.MAX_VALUE;
+        && log.replica.trims().isLimited();
   }
 
   /** Whether this node should begin a snapshot now. */

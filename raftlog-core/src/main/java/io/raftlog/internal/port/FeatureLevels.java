@@ -32,8 +32,11 @@ public final class FeatureLevels {
   /** Rebuilds of a state, and request ids that expire each at its own time. */
   public static final int REBUILDS = 5;
 
+  /** A retention with a ceiling, in a log or in the catalog. */
+  public static final int CEILINGS = 6;
+
   /** The level of this version. */
-  public static final int OWN = REBUILDS;
+  public static final int OWN = CEILINGS;
 
   /** Each peer's level; 0 for a version that sends none. */
   private final Map<NodeId, Integer> levels = new ConcurrentSkipListMap<>();

@@ -80,6 +80,11 @@ public final class TrimCalls {
     return parts.applier().tables().trim().retentionOr(parts.config().retention());
   }
 
+  /** Whether the retention ever trims. */
+  public boolean isLimited() {
+    return TrimProposer.isLimited(retention());
+  }
+
   private CompletableFuture<Long> add(long offset, @Nullable Retention retention, long nowNanos) {
     long deadline = nowNanos + parts.config().appendTimeoutNanos();
     Call call = new Call(offset, retention, deadline, new CompletableFuture<>());
@@ -102,12 +107,16 @@ public final class TrimCalls {
   void work(@Nullable Admission admission, long nowNanos) {
     TrimState state = parts.applier().tables().trim();
     for (Call call = calls.peek(); call != null; call = calls.peek()) {
+      TrimState wanted = new TrimState(call.offset(), state.revision(), call.retention());
+      List<NodeId> tooOld = proposer.tooOldFor(wanted, state);
       if (call.isDone(state)) {
         completions.complete(call.future(), state.startOffset());
       } else if (nowNanos - call.deadlineNanos() >= 0) {
-        completions.fail(call.future(), unanswered(admission != null && !state.isUsed()));
+        completions.fail(call.future(), unanswered(tooOld, admission != null && !state.isUsed()));
       } else {
-        ask(new TrimState(call.offset(), state.revision(), call.retention()), admission, nowNanos);
+        if (tooOld.isEmpty()) { // an older leader cannot even read the request
+          ask(wanted, admission, nowNanos);
+        }
         return;
       }
       calls.remove();
@@ -130,13 +139,18 @@ public final class TrimCalls {
     }
   }
 
-  private RaftLogException unanswered(boolean needsAllMembers) {
+  private RaftLogException unanswered(List<NodeId> tooOld, boolean needsAllMembers) {
     List<NodeId> awaited =
         parts.levels().below(needsAllMembers ? FeatureLevels.TRIMMING : FeatureLevels.BASIC);
     String why =
         awaited.isEmpty()
             ? "the trim was not committed in time; a leader logs the members that it waits for"
             : TrimProposer.waitsFor(awaited);
+    if (!tooOld.isEmpty()) {
+      why =
+          "a retention with maxBytes waits until all members are known to understand it; update or start "
+              + tooOld;
+    }
     return isAsked
         ? new AppendOutcomeUnknownException(message(why))
         : new NoLeaderException(message(why));

@@ -51,7 +51,7 @@ final class TrimProposer {
     ReplicatedTables tables = admission == null ? parts.applier().tables() : admission.tables();
     TrimState state = tables.trim();
     Retention retention = state.retentionOr(parts.config().retention());
-    boolean isLimited = retention.bytes() < Long.MAX_VALUE;
+    boolean isLimited = isLimited(retention);
     if (isLimited || state.isUsed()) {
       warnOf(parts.levels().below(FeatureLevels.BASIC), state, nowNanos);
     }
@@ -60,11 +60,29 @@ final class TrimProposer {
     }
     Marks marks = parts.applier().marks();
     long logTime = parts.tail().nextLogTime();
-    long kept = startOffset(retention, marks, logTime, tables.positions().lowestPosition());
+    long position = tables.positions().lowestPosition();
+    long kept = startOffset(retention, marks, logTime, position);
     TrimState next = state.startingAt(Math.min(kept, tables.positions().trimLimit()));
-    if (!next.equals(state) || mustRecordTime(retention.age().toNanos(), marks, logTime)) {
+    boolean isAgeing = retention.minBytes() < Long.MAX_VALUE;
+    if (!next.equals(state)
+        || (isAgeing && mustRecordTime(retention.age().toNanos(), marks, logTime))) {
       admission.append(next);
     }
+    long cappedOffset =
+        Math.min(next.startOffset(), marks.within(retention.maxBytes()).endOffset());
+    if (cappedOffset > Math.max(state.startOffset(), position)) {
+      warn(
+          "trims records that a durable subscription has not committed: maxBytes="
+              + retention.maxBytes()
+              + " startOffset="
+              + next.startOffset(),
+          nowNanos);
+    }
+  }
+
+  /** Whether a retention ever trims. */
+  static boolean isLimited(Retention retention) {
+    return retention.minBytes() < Long.MAX_VALUE || retention.hasMaxBytes();
   }
 
   /**
@@ -72,10 +90,13 @@ final class TrimProposer {
    */
   static long startOffset(Retention retention, Marks marks, long logTime, long position) {
     Mark byAge = marks.floor(Mark::logTimeNanos, logTime - retention.age().toNanos());
-    Mark byBytes = bytesBefore(marks, marks.last(), retention.bytes());
+    Mark byBytes = bytesBefore(marks, marks.last(), retention.minBytes());
     Mark unneeded = byAge.index() < byBytes.index() ? byAge : byBytes;
     long held = Math.max(position, bytesBefore(marks, unneeded, retention.heldBytes()).endOffset());
-    return Math.min(unneeded.endOffset(), held);
+    long kept = Math.min(unneeded.endOffset(), held);
+    return retention.hasMaxBytes()
+        ? Math.max(kept, marks.within(retention.maxBytes()).endOffset())
+        : kept;
   }
 
   private static Mark bytesBefore(Marks marks, Mark end, long bytes) {
@@ -97,7 +118,7 @@ final class TrimProposer {
   /** Acts on a request, or drops it: its sender repeats it. A delayed copy has no effect. */
   void onRequest(TrimState wanted, Admission admission, long nowNanos) {
     TrimState state = admission.tables().trim();
-    if (!core.hasCapacity(0) || !mayTrim(state, nowNanos)) {
+    if (!core.hasCapacity(0) || !mayTrim(state, nowNanos) || !tooOldFor(wanted, state).isEmpty()) {
       return;
     }
     Retention retention = wanted.retention();
@@ -111,6 +132,13 @@ final class TrimProposer {
     }
   }
 
+  /** The members that a request waits for, because it would store the log's first ceiling. */
+  List<NodeId> tooOldFor(TrimState wanted, TrimState state) {
+    return wanted.hasCeiling() && !state.hasCeiling()
+        ? parts.levels().below(FeatureLevels.CEILINGS)
+        : List.of();
+  }
+
   private boolean mayTrim(TrimState state, long nowNanos) {
     List<NodeId> awaited =
         state.isUsed() ? List.of() : parts.levels().below(FeatureLevels.TRIMMING);
@@ -121,14 +149,19 @@ final class TrimProposer {
   }
 
   private void warnOf(List<NodeId> members, TrimState state, long nowNanos) {
-    if (!members.isEmpty() && nowNanos - warnedNanos >= WARN_INTERVAL_NANOS) {
+    if (!members.isEmpty()) {
+      warn(
+          state.isUsed()
+              ? "members " + members + " cannot follow a log that has a trim entry: update them"
+              : waitsFor(members),
+          nowNanos);
+    }
+  }
+
+  private void warn(String message, long nowNanos) {
+    if (nowNanos - warnedNanos >= WARN_INTERVAL_NANOS) {
       warnedNanos = nowNanos;
-      parts
-          .log()
-          .warn(
-              state.isUsed()
-                  ? "members " + members + " cannot follow a log that has a trim entry: update them"
-                  : waitsFor(members));
+      parts.log().warn(message);
     }
   }
 

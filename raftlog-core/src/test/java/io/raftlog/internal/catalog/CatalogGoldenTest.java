@@ -137,7 +137,10 @@ class CatalogGoldenTest {
   static Stream<Arguments> templates() {
     return Stream.of(
         Arguments.of("catalog/template", OPTIONS),
-        Arguments.of("catalog/template_own_defaults", OWN_DEFAULTS));
+        Arguments.of("catalog/template_own_defaults", OWN_DEFAULTS),
+        Arguments.of(
+            "catalog/template_ceiling",
+            LogOptions.builder().retention(OPTIONS.retention().withMaxBytes(50L << 30)).build()));
   }
 
   @Test

@@ -112,7 +112,8 @@ final class SampleEntries {
 
   private static ByteBuffer trim() {
     TrimState state = new TrimState(500, 3, new Retention(Duration.ofNanos(4), 5, 6));
-    ByteBuffer entry = ByteBuffer.allocate(EntryLayout.HEADER_BYTES + TrimState.BYTES);
+    ByteBuffer entry =
+        ByteBuffer.allocate(EntryLayout.HEADER_BYTES + TrimState.NONE.encodedBytes());
     return control(
         EntryKind.TRIM, entry.position(EntryLayout.HEADER_BYTES).put(state.encode()).rewind());
   }

@@ -6,15 +6,21 @@ import io.raftlog.Retention;
 import io.raftlog.internal.entry.TrimState;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Holds the checkpoint of a trimmed log to its documented layout. */
 class CheckpointGoldenTest {
-  @Test
-  void shouldReadAndWriteVersion3() {
+  @ParameterizedTest
+  @ValueSource(longs = {Long.MAX_VALUE, 60})
+  void shouldReadAndWriteVersion3(long maxBytes) {
     ByteBuffer bytes = ByteBuffer.allocate(512).putInt(0).put((byte) 3);
     bytes.putLong(9).putLong(20).putLong(1_000).putLong(2_000).putLong(0); // no membership
-    bytes.putLong(11).putLong(1).put((byte) 1).putLong(30).putLong(40).putLong(50); // trim
+    bytes.putLong(11).putLong(1).put((byte) 1); // trim
+    if (maxBytes < Long.MAX_VALUE) {
+      bytes.putLong(-61);
+    }
+    bytes.putLong(30).putLong(40).putLong(50);
     bytes.putLong(2).put((byte) 1).putInt(2); // marks
     bytes.putLong(4).putLong(10).putLong(400).putLong(500);
     bytes.putLong(9).putLong(20).putLong(900).putLong(2_000);
@@ -26,7 +32,7 @@ class CheckpointGoldenTest {
     Checkpoint read = Checkpoint.decode(bytes);
 
     assertThat(read.tables().trim())
-        .isEqualTo(new TrimState(11, 1, new Retention(Duration.ofNanos(30), 40, 50)));
+        .isEqualTo(new TrimState(11, 1, new Retention(Duration.ofNanos(30), 40, 50, maxBytes)));
     assertThat(read.marks().base()).isEqualTo(new Mark(4, 10, 400, 500));
     assertThat(read.marks().baseTerm()).isEqualTo(2);
     assertThat(read.timeSteps().offsets()).containsExactly(15L);

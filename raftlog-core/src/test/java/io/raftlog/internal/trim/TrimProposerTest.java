@@ -41,8 +41,11 @@ class TrimProposerTest {
           (int)
               TrimProposer.startOffset(
                   Retention.ofAge(Duration.ofNanos(age)), marks, now, Long.MAX_VALUE);
+      Retention capped = Retention.ofAge(Duration.ofDays(36_500)).withMaxBytes(size);
+      int byCeiling = (int) TrimProposer.startOffset(capped, marks, now, 0);
 
       // then
+      assertThat(bytes[ENTRIES] - bytes[byCeiling]).isBetween(size - size / 16, size);
       assertThat(bytes[ENTRIES] - bytes[bySize]).isBetween(size, size + size / 16);
       assertThat(now - times[byAge]).isBetween(age, age + age / 16);
     }

@@ -89,6 +89,13 @@ class WireGoldenTest {
     assertGolden("wire/timeout_now_named", formed(new TimeoutNow(7, true)));
   }
 
+  @Test
+  void shouldWriteAndReadTheGoldenBytesOfACeiling() {
+    TrimState wanted = new TrimState(500, 3, new Retention(Duration.ofNanos(4), 5, 6, 7));
+    RaftMessage request = new TrimRequest(7, wanted);
+    assertGolden("wire/trim_request_ceiling", formed(request).with(request, 6));
+  }
+
   private void assertGolden(String file, Envelope envelope) {
     ByteBuffer header = codec.encode(LOG_ID, envelope);
     byte[] bytes = new byte[header.remaining()];
