@@ -125,13 +125,12 @@ class ArchitectureTest {
               Set.of(API, ENTRY, POSITION, CORE_STATE, PORT, LOG, APPEND, READ, TRIM, REPLICA)),
           Map.entry(BACKUP, Set.of(API, SPI, ENTRY, LOG, TRIM, STORED)),
           Map.entry(OBSERVE, Set.of(API, SPI, PORT, LOG, APPEND, READ, REPLICA)),
-          Map.entry(LOOP, Set.of(API, SPI, ENTRY, MESSAGE, WIRE, PORT, REPLICA, SCHEDULE)),
+          Map.entry(LOOP, Set.of(API, SPI, PORT, REPLICA, SCHEDULE)),
           Map.entry(
               SCHEDULE, Set.of(API, SPI, ENTRY, MESSAGE, WIRE, CORE_STATE, CORE, PORT, REPLICA)),
           Map.entry(CATALOG, Set.of(API, ENTRY, CORE_STATE, PORT)),
           Map.entry(STORED, Set.of(API, SPI, ENTRY, PORT, LOG, CATALOG)),
-          Map.entry(
-              CLUSTER, Set.of(API, SPI, ENTRY, CORE_STATE, PORT, REPLICA, LOOP, CATALOG, STORED)),
+          Map.entry(CLUSTER, Set.of(API, SPI, ENTRY, CORE_STATE, PORT, REPLICA, CATALOG, STORED)),
           Map.entry(SUBSCRIPTION, Set.of(API, PORT)),
           Map.entry(
               NODE,
@@ -174,7 +173,8 @@ class ArchitectureTest {
     REPLICA,
     SCHEDULE,
     MACHINE,
-    CATALOG
+    CATALOG,
+    CLUSTER
   };
 
   private static final Set<String> NOT_DETERMINISTIC =

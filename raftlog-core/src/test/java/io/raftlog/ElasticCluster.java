@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.Transport;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -48,6 +50,15 @@ final class ElasticCluster implements AutoCloseable {
     storages.put(id, new MemoryStorage());
     configured.put(id, Stream.concat(Stream.of(id), Stream.of(seeds)).collect(Collectors.toSet()));
     return start(id);
+  }
+
+  /** Starts a cluster of one from a backup. */
+  void startImported(String id, Path backup) throws IOException {
+    MemoryStorage storage = new MemoryStorage();
+    LogBackup.importInto(storage, "test", id, backup);
+    storages.put(id, storage.reopened());
+    configured.put(id, Set.of(id));
+    start(id);
   }
 
   RaftLogNode start(String id) {

@@ -6,11 +6,14 @@ import static io.raftlog.TestCluster.bytes;
 import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -96,6 +99,33 @@ class OneClusterTest {
   }
 
   @Test
+  void shouldEndASecondClusterOfTwoEmptiedNodesWhenTheFirstCalls() {
+    cluster.form("a", "b");
+    cluster.add("c", "a");
+    List.of("a", "b", "c").forEach(cluster::stop);
+    cluster.form("a", "b");
+
+    cluster.start("c");
+
+    soon(() -> !cluster.node("a").isAlive() && !cluster.node("b").isAlive());
+  }
+
+  @Test
+  void shouldKeepAnImportedNodeRunningWhenAnOldMemberCalls(@TempDir Path directory)
+      throws IOException {
+    growFromOneToThree();
+    Path file = directory.resolve("backup");
+    LogBackup.export(cluster.node("a"), TestCluster.LOG, file);
+    List.of("a", "b", "c").forEach(cluster::stop);
+    cluster.startImported("a", file);
+    cluster.awaitReady();
+
+    cluster.start("b");
+
+    Awaitility.await().during(Duration.ofMillis(2_500)).until(cluster.node("a")::isAlive);
+  }
+
+  @Test
   void shouldRefuseToCreateALogThatOtherBuildersName() {
     cluster.logs = WITH_TOPIC;
     cluster.form("a", "b", "c");
@@ -167,6 +197,42 @@ class OneClusterTest {
     get(cluster.members(follower).replace("c", "d", "at-d"));
 
     soon(() -> cluster.voters("a").equals(List.of("a", "b", "d")));
+  }
+
+  @Test
+  void shouldRemoveTwoLostNodesWhoseVersionsTheOthersHaveForgotten() {
+    cluster.form("a", "b", "c", "d", "e");
+    List.of("a", "b", "c", "d", "e").forEach(cluster::stop);
+    List.of("a", "b", "c").forEach(cluster::start);
+
+    get(cluster.members("a").remove("d"));
+    get(cluster.members("a").remove("e"));
+
+    soon(() -> cluster.voters("a").equals(List.of("a", "b", "c")));
+  }
+
+  @Test
+  void shouldReplaceALostNodeByOneThatListsNoOtherMember() {
+    cluster.form("a", "b", "c");
+    cluster.stop("c");
+    cluster.startEmpty("d", "c");
+
+    get(cluster.members("a").replace("c", "d", "at-d"));
+
+    soon(() -> cluster.voters("d").equals(List.of("a", "b", "d")));
+  }
+
+  @Test
+  void shouldFoundTheCatalogAlthoughTheBuildersFirstLogCannotBeFormed() {
+    cluster.form("a", "b", "c");
+    cluster.stop("c");
+    cluster.logs = List.of("audit", TestCluster.LOG);
+    restart("a");
+    restart("b");
+
+    get(cluster.members("a").remove("c"));
+
+    assertThat(get(cluster.node("a").log("audit").append("p", 0, bytes("x"))).offset()).isZero();
   }
 
   @Test

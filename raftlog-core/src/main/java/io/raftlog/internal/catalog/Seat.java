@@ -18,6 +18,11 @@ public record Seat(
     NodeId id, String address, UUID incarnation, MemberRole role, MemberRole target) {
   public static final UUID UNKNOWN = new UUID(0, 0);
 
+  /** Whether the node has ever run as a member. */
+  public boolean isIdentified() {
+    return !incarnation.equals(UNKNOWN);
+  }
+
   /** Whether the node is being added, or is becoming a voter. */
   public boolean isJoining() {
     return target.compareTo(role) > 0;

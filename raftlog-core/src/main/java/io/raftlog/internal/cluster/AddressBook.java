@@ -3,6 +3,7 @@ package io.raftlog.internal.cluster;
 import io.raftlog.NodeId;
 import io.raftlog.internal.catalog.Roster;
 import io.raftlog.internal.catalog.Seat;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -71,7 +72,7 @@ final class AddressBook {
                 add.accept(id, address);
               }
             });
-    return Map.copyOf(next);
+    return Collections.unmodifiableMap(next);
   }
 
   /** The configured address wins, unless the node has left that address. */

@@ -7,6 +7,7 @@ import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLogException;
 import io.raftlog.internal.catalog.Decision;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -80,7 +81,7 @@ final class CatalogClient {
   <T> CompletableFuture<T> call(List<NodeId> removed, Supplier<CompletableFuture<T>> steps) {
     return waits.call(
         () ->
-            inTime(
+            awaitBeforeSubmit(
                     new Founded(removed),
                     "the cluster's catalog is not there yet. The logs must be formed, a majority up, and this node a member")
                 .thenCompose(local -> steps.get()));
@@ -89,7 +90,7 @@ final class CatalogClient {
   /** The condition that this node has the catalog. */
   private final class Founded implements Function<LocalState, Optional<LocalState>> {
     private final List<NodeId> removed;
-    private long leaderlessNanos = System.nanoTime();
+    private long leaderlessNanos = node.nowNanos();
 
     Founded(List<NodeId> removed) {
       this.removed = removed;
@@ -104,15 +105,20 @@ final class CatalogClient {
       List<NodeId> older = catalog.olderMembers();
       // A follower knows only the lowest version of all members, so the leader decides.
       isWanted |= older.isEmpty() || !removed.isEmpty();
-      leaving.addAll(removed);
-      if (removed.containsAll(older)
-          || node.anchor().flatMap(anchor -> anchor.status().leader()).isEmpty()) {
-        leaderlessNanos = System.nanoTime();
-      } else if (System.nanoTime() - leaderlessNanos
+      List<NodeId> lost = older.stream().filter(id -> !node.connection(id).connected()).toList();
+      List<NodeId> excused = new ArrayList<>(removed);
+      if (removed.stream().anyMatch(lost::contains)) {
+        excused.addAll(lost); // several lost members would keep each other from being removed
+      }
+      leaving.addAll(excused);
+      if (excused.containsAll(older)
+          || node.foundingLog().flatMap(log -> log.status().leader()).isEmpty()) {
+        leaderlessNanos = node.nowNanos();
+      } else if (node.nowNanos() - leaderlessNanos
           >= VERSION_TIMEOUTS * node.timing().electionTimeout().toNanos()) {
         throw new IllegalStateException(
             "one of the members "
-                + older
+                + (excused.containsAll(lost) ? older : lost)
                 + " runs an older version, or has not been heard since the others started; update, start or remove it, and call again");
       }
       return Optional.empty();
@@ -153,48 +159,50 @@ final class CatalogClient {
         });
   }
 
-  /** As {@link #until}, after the catalog has accepted a command, which a close does not undo. */
-  <T> CompletableFuture<T> untilEffect(Function<LocalState, Optional<T>> condition) {
-    return afterAcceptance(until(condition));
-  }
-
-  private <T> CompletableFuture<T> afterAcceptance(CompletableFuture<T> wait) {
-    return wait.exceptionallyCompose(
-        thrown ->
-            CompletableFuture.failedFuture(
-                thrown instanceof NodeClosedException
-                    ? new AppendOutcomeUnknownException(
-                        "node "
-                            + node.id()
-                            + " was closed or removed, but the cluster goes on with the call; repeat it on another node")
-                    : thrown));
-  }
-
-  /** As {@link #until}, for at most the append timeout, before a command is submitted. */
-  <T> CompletableFuture<T> inTime(Function<LocalState, Optional<T>> condition, String whyLate) {
-    return inTime(
-        condition,
-        () ->
-            new NoLeaderException(
-                "node " + node.id() + ": nothing was done, since " + whyLate + "; call again"));
-  }
-
-  /** As {@link #untilEffect}, for at most the append timeout. */
-  <T> CompletableFuture<T> effectInTime(
-      Function<LocalState, Optional<T>> condition, Supplier<RaftLogException> late) {
-    return afterAcceptance(inTime(condition, late));
-  }
-
-  private <T> CompletableFuture<T> inTime(
-      Function<LocalState, Optional<T>> condition, Supplier<RaftLogException> late) {
-    long deadlineNanos = System.nanoTime() + node.timing().appendTimeout().toNanos();
+  /**
+   * Waits for a condition before a command is submitted, for at most the append timeout. A failure
+   * means that nothing was done.
+   */
+  <T> CompletableFuture<T> awaitBeforeSubmit(
+      Function<LocalState, Optional<T>> condition, String whyLate) {
     return until(
-        local -> {
-          Optional<T> value = condition.apply(local);
-          if (value.isEmpty() && System.nanoTime() - deadlineNanos >= 0) {
-            throw late.get();
-          }
-          return value;
-        });
+        inTime(
+            condition,
+            () ->
+                new NoLeaderException(
+                    "node "
+                        + node.id()
+                        + ": nothing was done, since "
+                        + whyLate
+                        + "; call again")));
+  }
+
+  /**
+   * Waits for a condition after the catalog has accepted a command, which a close does not undo.
+   */
+  <T> CompletableFuture<T> awaitAfterSubmit(Function<LocalState, Optional<T>> condition) {
+    return until(condition)
+        .exceptionallyCompose(
+            thrown ->
+                CompletableFuture.failedFuture(
+                    thrown instanceof NodeClosedException
+                        ? new AppendOutcomeUnknownException(
+                            "node "
+                                + node.id()
+                                + " was closed or removed, but the cluster goes on with the call; repeat it on another node")
+                        : thrown));
+  }
+
+  /** The same condition, which throws once it has been empty for the append timeout. */
+  <T> Function<LocalState, Optional<T>> inTime(
+      Function<LocalState, Optional<T>> condition, Supplier<RaftLogException> late) {
+    long deadlineNanos = node.nowNanos() + node.timing().appendTimeout().toNanos();
+    return local -> {
+      Optional<T> value = condition.apply(local);
+      if (value.isEmpty() && node.nowNanos() - deadlineNanos >= 0) {
+        throw late.get();
+      }
+      return value;
+    };
   }
 }

@@ -17,6 +17,7 @@ import io.raftlog.internal.entry.Membership;
 import io.raftlog.internal.port.FeatureLevels;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,9 +31,16 @@ import org.jspecify.annotations.Nullable;
  * Runs the catalog on this node, from its first use on. Until then a cluster has no further log,
  * and can return to an older version. Any thread.
  *
- * <p>Forming a log takes all members, but the first use shall need only a majority. So the
- * builder's first log commits a membership of version {@link MemberPlan#FOUNDING}, and each node
- * begins the catalog's log with those voters.
+ * <p>Forming a log takes all members, but the first use shall need only a majority. So:
+ *
+ * <ol>
+ *   <li>Agent's thread of the caller: ask all members for the catalog, by notes.
+ *   <li>Loop of the node that leads the builder's first formed log: commit a membership of version
+ *       {@link MemberPlan#FOUNDING} there.
+ *   <li>Reconciler's thread, on every node: begin the catalog's log with those voters, and start
+ *       its machine.
+ *   <li>Agent's thread, on every node: submit the first roster, see {@link ChangeDriver}.
+ * </ol>
  */
 final class CatalogLog {
   private static final long SNAPSHOT_BYTES = 256 << 10;
@@ -43,6 +51,7 @@ final class CatalogLog {
   private final ClusterContext node;
   private final FirstElections elections;
   private final Runnable wakeUp;
+  private final long startNanos;
   private volatile @Nullable Replicated<Catalog> machine;
   private volatile CatalogState state = CatalogState.configured(Map.of());
 
@@ -56,26 +65,39 @@ final class CatalogLog {
     this.node = node;
     this.elections = elections;
     this.wakeUp = wakeUp;
+    this.startNanos = node.nowNanos();
     node.builderReplicas().forEach(replica -> replica.members().onPlanCommitted(wakeUp));
   }
 
   /**
-   * Has the catalog founded, if this node leads the builder's first log and no member that stays is
-   * too old.
+   * Has the catalog founded, if this node leads the builder's first formed log and no member that
+   * stays is too old.
    */
   void proposeFounding(List<NodeId> leaving) {
-    if (machine == null && planned().isEmpty() && leaving.containsAll(olderMembers())) {
+    if (machine == null
+        && planned().isEmpty()
+        && knowsBuilderLogs()
+        && leaving.containsAll(olderMembers())) {
       MemberPlan plan =
           new MemberPlan(
               MemberPlan.FOUNDING, List.copyOf(node.configured().keySet()), List.of(), true);
-      node.anchor().ifPresent(anchor -> anchor.members().plan(plan));
+      node.foundingLog().ifPresent(log -> log.members().plan(plan));
     }
+  }
+
+  /**
+   * Whether this node would know of an earlier founding. A node that has just started may lead a
+   * new log before it has heard of the older log in which the catalog was founded.
+   */
+  private boolean knowsBuilderLogs() {
+    return node.nowNanos() - startNanos >= node.formationNewsNanos()
+        || node.builderReplicas().allMatch(replica -> replica.status().caughtUp());
   }
 
   /** The members that are not known to support a catalog. */
   List<NodeId> olderMembers() {
-    return node.anchor()
-        .map(anchor -> anchor.members().peersBelow(FeatureLevels.MEMBERS))
+    return node.foundingLog()
+        .map(log -> log.members().peersBelow(FeatureLevels.MEMBERS))
         .orElse(List.of());
   }
 
@@ -83,7 +105,7 @@ final class CatalogLog {
     return node.builderReplicas()
         .flatMap(replica -> Stream.ofNullable(replica.members().committed()))
         .filter(membership -> membership.planVersion() > 0)
-        .findFirst();
+        .max(Comparator.comparingLong(Membership::planVersion));
   }
 
   boolean isOpen() {
@@ -101,13 +123,10 @@ final class CatalogLog {
     if (!isDue(local)) {
       return false;
     }
-    hasCaughtUp = node.anchor().filter(anchor -> anchor.status().isReady()).isPresent();
-    Optional<Membership> founders =
-        planned()
-            .filter(membership -> membership.planVersion() == MemberPlan.FOUNDING)
-            .map(
-                membership ->
-                    new Membership(membership.voters(), List.of(), SETTINGS, MemberPlan.FOUNDING));
+    Optional<Membership> founders = founders();
+    hasCaughtUp =
+        founders.isPresent()
+            && node.foundingLog().filter(log -> log.status().isReady()).isPresent();
     node.logs()
         .open(
             Catalog.LOG_ID,
@@ -120,6 +139,15 @@ final class CatalogLog {
             });
     founders.ifPresent(first -> elections.add(Catalog.LOG_ID, first));
     return true;
+  }
+
+  /** The catalog's first voters, while it is being founded. */
+  private Optional<Membership> founders() {
+    return planned()
+        .filter(membership -> membership.planVersion() == MemberPlan.FOUNDING)
+        .map(
+            membership ->
+                new Membership(membership.voters(), List.of(), SETTINGS, MemberPlan.FOUNDING));
   }
 
   void startMachine() {
@@ -215,6 +243,6 @@ final class CatalogLog {
         hasCaughtUp = true;
       }
     }
-    return machine == null || hasCaughtUp;
+    return machine == null ? !isDue(local) || founders().isPresent() : hasCaughtUp;
   }
 }

@@ -24,9 +24,6 @@ final class ChangeDriver {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeDriver.class);
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** Election timeouts in which a voter hears of a log that any connected member has formed. */
-  private static final int UNFORMED_TIMEOUTS = 6;
-
   private final ClusterContext node;
   private final CatalogLog catalog;
   private final Gossip gossip;
@@ -36,7 +33,7 @@ final class ChangeDriver {
   private long submittedRevision = -1;
 
   private boolean hasIdentified;
-  private long progressNanos = System.nanoTime();
+  private long progressNanos;
 
   /** Whether a change is under way, and since when this node knows that. */
   private boolean isChanging;
@@ -52,14 +49,14 @@ final class ChangeDriver {
     this.node = node;
     this.catalog = catalog;
     this.gossip = gossip;
+    this.progressNanos = node.nowNanos();
   }
 
   void work(LocalState local, long nowNanos) {
     Roster roster = local.roster();
     changingNanos = isChanging ? changingNanos : nowNanos;
     isChanging = roster.phase() != Roster.Phase.SETTLED;
-    passesUnformed =
-        nowNanos - changingNanos >= UNFORMED_TIMEOUTS * node.timing().electionTimeout().toNanos();
+    passesUnformed = nowNanos - changingNanos >= node.formationNewsNanos();
     if (roster.phase() == Roster.Phase.SETTLED) {
       progressNanos = nowNanos;
     } else if (nowNanos - progressNanos >= PROGRESS_NANOS) {
@@ -129,7 +126,7 @@ final class ChangeDriver {
         && hidden(local).isEmpty()
         && node.logs()
             .replicas()
-            .filter(replica -> !isUnformed(replica) || replica.status().term() > 0)
+            .filter(replica -> !isUnformed(replica))
             .map(Replica::status)
             .allMatch(status -> status.formed() && status.caughtUp());
   }

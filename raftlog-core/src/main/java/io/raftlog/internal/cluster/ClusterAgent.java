@@ -1,24 +1,26 @@
 package io.raftlog.internal.cluster;
 
+import io.raftlog.LogStatus;
 import io.raftlog.Members;
 import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.internal.catalog.Catalog;
 import io.raftlog.internal.catalog.MemberRole;
 import io.raftlog.internal.catalog.Roster;
+import io.raftlog.internal.replica.Replica;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.TransportContext;
 import io.raftlog.spi.TransportListener;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one node in step with its cluster's logs and members. It has two threads, both started on
- * first use: the agent's never blocks, and the reconciler's waits for the storage. Any thread.
+ * Keeps one node in step with its cluster's logs and members. Its owner runs two kinds of rounds,
+ * each on one thread and only after {@link #start}: the agent's ({@link #work}) never block, and
+ * the reconciler's ({@link #reconcile}) wait for the storage. All other methods: any thread.
  */
 public final class ClusterAgent {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterAgent.class);
@@ -30,8 +32,8 @@ public final class ClusterAgent {
   private static final long CHANGE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
   private final ClusterContext node;
-  private final AgentThread agentThread;
-  private final AgentThread reconcilerThread;
+  private final Runnable wakeAgent;
+  private final Runnable wakeReconciler;
   private final FirstElections elections;
   private final Reconciler reconciler;
   private final CatalogLog catalog;
@@ -50,42 +52,50 @@ public final class ClusterAgent {
   /**
    * When this node last ran as a member. After its removal it stays connected for one more note.
    */
-  private long memberNanos = System.nanoTime() - Gossip.INTERVAL_NANOS;
+  private long memberNanos;
 
   /**
    * Opens the node's logs. Blocks.
    *
-   * @param frames gets all that the transport delivers, but notes
+   * @param wakeAgent has {@link #work} called soon
+   * @param wakeReconciler has {@link #reconcile} called soon
    * @throws io.raftlog.NodeStartException when the stored data cannot be read or trusted
    */
-  public ClusterAgent(ClusterContext node, NodeStorage storage, TransportListener frames) {
+  public ClusterAgent(
+      ClusterContext node, NodeStorage storage, Runnable wakeAgent, Runnable wakeReconciler) {
     this.node = node;
-    agentThread = new AgentThread("raftlog-" + node.id() + "-cluster", this::work);
-    reconcilerThread = new AgentThread("raftlog-" + node.id() + "-reconciler", this::reconcile);
-    elections = new FirstElections(node, agentThread::wakeUp);
+    this.wakeAgent = wakeAgent;
+    this.wakeReconciler = wakeReconciler;
+    memberNanos = node.nowNanos() - Gossip.INTERVAL_NANOS;
+    elections = new FirstElections(node, wakeAgent);
     reconciler = new Reconciler(node, storage, elections);
     wanted = reconciler.applied();
-    catalog = new CatalogLog(node, elections, agentThread::wakeUp);
+    catalog = new CatalogLog(node, elections, wakeAgent);
     catalog.openIfDue(wanted);
-    inbox = new NoteInbox(node.id(), frames, agentThread::wakeUp);
+    inbox = new NoteInbox(wakeAgent);
     addresses = new AddressBook(node, wanted);
     gossip = new Gossip(node, addresses);
     known = new KnownCluster(node, gossip, wanted);
     driver = new ChangeDriver(node, catalog, gossip);
-    waits = new Waits(node.callbacks(), agentThread::wakeUp);
+    waits = new Waits(node.callbacks(), wakeAgent);
     client = new CatalogClient(node, catalog, reconciler, waits);
     polls = new StatusPolls(node, gossip, addresses, catalog, driver, () -> wanted, waits);
     logCalls = new LogCalls(node, catalog, client, waits, gossip, reconciler);
     members = new MemberCalls(node, client, addresses, known, polls);
   }
 
+  /** Takes the notes that the transport delivers. */
+  public NoteInbox inbox() {
+    return inbox;
+  }
+
   /** Starts the transport with the members that this node knows. Blocks. */
-  public void connect(String clusterId) {
+  public void connect(String clusterId, TransportListener listener) {
     node.transport()
         .start(
             new TransportContext(
                 clusterId, node.id(), node.self().incarnation(), addresses.members()),
-            inbox);
+            listener);
   }
 
   /** To be called when the transport and the loop run. */
@@ -95,19 +105,19 @@ public final class ClusterAgent {
     } else if (node.logs().replica(Catalog.LOG_ID).isPresent()) {
       catalog.startMachine();
     }
-    reconcilerThread.enable();
-    agentThread.enable();
     if (node.isAloneOnANetwork()) {
-      agentThread.wakeUp(); // to end the listening
+      wakeAgent.run(); // to end the listening
     }
   }
 
-  private long work() {
-    long now = System.nanoTime();
+  /** Runs a round of the agent. Returns the longest pause before the next one, in nanoseconds. */
+  public long work() {
+    long now = node.nowNanos();
     for (NoteInbox.Arrival arrival = inbox.poll(); arrival != null; arrival = inbox.poll()) {
       NodeId from = arrival.from();
-      if (gossip.provesSecondCluster(arrival, known.roster())) {
-        known.leaveSecondCluster(from, Objects.requireNonNull(arrival.note()).roster());
+      Note said = arrival.note();
+      if (said != null && gossip.provesSecondCluster(said, known.roster(), known.isNew(now))) {
+        known.leaveSecondCluster(from, said.roster());
       }
       gossip.receive(arrival, known.roster(), now).ifPresent(note -> receive(from, note, now));
     }
@@ -115,7 +125,7 @@ public final class ClusterAgent {
     LocalState next = known.wanted(now);
     if (!next.equals(wanted) || catalog.isDue(next)) {
       wanted = next;
-      reconcilerThread.wakeUp();
+      wakeReconciler.run();
     }
     LocalState local = reconciler.applied();
     if (!local.isRemoved()) {
@@ -159,9 +169,10 @@ public final class ClusterAgent {
     return driver.isReadyToJoin(local) ? Note.Kind.CAUGHT_UP : Note.Kind.PLAIN;
   }
 
-  private long reconcile() {
+  /** Runs a round of the reconciler. Blocks. */
+  public void reconcile() {
     if (client.hasFailed()) {
-      return AgentThread.UNTIL_WOKEN;
+      return;
     }
     try {
       reconciler.apply(wanted);
@@ -169,7 +180,7 @@ public final class ClusterAgent {
         catalog.startMachine();
       }
     } catch (NodeClosedException e) {
-      return AgentThread.UNTIL_WOKEN;
+      return;
     } catch (Throwable e) {
       client.fail(e);
       LOG.error(
@@ -177,8 +188,7 @@ public final class ClusterAgent {
           node.id(),
           e);
     }
-    agentThread.wakeUp();
-    return AgentThread.UNTIL_WOKEN;
+    wakeAgent.run();
   }
 
   public LogCalls logs() {
@@ -194,13 +204,29 @@ public final class ClusterAgent {
     return !client.hasFailed() && !known.isRemoved();
   }
 
-  /** Whether this node has the logs that were created before its start. */
-  public boolean hasAllLogs() {
-    return catalog.hasCaughtUp(reconciler.applied());
+  /** See {@link io.raftlog.RaftLogNode#isReady}, which also asks the state machines. */
+  public boolean isReady() {
+    List<LogStatus> statuses = node.logs().replicas().map(Replica::status).toList();
+    boolean isLearner = isLearner();
+    return isAlive()
+        && catalog.hasCaughtUp(reconciler.applied())
+        && statuses.stream().anyMatch(LogStatus::formed)
+        && statuses.stream()
+            .allMatch(
+                status ->
+                    status.isReady() || isBeingAdded(status) || (isLearner && keepsUp(status)));
+  }
+
+  private static boolean isBeingAdded(LogStatus status) {
+    return !status.formed() && status.isAlive();
+  }
+
+  private static boolean keepsUp(LogStatus status) {
+    return status.caughtUp() && status.storageDelay().compareTo(LogStatus.MAX_STORAGE_DELAY) < 0;
   }
 
   /** Whether this node is a member that is not meant to vote. */
-  public boolean isLearner() {
+  private boolean isLearner() {
     return wanted
         .roster()
         .seat(node.id())
@@ -211,10 +237,8 @@ public final class ClusterAgent {
         .isPresent();
   }
 
-  /** Ends both threads, and fails the calls that wait. May be called again after an interrupt. */
-  public void close() throws InterruptedException {
-    agentThread.stop();
+  /** Fails the calls that wait, and later ones. To be called after the agent's last round. */
+  public void close() {
     waits.close(node.closed());
-    reconcilerThread.stop();
   }
 }

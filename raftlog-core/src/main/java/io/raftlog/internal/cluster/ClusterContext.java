@@ -14,6 +14,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
  * @param configured the builder's members
  * @param builderLogs the builder's logs
  * @param callbacks completes users' futures
+ * @param clock the steady clock, in nanoseconds
  */
 public record ClusterContext(
     Member self,
@@ -29,15 +31,30 @@ public record ClusterContext(
     NavigableMap<String, LogOptions> builderLogs,
     Transport transport,
     LogHost logs,
-    Callbacks callbacks) {
+    Callbacks callbacks,
+    LongSupplier clock) {
+  /** The time in which a node hears of a log that any connected member has formed. */
+  long formationNewsNanos() {
+    return 6 * timing().electionTimeout().toNanos();
+  }
+
+  long nowNanos() {
+    return clock.getAsLong();
+  }
+
   NodeId id() {
     return self.node();
   }
 
   /**
-   * The builder's first log, which decides who founds the catalog; the catalog's own if there is
-   * none.
+   * The builder's first formed log, which decides who founds the catalog. A log that a release has
+   * added cannot be formed while a member is lost.
    */
+  Optional<Replica> foundingLog() {
+    return builderReplicas().filter(log -> log.status().formed()).findFirst().or(this::anchor);
+  }
+
+  /** The log whose formation names the cluster in notes: the builder's first, or the catalog's. */
   Optional<Replica> anchor() {
     return logs.replica(builderLogs.isEmpty() ? Catalog.LOG_ID : builderLogs.firstKey());
   }

@@ -33,8 +33,7 @@ final class FirstElections {
             .get(Math.floorMod(replica.config().storageId().hashCode(), present.size()))
             .equals(node.id())) {
       elections.add(
-          new Election(
-              replica, System.nanoTime() + replica.config().core().electionTimeoutNanos()));
+          new Election(replica, node.nowNanos() + replica.config().core().electionTimeoutNanos()));
       wakeUp.run();
     }
   }

@@ -3,9 +3,10 @@ package io.raftlog.internal.cluster;
 import io.raftlog.NodeId;
 import io.raftlog.internal.catalog.Roster;
 import io.raftlog.internal.catalog.Seat;
+import io.raftlog.internal.core.state.HardState;
 import io.raftlog.spi.Frame;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,17 +35,19 @@ final class Gossip {
   private final Map<NodeId, Heard> heard = new HashMap<>();
 
   /** Removed nodes that have shown up, and are told so with the next introductions. */
-  private final Set<Seat> returned = new HashSet<>();
+  private final Set<Seat> returned = new LinkedHashSet<>();
 
   private List<NodeId> leaving = List.of();
   private Note.Kind sentKind = Note.Kind.PLAIN;
   private long sentRevision;
-  private long sentNanos = System.nanoTime();
-  private long introducedNanos = sentNanos;
+  private long sentNanos;
+  private long introducedNanos;
 
   Gossip(ClusterContext node, AddressBook addresses) {
     this.node = node;
     this.addresses = addresses;
+    this.sentNanos = node.nowNanos();
+    this.introducedNanos = sentNanos;
   }
 
   /**
@@ -82,16 +85,33 @@ final class Gossip {
             && note.roster().seat(node.id()).isPresent());
   }
 
-  /** Whether this node has formed a cluster of its own, and a member of the true one calls it. */
-  boolean provesSecondCluster(NoteInbox.Arrival arrival, Roster roster) {
-    Note note = arrival.note();
-    return note != null
-        && roster.seats().size() == 1
-        && !note.toIncarnation().equals(node.self().incarnation())
-        && note.roster().seat(node.id()).isPresent()
-        && (roster.isAgreed()
-            ? differ(roster.origin(), note.roster().origin())
-            : node.logs().replicas().anyMatch(replica -> replica.status().formed()));
+  /**
+   * Whether this node has formed a cluster by mistake, and a member of the true one calls it. An
+   * import is no mistake.
+   *
+   * @param isNew whether this node has just started with an empty storage. Later, the caller may as
+   *     well be left over from a cluster that was given up, and only a single node believes it
+   */
+  boolean provesSecondCluster(Note note, Roster roster, boolean isNew) {
+    boolean namesFormerSelf =
+        note.roster()
+            .seat(node.id())
+            .filter(
+                seat ->
+                    seat.isIdentified() && !seat.incarnation().equals(node.self().incarnation()))
+            .isPresent();
+    if (!namesFormerSelf) {
+      return false;
+    }
+    List<UUID> formations =
+        node.logs().replicas().flatMap(replica -> replica.status().formationId().stream()).toList();
+    if (formations.stream().anyMatch(HardState::isOfImport)) {
+      return false;
+    }
+    return roster.seats().size() == 1
+        ? differ(roster.origin(), note.roster().origin())
+            || (!roster.isAgreed() && !formations.isEmpty())
+        : isNew && isForeign(note, roster);
   }
 
   private boolean isForeign(Note note, Roster roster) {
@@ -149,9 +169,11 @@ final class Gossip {
     return INTERVAL_NANOS - (nowNanos - sentNanos) % INTERVAL_NANOS;
   }
 
-  /** Reaches a node whose members may not include this one. */
+  /**
+   * Reaches a node whose members may not include this one. A new node may list only a lost member.
+   */
   private void introduce(Seat seat, Roster roster) {
-    if (!seat.id().equals(node.id()) && !seat.incarnation().equals(Seat.UNKNOWN)) {
+    if (!seat.id().equals(node.id())) {
       Note note =
           new Note(
               Note.Kind.PLAIN,

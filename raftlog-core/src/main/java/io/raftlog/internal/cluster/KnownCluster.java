@@ -3,10 +3,10 @@ package io.raftlog.internal.cluster;
 import io.raftlog.NodeId;
 import io.raftlog.internal.catalog.CatalogState;
 import io.raftlog.internal.catalog.Roster;
-import io.raftlog.internal.catalog.Seat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,19 +28,26 @@ final class KnownCluster {
    */
   private static final long LISTEN_NANOS = Gossip.INTERVAL_NANOS * 3 / 2;
 
+  /** How long a node that has started with an empty storage counts as new. */
+  private static final long NEW_NANOS = TimeUnit.MINUTES.toNanos(1);
+
   private final ClusterContext node;
   private final Gossip gossip;
 
   /** Removed nodes that are closing their logs, each with the time when it is dropped anyway. */
   private final Map<NodeId, Long> departing = new TreeMap<>();
 
-  private final long startNanos = System.nanoTime();
+  private final long startNanos;
+  private final boolean wasEmpty;
+
   private volatile CatalogState catalog;
   private volatile boolean isRemoved;
 
   KnownCluster(ClusterContext node, Gossip gossip, LocalState stored) {
     this.node = node;
     this.gossip = gossip;
+    this.startNanos = node.nowNanos();
+    this.wasEmpty = node.logs().replicas().noneMatch(replica -> replica.status().formed());
     this.catalog = stored.catalog();
     if (stored.isRemoved()) {
       removed();
@@ -89,10 +96,7 @@ final class KnownCluster {
   /** A new node may have the id of a removed one, so the incarnation decides. */
   private boolean removesThisNode(Roster old, Roster next) {
     boolean wasJoining =
-        old.isAgreed()
-            && old.seat(node.id())
-                .filter(seat -> seat.incarnation().equals(Seat.UNKNOWN))
-                .isPresent();
+        old.isAgreed() && old.seat(node.id()).filter(seat -> !seat.isIdentified()).isPresent();
     return (wasJoining && next.seat(node.id()).isEmpty())
         || next.lostSeat(node.id(), node.self().incarnation()).isPresent();
   }
@@ -107,6 +111,10 @@ final class KnownCluster {
           caller,
           first);
     }
+  }
+
+  boolean isNew(long nowNanos) {
+    return wasEmpty && nowNanos - startNanos < NEW_NANOS;
   }
 
   /** The time for which this node forms no log yet, because its cluster may call it. */

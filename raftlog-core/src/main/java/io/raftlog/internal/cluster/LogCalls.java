@@ -23,7 +23,18 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates and deletes logs. Any thread. */
+/**
+ * Creates and deletes logs. Any thread calls. A deletion has only steps 1, 4 and 5.
+ *
+ * <ol>
+ *   <li>Agent's thread: wait until this node has the catalog, see {@link CatalogLog}.
+ *   <li>Catalog's thread: reach the catalog's committed end.
+ *   <li>Agent's thread: check the members' builders, and take the catalog's voters as the founders.
+ *   <li>Catalog's thread, on every node: decide the command. If the voters changed, repeat from 3.
+ *   <li>Reconciler's thread, on every node: store the new state, then open or delete the log.
+ *   <li>Agent's thread: wait until the log has a leader.
+ * </ol>
+ */
 public final class LogCalls {
   private static final Logger LOG = LoggerFactory.getLogger(LogCalls.class);
 
@@ -57,7 +68,7 @@ public final class LogCalls {
     if (node.builderLogs().containsKey(name)) {
       return waits.call(
           () ->
-              client.inTime(
+              client.awaitBeforeSubmit(
                   local -> ifFormed(name), "log " + name + " of the builder is not formed"));
     }
     if (name.startsWith(ReplicaConfig.RESERVED_PREFIX)) {
@@ -76,7 +87,7 @@ public final class LogCalls {
             latestThatCanStore(options, VERSION_HEARTBEATS)
                 .thenCompose(
                     state ->
-                        client.inTime(
+                        client.awaitBeforeSubmit(
                             local -> ifInNoBuilder(name, state),
                             "a connected member does not answer"))
                 .thenCompose(state -> agree(name, options, 0))
@@ -86,13 +97,14 @@ public final class LogCalls {
                         local.catalog().log(name).ifPresent(log -> warnOfOptions(log, options)))
                 .thenCompose(
                     opened ->
-                        client.effectInTime(
-                            local -> ifFormed(name),
-                            () ->
-                                new AppendOutcomeUnknownException(
-                                    "log "
-                                        + name
-                                        + " exists, but has elected no leader in time; call again"))));
+                        client.awaitAfterSubmit(
+                            client.inTime(
+                                local -> ifFormed(name),
+                                () ->
+                                    new AppendOutcomeUnknownException(
+                                        "log "
+                                            + name
+                                            + " exists, but has elected no leader in time; call again")))));
   }
 
   /**
@@ -120,10 +132,10 @@ public final class LogCalls {
                     "nothing was created: a retention with maxBytes waits until all members are known to understand it; update or start "
                         + older);
               }
-              long dueNanos = System.nanoTime() + node.timing().heartbeatInterval().toNanos();
+              long dueNanos = node.nowNanos() + node.timing().heartbeatInterval().toNanos();
               return client
-                  .inTime(
-                      local -> Optional.of(local).filter(any -> System.nanoTime() - dueNanos >= 0),
+                  .awaitBeforeSubmit(
+                      local -> Optional.of(local).filter(any -> node.nowNanos() - dueNanos >= 0),
                       "the versions of the members are not known")
                   .thenCompose(local -> latestThatCanStore(options, attempts - 1));
             });
@@ -172,7 +184,7 @@ public final class LogCalls {
 
   private CompletableFuture<Decision> agree(String name, LogOptions options, long outdatedVersion) {
     return client
-        .inTime(
+        .awaitBeforeSubmit(
             local -> catalog.voters().filter(voters -> voters.planVersion() > outdatedVersion),
             "the voters are changing or have no majority, see Members.status")
         .thenCompose(
@@ -187,7 +199,7 @@ public final class LogCalls {
   }
 
   private CompletableFuture<LocalState> applied(Decision decision) {
-    return client.untilEffect(
+    return client.awaitAfterSubmit(
         local ->
             Optional.of(local).filter(state -> state.catalog().revision() >= decision.revision()));
   }

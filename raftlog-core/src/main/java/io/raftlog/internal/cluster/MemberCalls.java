@@ -15,7 +15,18 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** Implements {@link Members}. Any thread. */
+/**
+ * Implements {@link Members}. Any thread calls. After step 2, a change goes on without its caller.
+ *
+ * <ol>
+ *   <li>Agent's thread: wait until this node has the catalog, see {@link CatalogLog}.
+ *   <li>Catalog's thread, on every node: decide the command, which gives a new roster.
+ *   <li>Reconciler's thread, on every node: store the roster, and give its plan to all replicas.
+ *   <li>Agent's thread, on every node: end the roster's phase when it is done, see {@link
+ *       ChangeDriver}. That repeats steps 2 and 3.
+ *   <li>Agent's thread: wait until this node's roster has the wanted roles.
+ * </ol>
+ */
 final class MemberCalls implements Members {
   private static final int MAX_ADDRESS_BYTES = 255;
 
@@ -96,7 +107,7 @@ final class MemberCalls implements Members {
         removed,
         () ->
             client
-                .inTime(local -> Optional.of(command(change)), "this node is busy")
+                .awaitBeforeSubmit(local -> Optional.of(command(change)), "this node is busy")
                 .thenCompose(
                     command ->
                         submit(
@@ -159,7 +170,7 @@ final class MemberCalls implements Members {
         .submit(command)
         .thenCompose(
             decision ->
-                client.untilEffect(
+                client.awaitAfterSubmit(
                     local ->
                         Optional.of(local.roster())
                             .filter(

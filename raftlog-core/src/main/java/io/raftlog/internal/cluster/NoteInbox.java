@@ -1,20 +1,14 @@
 package io.raftlog.internal.cluster;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.loop.LogLineLimiter;
 import io.raftlog.spi.Frame;
-import io.raftlog.spi.TransportListener;
 import java.nio.ByteBuffer;
 import java.util.Queue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Takes notes out of what the transport delivers, and passes the rest on. Any thread. */
-final class NoteInbox implements TransportListener {
-  private static final Logger LOG = LoggerFactory.getLogger(NoteInbox.class);
-
+/** Holds received notes until the agent's next round. Any thread. */
+public final class NoteInbox {
   /** Most notes that wait; further ones are dropped, and sent again. */
   private static final int CAPACITY = 512;
 
@@ -26,48 +20,31 @@ final class NoteInbox implements TransportListener {
    */
   record Arrival(NodeId from, @Nullable Note note, boolean isFromPeer) {}
 
-  private final NodeId self;
-  private final TransportListener logs;
   private final Runnable wakeUp;
   private final Queue<Arrival> arrivals = new LinkedBlockingQueue<>(CAPACITY);
-  private final LogLineLimiter warnings = new LogLineLimiter();
 
-  NoteInbox(NodeId self, TransportListener logs, Runnable wakeUp) {
-    this.self = self;
-    this.logs = logs;
+  NoteInbox(Runnable wakeUp) {
     this.wakeUp = wakeUp;
   }
 
-  @Override
-  public void onFrame(NodeId from, Frame frame) {
-    if (Note.isNote(frame.header())) {
-      add(from, frame.header(), true);
-    } else {
-      logs.onFrame(from, frame);
+  public static boolean isNote(Frame frame) {
+    return Note.isNote(frame.header());
+  }
+
+  /** Takes a frame that is a note. Throws if that is malformed. */
+  public void addFromPeer(NodeId from, Frame frame) {
+    add(new Arrival(from, Note.decode(frame.header()), true));
+  }
+
+  /** Takes what {@link io.raftlog.spi.TransportListener#onStranger} gets. Throws as above. */
+  public void addFromStranger(NodeId from, ByteBuffer bytes) {
+    add(new Arrival(from, Note.isNote(bytes) ? Note.decode(bytes) : null, false));
+  }
+
+  private void add(Arrival arrival) {
+    if (arrivals.offer(arrival)) {
+      wakeUp.run();
     }
-  }
-
-  @Override
-  public void onStranger(NodeId from, ByteBuffer note) {
-    add(from, note, false);
-  }
-
-  private void add(NodeId from, ByteBuffer bytes, boolean isFromPeer) {
-    try {
-      Note note = Note.isNote(bytes) ? Note.decode(bytes) : null;
-      if (arrivals.offer(new Arrival(from, note, isFromPeer))) {
-        wakeUp.run();
-      }
-    } catch (Throwable e) { // nothing that a peer sends may harm the transport's thread
-      if (warnings.isDue()) {
-        LOG.warn("node={} peer={} note dropped: {}", self, from, e.toString());
-      }
-    }
-  }
-
-  @Override
-  public void onDisconnected(NodeId peer) {
-    logs.onDisconnected(peer);
   }
 
   @Nullable Arrival poll() {

@@ -3,7 +3,9 @@ package io.raftlog.internal.cluster;
 import io.raftlog.NodeStartException;
 import io.raftlog.internal.catalog.CatalogState;
 import io.raftlog.internal.catalog.CreatedLog;
+import io.raftlog.internal.catalog.Roster;
 import io.raftlog.internal.core.state.MemberPlan;
+import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.stored.StoredCatalog;
 import io.raftlog.spi.NodeStorage;
 import java.io.IOException;
@@ -56,7 +58,9 @@ final class Reconciler {
       if (isHidden(log) && wasOpen) {
         throw new NodeStartException(
             NodeStartException.Reason.OTHER,
-            "log \"" + log.name() + "\" was made by createLog; take it out of this node's builder",
+            "log \""
+                + log.name()
+                + "\" was made by createLog; take it out of this node's builder. If it was deleted while this node was down, start once without it",
             null);
       }
       open(log, found);
@@ -96,8 +100,12 @@ final class Reconciler {
     if (!plan.equals(applied.plan())) {
       node.logs().replicas().forEach(replica -> replica.members().plan(plan));
     }
+    if (next.roster().phase() != Roster.Phase.SETTLED
+        && applied.roster().phase() == Roster.Phase.SETTLED) {
+      warnOfUnnamedLogs();
+    }
     if (next.mayForm() && !applied.mayForm() && plan.voters().size() == 1) {
-      node.logs().replicas().forEach(replica -> replica.members().campaign(System.nanoTime()));
+      node.logs().replicas().forEach(replica -> replica.members().campaign(node.nowNanos()));
     }
     for (CreatedLog log : deleted) {
       node.logs().delete(log.storageId());
@@ -113,6 +121,23 @@ final class Reconciler {
       node.logs().close();
     }
     applied = next;
+  }
+
+  private void warnOfUnnamedLogs() {
+    List<String> unnamed =
+        storedAtStart.stream()
+            .filter(
+                id ->
+                    !id.startsWith(ReplicaConfig.RESERVED_PREFIX)
+                        && !node.builderLogs().containsKey(id))
+            .sorted()
+            .toList();
+    if (!unnamed.isEmpty()) {
+      LOG.warn(
+          "node={} stores the logs {}, which its builder does not name, so they stay on the old members. If they are needed, cancel the change and name them again, or export them",
+          node.id(),
+          unnamed);
+    }
   }
 
   private static List<CreatedLog> onlyIn(LocalState state, LocalState other) {

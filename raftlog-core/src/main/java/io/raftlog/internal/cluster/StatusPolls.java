@@ -38,7 +38,7 @@ final class StatusPolls {
   /** Each member's last answer. A poll's id is the time when it was sent. */
   private final Map<NodeId, Note> answers = new HashMap<>();
 
-  private long polledNanos = System.nanoTime() - REPEAT_NANOS;
+  private long polledNanos;
 
   StatusPolls(
       ClusterContext node,
@@ -55,6 +55,7 @@ final class StatusPolls {
     this.driver = driver;
     this.local = local;
     this.waits = waits;
+    this.polledNanos = node.nowNanos() - REPEAT_NANOS;
   }
 
   CompletableFuture<ClusterStatus> call() {
@@ -62,7 +63,7 @@ final class StatusPolls {
   }
 
   CompletableFuture<ClusterStatus> poll() {
-    long sinceNanos = System.nanoTime();
+    long sinceNanos = node.nowNanos();
     return waits.until(() -> collect(sinceNanos));
   }
 
@@ -93,7 +94,7 @@ final class StatusPolls {
                     !seat.id().equals(node.id())
                         && !older.contains(seat.id())
                         && node.connection(seat.id()).connected());
-    long now = System.nanoTime();
+    long now = node.nowNanos();
     if (state.isRemoved()
         || reports.keySet().containsAll(asked)
         || now - sinceNanos >= PATIENCE_NANOS) {

@@ -9,7 +9,8 @@
  *       {@code Gossip}.
  * </ul>
  *
- * <p>Depends on catalog, stored and replica; node depends on it.
+ * <p>Reads no clock and starts no thread, so the simulator runs it. Depends on catalog, stored and
+ * replica; node depends on it.
  */
 @NullMarked
 package io.raftlog.internal.cluster;

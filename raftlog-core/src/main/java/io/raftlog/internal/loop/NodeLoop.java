@@ -31,7 +31,7 @@ public final class NodeLoop implements Runnable {
   /** Held by the thread that runs a round; it owns all replica state meanwhile. */
   private final ReentrantLock turn = new ReentrantLock(true);
 
-  final Scheduler scheduler;
+  public final Scheduler scheduler;
 
   /** Runs rounds on the transport's thread; null as long as there is none, and while closing. */
   private volatile @Nullable Executor lentThread;

@@ -1,6 +1,6 @@
 /**
- * Runs the replicas of a node, and passes frames to them. Start with {@link
- * io.raftlog.internal.loop.NodeLoop}. Depends on replica and the packages below it.
+ * Runs the replicas of a node. Start with {@link io.raftlog.internal.loop.NodeLoop}. Depends on
+ * replica and the packages below it.
  */
 @NullMarked
 package io.raftlog.internal.loop;

@@ -237,7 +237,7 @@ final class LocalLogs implements LogHost {
             room.anotherLine());
     prepare.accept(replica);
     loop.add(slot, replica);
-    if (!api.id().startsWith(ReplicaConfig.RESERVED_PREFIX)) {
+    if (settings.isOfUser()) {
       observers.opened(api, replica, journal);
     }
     return new LocalLog(api, replica, options, storage);

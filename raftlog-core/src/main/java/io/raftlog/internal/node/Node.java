@@ -3,7 +3,6 @@ package io.raftlog.internal.node;
 import io.raftlog.Feed;
 import io.raftlog.LogBackup;
 import io.raftlog.LogOptions;
-import io.raftlog.LogStatus;
 import io.raftlog.Members;
 import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
@@ -19,7 +18,6 @@ import io.raftlog.internal.catalog.Catalog;
 import io.raftlog.internal.cluster.ClusterAgent;
 import io.raftlog.internal.cluster.ClusterContext;
 import io.raftlog.internal.entry.Member;
-import io.raftlog.internal.loop.FrameRouter;
 import io.raftlog.internal.loop.NodeLoop;
 import io.raftlog.internal.loop.NonBlockingThread;
 import io.raftlog.internal.machine.MachineRemoval;
@@ -33,7 +31,6 @@ import io.raftlog.spi.StorageException;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -65,6 +62,11 @@ public final class Node {
   private final LocalLogs logs;
   private final NodeTimer timer;
 
+  /** The two threads of the cluster's agent. */
+  private final RoundThread agentThread;
+
+  private final RoundThread reconcilerThread;
+
   /** Null when the application has given an executor. */
   private final @Nullable CallbackQueue ownCallbacks;
 
@@ -90,6 +92,10 @@ public final class Node {
     this.config = config;
     this.loop = new NodeLoop(config.id(), config.transport()::send);
     this.timer = new NodeTimer(config.id());
+    this.agentThread =
+        new RoundThread("raftlog-" + config.id() + "-cluster", () -> cluster().work());
+    this.reconcilerThread =
+        new RoundThread("raftlog-" + config.id() + "-reconciler", this::reconcile);
     Executor given = config.callbacks();
     if (given == null) {
       CallbackQueue queue = new CallbackQueue(config.id(), timer::shutdown);
@@ -170,14 +176,18 @@ public final class Node {
             new TreeMap<>(config.logs()),
             config.transport(),
             logs,
-            callbacks);
+            callbacks,
+            System::nanoTime);
     cluster =
-        new ClusterAgent(
-            context, config.storage(), new FrameRouter(config.id(), codec, loop, damagedData));
-    cluster.connect(config.clusterId());
+        new ClusterAgent(context, config.storage(), agentThread::wakeUp, reconcilerThread::wakeUp);
+    cluster.connect(
+        config.clusterId(),
+        new FrameRouter(config.id(), codec, loop.scheduler, cluster.inbox(), damagedData));
     opened.add(config.transport());
     loop.start(config.transport().frameThread().orElse(null));
     cluster.start();
+    reconcilerThread.enable();
+    agentThread.enable();
     LOG.info(
         "node={} cluster={} started: address={} incarnation={} logs={}",
         config.id(),
@@ -185,6 +195,11 @@ public final class Node {
         config.members().get(config.id()),
         incarnation,
         config.logs().keySet());
+  }
+
+  private long reconcile() {
+    cluster().reconcile();
+    return Long.MAX_VALUE;
   }
 
   /** One of the node's logs, or null if it has no such log. */
@@ -251,25 +266,9 @@ public final class Node {
 
   /** See {@link io.raftlog.RaftLogNode#isReady}. */
   public boolean isReady() {
-    List<LogStatus> statuses = logs.replicas().map(Replica::status).toList();
-    boolean isLearner = cluster().isLearner();
-    return cluster().isAlive()
-        && cluster().hasAllLogs()
-        && statuses.stream().anyMatch(LogStatus::formed)
+    return cluster().isReady()
         && logs.all().stream()
-            .allMatch(log -> log.isMachineReady() || !log.replica.config().isOfUser())
-        && statuses.stream()
-            .allMatch(
-                status ->
-                    status.isReady() || isBeingAdded(status) || (isLearner && keepsUp(status)));
-  }
-
-  private static boolean isBeingAdded(LogStatus status) {
-    return !status.formed() && status.isAlive();
-  }
-
-  private static boolean keepsUp(LogStatus status) {
-    return status.caughtUp() && status.storageDelay().compareTo(LogStatus.MAX_STORAGE_DELAY) < 0;
+            .allMatch(log -> log.isMachineReady() || !log.replica.config().isOfUser());
   }
 
   LocalLogs localLogs() {
@@ -306,7 +305,9 @@ public final class Node {
 
   private void closeFirst() {
     try {
-      NodeThreads.uninterruptibly(cluster()::close);
+      NodeThreads.uninterruptibly(agentThread::stop);
+      cluster().close();
+      NodeThreads.uninterruptibly(reconcilerThread::stop);
       logs.close();
       release();
     } finally {

@@ -41,10 +41,14 @@ public final class ReadRounds {
     /** Whether the node that was asked has answered that it cannot confirm. */
     boolean refused;
 
+    /** When the question was last sent. */
+    long sentNanos;
+
     Round(long id, ReadGroup group, long askedNanos, @Nullable NodeId leader, long term) {
       this.id = id;
       this.group = group;
       this.askedNanos = askedNanos;
+      this.sentNanos = askedNanos;
       this.leader = leader;
       this.term = term;
     }
@@ -109,13 +113,23 @@ public final class ReadRounds {
     if (round != null && round.group.isEmpty()) {
       asked = null;
     } else if (round != null && mustAskAgain(round, nowNanos)) {
-      round.group.addAll(next);
-      start(round.group, nowNanos);
+      askAgain(round, nowNanos);
     }
     if (mayAsk()) {
       ReadGroup group = next;
       next = new ReadGroup();
       start(group, nowNanos);
+    }
+  }
+
+  /** A far leader's answer takes two round trips, so it still counts after a repetition. */
+  private void askAgain(Round round, long nowNanos) {
+    if (round.refused || hasOtherLeader(round) || core.role().kind() == Role.Kind.LEADER) {
+      round.group.addAll(next);
+      start(round.group, nowNanos);
+    } else {
+      round.sentNanos = nowNanos;
+      send(round);
     }
   }
 
@@ -125,22 +139,31 @@ public final class ReadRounds {
     asked = round;
     if (core.role().kind() == Role.Kind.LEADER) {
       core.requestRead(round.id);
-    } else if (leader != null) {
+    } else {
+      send(round);
+    }
+  }
+
+  private void send(Round round) {
+    if (round.leader != null) {
       outbound.send(
-          leader, new ReadIndexRequest(core.term(), config.session(), round.id), List.of());
+          round.leader, new ReadIndexRequest(core.term(), config.session(), round.id), List.of());
     }
   }
 
   private boolean mustAskAgain(Round round, long nowNanos) {
-    NodeId leader = core.role().leader();
-    boolean other = core.term() != round.term || !Objects.equals(leader, round.leader);
-    return leader != null && (other || nowNanos - askAgainNanos(round) >= 0);
+    return core.role().leader() != null
+        && (hasOtherLeader(round) || nowNanos - askAgainNanos(round) >= 0);
+  }
+
+  private boolean hasOtherLeader(Round round) {
+    return core.term() != round.term || !Objects.equals(core.role().leader(), round.leader);
   }
 
   private long askAgainNanos(Round round) {
     long patience =
         round.refused ? config.core().heartbeatNanos() / 4 : config.core().electionTimeoutNanos();
-    return round.askedNanos + patience;
+    return round.sentNanos + patience;
   }
 
   /** Handles another node's question to the leader. */

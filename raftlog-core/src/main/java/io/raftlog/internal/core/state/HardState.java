@@ -27,11 +27,18 @@ public record HardState(long term, @Nullable NodeId votedFor, UUID formation) {
   }
 
   /**
-   * Forms the log under an id of two random halves. An imported log keeps its origin as the upper.
+   * Forms the log under an id of two random halves. An imported log keeps its origin as the upper
+   * half, and repeats the origin's last 32 bits in the lower one.
    */
   public HardState formedAnew(long upper, long lower) {
     long origin = formation.getMostSignificantBits();
-    return formedAs(new UUID(origin == 0 ? upper : origin, lower == 0 ? 1 : lower));
+    long own = origin == 0 ? lower : (lower << Integer.SIZE) | Integer.toUnsignedLong((int) origin);
+    return formedAs(new UUID(origin == 0 ? upper : origin, own == 0 ? 1 : own));
+  }
+
+  /** Whether a formation began with an import. */
+  public static boolean isOfImport(UUID formation) {
+    return (int) formation.getMostSignificantBits() == (int) formation.getLeastSignificantBits();
   }
 
   public HardState inTerm(long newTerm) {

@@ -1,4 +1,4 @@
-package io.raftlog.internal.cluster;
+package io.raftlog.internal.node;
 
 import io.raftlog.internal.loop.NonBlockingThread;
 import java.util.concurrent.TimeUnit;
@@ -9,11 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs rounds on a thread of its own, which starts with the first wake-up. Any thread. */
-final class AgentThread {
-  /** The pause after which only a wake-up runs the next round. */
-  static final long UNTIL_WOKEN = Long.MAX_VALUE;
-
-  private static final Logger LOG = LoggerFactory.getLogger(AgentThread.class);
+final class RoundThread {
+  private static final Logger LOG = LoggerFactory.getLogger(RoundThread.class);
 
   private final Thread thread;
   private final LongSupplier round;
@@ -24,8 +21,8 @@ final class AgentThread {
 
   private volatile boolean isEnabled;
 
-  /** The round returns the longest pause before the next one, in nanoseconds. */
-  AgentThread(String name, LongSupplier round) {
+  /** The round returns the longest pause before the next one, in nanoseconds; it may be endless. */
+  RoundThread(String name, LongSupplier round) {
     this.thread = new NonBlockingThread(this::run, name);
     this.round = round;
   }

@@ -1,0 +1,117 @@
+package io.raftlog.internal.node;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.cluster.NoteInbox;
+import io.raftlog.internal.entry.MalformedEntryException;
+import io.raftlog.internal.loop.LogLineLimiter;
+import io.raftlog.internal.message.Envelope;
+import io.raftlog.internal.message.RaftMessage;
+import io.raftlog.internal.port.ReplicaConfig;
+import io.raftlog.internal.schedule.ScheduledLog;
+import io.raftlog.internal.schedule.Scheduler;
+import io.raftlog.internal.wire.Addressed;
+import io.raftlog.internal.wire.MalformedFrameException;
+import io.raftlog.internal.wire.NodeHeartbeat;
+import io.raftlog.internal.wire.WireCodec;
+import io.raftlog.spi.Frame;
+import io.raftlog.spi.TransportListener;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells the three kinds of frames apart. A note goes to the cluster's agent, a node's heartbeat to
+ * the scheduler, and a log's message to its replica. Any thread.
+ */
+public final class FrameRouter implements TransportListener {
+  private static final Logger LOG = LoggerFactory.getLogger(FrameRouter.class);
+
+  private final NodeId self;
+  private final WireCodec codec;
+  private final Scheduler scheduler;
+  private final NoteInbox notes;
+  private final LogLineLimiter warnings = new LogLineLimiter();
+
+  /** See {@link io.raftlog.spi.NodeStorage#damagedData}. */
+  private final @Nullable String damagedData;
+
+  public FrameRouter(
+      NodeId self,
+      WireCodec codec,
+      Scheduler scheduler,
+      NoteInbox notes,
+      @Nullable String damagedData) {
+    this.damagedData = damagedData;
+    this.self = self;
+    this.codec = codec;
+    this.scheduler = scheduler;
+    this.notes = notes;
+  }
+
+  @Override
+  public void onFrame(NodeId from, Frame frame) {
+    try {
+      if (NoteInbox.isNote(frame)) {
+        notes.addFromPeer(from, frame);
+      } else if (NodeHeartbeat.isIn(frame)) {
+        scheduler.receive(from, NodeHeartbeat.decode(frame));
+      } else {
+        passToReplica(from, frame);
+      }
+    } catch (MalformedFrameException | MalformedEntryException e) {
+      warn(from, String.valueOf(e.getMessage()));
+    } catch (Throwable e) { // nothing that a peer sends may harm the transport's thread
+      warn(from, e.toString());
+    }
+  }
+
+  @Override
+  public void onStranger(NodeId from, ByteBuffer note) {
+    try {
+      notes.addFromStranger(from, note);
+    } catch (Throwable e) {
+      warn(from, e.toString());
+    }
+  }
+
+  private void passToReplica(NodeId from, Frame frame) {
+    Addressed addressed = codec.decode(frame.header());
+    Envelope envelope = addressed.envelope();
+    ScheduledLog replica = scheduler.log(addressed.logId());
+    if (replica == null) {
+      // Logs that come and go at run time do so on one node after the other.
+      if (!addressed.logId().startsWith(ReplicaConfig.RESERVED_PREFIX)) {
+        warn(from, "it sends for log \"" + addressed.logId() + "\", which is not configured here");
+      }
+    } else if (!envelope.from().equals(from) || !envelope.to().equals(self)) {
+      warn(from, "it sends as " + envelope.from() + " to " + envelope.to());
+    } else if (damagedData != null && isOfFirstElection(envelope)) {
+      warn(
+          from,
+          "it lacks log \""
+              + addressed.logId()
+              + "\"; if that is a new log, delete "
+              + damagedData
+              + " and restart this node to form it");
+    } else {
+      replica.receive(envelope, frame.body());
+    }
+  }
+
+  private static boolean isOfFirstElection(Envelope envelope) {
+    return envelope.formation().equals(Envelope.UNFORMED)
+        && envelope.message().kind() != RaftMessage.Kind.APPEND_RESPONSE;
+  }
+
+  @Override
+  public void onDisconnected(NodeId peer) {
+    scheduler.disconnected(peer);
+  }
+
+  private void warn(NodeId from, String what) {
+    if (warnings.isDue()) {
+      LOG.warn("node={} peer={} frame dropped: {}", self, from, what);
+    }
+  }
+}
