@@ -27,6 +27,7 @@
     <given.elections/>
     <given.forgetting/>
     <given.machines/>
+    <given.operations/>
     <given.restoring/>
   </properties>
 
@@ -102,7 +103,7 @@
                   <executable>${java.home}/bin/java</executable>
                   <workingDirectory>${user.dir}</workingDirectory>
                   <inheritIo>true</inheritIo>
-                  <commandlineArgs>${jvm.flags} ${given.seeds} ${given.start} ${given.seconds} ${given.seed} ${given.trace} ${given.threads} ${given.elections} ${given.forgetting} ${given.machines} ${given.restoring} -classpath %classpath io.raftlog.simulation.SimulateMain</commandlineArgs>
+                  <commandlineArgs>${jvm.flags} ${given.seeds} ${given.start} ${given.seconds} ${given.seed} ${given.trace} ${given.threads} ${given.elections} ${given.forgetting} ${given.machines} ${given.operations} ${given.restoring} -classpath %classpath io.raftlog.simulation.SimulateMain</commandlineArgs>
                 </configuration>
               </execution>
             </executions>
@@ -199,6 +200,18 @@
       </activation>
       <properties>
         <given.machines>-Dmachines</given.machines>
+      </properties>
+    </profile>
+
+    <profile>
+      <id>given-operations</id>
+      <activation>
+        <property>
+          <name>operations</name>
+        </property>
+      </activation>
+      <properties>
+        <given.operations>-Doperations</given.operations>
       </properties>
     </profile>
 

@@ -21,8 +21,10 @@ import org.jspecify.annotations.Nullable;
  * (default: one for each processor). For one: {@code seed}, and {@code trace=true}, which prints
  * each event. For both: {@code seconds}, the virtual time of each run (default 60); {@code
  * forgetting}, which runs {@link ForgettingTrial}; {@code restoring}, which runs {@link
- * RestoredDiskTrial}; {@code machines}, which runs {@link MachineTrial}. With {@code elections},
- * the program only writes the report on elections into docs.
+ * RestoredDiskTrial}; {@code machines}, which runs {@link MachineTrial}; {@code operations}, which
+ * runs {@link OperationsTrial}. Without these, many seeds take turns between {@link Simulation} and
+ * {@link OperationsTrial}. With {@code elections}, the program only writes the report on elections
+ * into docs.
  */
 public final class SimulateMain {
   private static final int MAX_FAILURES = 10;
@@ -64,15 +66,22 @@ public final class SimulateMain {
   }
 
   private SeededRun newRun(long seed, @Nullable PrintStream trace) {
+    if (System.getProperty("operations") != null) {
+      return new OperationsTrial(seed, seconds, trace);
+    }
     if (System.getProperty("machines") != null) {
       return new MachineTrial(seed, seconds, trace);
     }
     if (System.getProperty("restoring") != null) {
       return new RestoredDiskTrial(seed, seconds, trace);
     }
-    return System.getProperty("forgetting") == null
-        ? new Simulation(seed, seconds, trace)
-        : new ForgettingTrial(seed, seconds, trace);
+    if (System.getProperty("forgetting") != null) {
+      return new ForgettingTrial(seed, seconds, trace);
+    }
+    // The command that replays a run names its kind, so only many seeds take turns.
+    return System.getProperty("seed") == null && seed % 2 == 0
+        ? new OperationsTrial(seed, seconds, trace)
+        : new Simulation(seed, seconds, trace);
   }
 
   private void runMany(long start, long seeds) throws InterruptedException {

@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** One process of a simulated node, from its start to its end, with a replica of each log. */
-public final class Life {
+public final class Life implements SimulatedProcess {
   private static final int MAX_WAITING_READS = 1_000;
   private static final int MAX_OVERDUE_ROUNDS = 1_000;
 
@@ -75,12 +75,24 @@ public final class Life {
     return node;
   }
 
+  @Override
   public String session() {
     return session;
   }
 
+  @Override
   public boolean isAlive() {
     return alive;
+  }
+
+  @Override
+  public boolean isPaused() {
+    return node.isPaused();
+  }
+
+  @Override
+  public long wallMillis() {
+    return clock.wallMillis();
   }
 
   /** The subscriptions of this process. */
@@ -158,7 +170,7 @@ public final class Life {
     }
   }
 
-  /** The time of the process' steady clock. */
+  @Override
   public long nowNanos() {
     return clock.steadyNanos();
   }

@@ -95,7 +95,7 @@ public final class SeededRandom implements RandomGenerator {
     return (long) (-StrictMath.log(1.0 - nextDouble()) * mean);
   }
 
-  UUID uuid() {
+  public UUID uuid() {
     return new UUID(nextLong(), nextLong());
   }
 }

@@ -4,7 +4,7 @@ package io.raftlog.simulation.cluster;
  * The two clocks of a node. The steady clock starts at any value, sometimes shortly before it
  * overflows, and runs slightly fast or slow. The wall clock may jump at any time, forward and back.
  */
-final class SimulatedClock {
+public final class SimulatedClock {
   private static final long EPOCH_MILLIS = 1_800_000_000_000L;
 
   private final EventQueue queue;
@@ -12,13 +12,13 @@ final class SimulatedClock {
   private final long partsPerMillion;
   private long wallOffsetMillis;
 
-  SimulatedClock(EventQueue queue, long originNanos, long partsPerMillion) {
+  public SimulatedClock(EventQueue queue, long originNanos, long partsPerMillion) {
     this.queue = queue;
     this.originNanos = originNanos;
     this.partsPerMillion = partsPerMillion;
   }
 
-  long steadyNanos() {
+  public long steadyNanos() {
     long now = queue.nowNanos();
     return originNanos + now + now / 1_000_000 * partsPerMillion;
   }
@@ -36,7 +36,7 @@ final class SimulatedClock {
         + (partsPerMillion == 0 ? 0 : 1_000_000);
   }
 
-  long wallMillis() {
+  public long wallMillis() {
     return EPOCH_MILLIS + wallOffsetMillis + queue.nowNanos() / 1_000_000;
   }
 

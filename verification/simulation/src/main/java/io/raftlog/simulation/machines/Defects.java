@@ -2,6 +2,7 @@ package io.raftlog.simulation.machines;
 
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.SimulatedNode;
+import io.raftlog.simulation.cluster.SimulatedThreads;
 import io.raftlog.simulation.cluster.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Makes the application's code throw or hang, whatever the command. Owned by the run's thread. */
 final class Defects {
   /** The end of a defect or of a hang that does not end by itself. */
-  static final long NEVER = Long.MAX_VALUE;
+  static final long NEVER = SimulatedThreads.NEVER;
 
   private static final long MILLI = 1_000_000;
   private static final long SECOND = 1_000 * MILLI;

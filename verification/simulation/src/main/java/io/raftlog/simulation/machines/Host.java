@@ -10,6 +10,7 @@ import io.raftlog.internal.replica.Replica;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.Life;
 import io.raftlog.simulation.cluster.SimulatedNode;
+import io.raftlog.simulation.cluster.SimulatedThreads;
 import io.raftlog.simulation.cluster.World;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ final class Host {
     this.release = release;
     life = Objects.requireNonNull(node.life());
     replica = life.replica(MachineWorkload.LOG);
-    threads = new SimulatedThreads(world, node, life, () -> hosts.defects.mayHangRound(node));
+    threads = new SimulatedThreads(world, life, () -> hosts.defects.mayHangRound(node));
     MachineLog machineLog =
         new MachineLog(
             replica,

@@ -62,9 +62,17 @@ public record Mutant(String name, String bug, boolean slow, String run, List<Edi
     return new Mutant(name, bug, slow, "MachineTrial", edits);
   }
 
-  /** Returns this mutant for {@code Simulation}, the only run whose members change. */
+  /**
+   * Returns this mutant for {@code Simulation}, the only run that checks each step of a change of
+   * members.
+   */
   Mutant andChangesMembers() {
     return new Mutant(name, bug, slow, "Simulation", edits);
+  }
+
+  /** Returns this mutant for {@code OperationsTrial}, the only run with the cluster's agent. */
+  Mutant andRunsAgents() {
+    return new Mutant(name, bug, slow, "OperationsTrial", edits);
   }
 
   @Override

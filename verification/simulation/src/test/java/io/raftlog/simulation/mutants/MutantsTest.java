@@ -29,7 +29,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @Tag("mutants")
 class MutantsTest {
   private static final List<Mutant> ALL =
-      Stream.of(Mutants.ALL, MachineMutants.ALL, MemberMutants.ALL).flatMap(List::stream).toList();
+      Stream.of(Mutants.ALL, MachineMutants.ALL, MemberMutants.ALL, AgentMutants.ALL)
+          .flatMap(List::stream)
+          .toList();
 
   private static final int THREADS = 2;
   private static final long SECONDS = 20;

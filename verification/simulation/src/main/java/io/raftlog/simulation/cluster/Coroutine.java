@@ -1,4 +1,4 @@
-package io.raftlog.simulation.machines;
+package io.raftlog.simulation.cluster;
 
 import java.util.concurrent.Semaphore;
 
@@ -6,7 +6,7 @@ import java.util.concurrent.Semaphore;
  * Runs a job that blocks. The job has a real thread, but either that thread or the simulator's
  * runs, never both. So a run stays deterministic.
  */
-final class Coroutine {
+public final class Coroutine {
   /** Ends a job whose process has ended. An error, because the jobs handle exceptions. */
   private static final class Unwound extends Error {
     private static final long serialVersionUID = 1;
@@ -18,7 +18,7 @@ final class Coroutine {
   private boolean hasEnded;
 
   /** Creates a suspended job. */
-  Coroutine(Runnable job) {
+  public Coroutine(Runnable job) {
     Thread thread = new Thread(() -> run(job), "simulated-background");
     thread.setDaemon(true);
     thread.start();
@@ -30,6 +30,8 @@ final class Coroutine {
       if (!isUnwinding) {
         job.run();
       }
+    } catch (Unwound e) {
+      // The process has ended.
     } finally {
       hasEnded = true;
       simulatorsTurn.release();
@@ -37,7 +39,7 @@ final class Coroutine {
   }
 
   /** Runs the job until it suspends or ends. Returns whether it has ended. Simulator's thread. */
-  boolean resume() {
+  public boolean resume() {
     if (!hasEnded) {
       jobsTurn.release();
       simulatorsTurn.acquireUninterruptibly();
@@ -46,7 +48,7 @@ final class Coroutine {
   }
 
   /** Blocks until the next {@link #resume}. Job's thread. */
-  void suspend() {
+  public void suspend() {
     if (!isUnwinding) {
       simulatorsTurn.release();
       jobsTurn.acquireUninterruptibly();
@@ -57,7 +59,7 @@ final class Coroutine {
   }
 
   /** Ends the job. Simulator's thread. */
-  void unwind() {
+  public void unwind() {
     isUnwinding = true;
     resume();
   }

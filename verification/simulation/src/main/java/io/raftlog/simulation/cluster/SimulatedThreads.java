@@ -1,12 +1,8 @@
-package io.raftlog.simulation.machines;
+package io.raftlog.simulation.cluster;
 
 import io.raftlog.internal.machine.MachinePorts;
 import io.raftlog.internal.machine.ReplicatedMachine;
 import io.raftlog.simulation.checkers.Violation;
-import io.raftlog.simulation.cluster.Life;
-import io.raftlog.simulation.cluster.SeededRandom;
-import io.raftlog.simulation.cluster.SimulatedNode;
-import io.raftlog.simulation.cluster.World;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -16,15 +12,18 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates one machine's thread, background thread and callback thread. Owned by the run's thread.
+ * Simulates a thread that runs rounds, a background thread that may block, and a callback thread:
+ * all that a state machine needs. Owned by the run's thread.
  */
-final class SimulatedThreads implements MachinePorts {
+public final class SimulatedThreads implements MachinePorts {
+  /** The length of a hang without an end. */
+  public static final long NEVER = Long.MAX_VALUE;
+
   private static final long MILLI = 1_000_000;
   private static final int MAX_ROUNDS_WITHOUT_PAUSE = 10_000;
 
   private final World world;
-  private final SimulatedNode node;
-  private final Life life;
+  private final SimulatedProcess process;
   private final SeededRandom random;
   private final long latencyNanos;
   private final ArrayDeque<Coroutine> jobs = new ArrayDeque<>();
@@ -47,11 +46,10 @@ final class SimulatedThreads implements MachinePorts {
   private long stalledUntilNanos;
   private int roundsWithoutPause;
 
-  SimulatedThreads(World world, SimulatedNode node, Life life, BooleanSupplier mayHangRound) {
+  public SimulatedThreads(World world, SimulatedProcess process, BooleanSupplier mayHangRound) {
     this.mayHangRound = mayHangRound;
     this.world = world;
-    this.node = node;
-    this.life = life;
+    this.process = process;
     this.random = world.newRandom();
     this.latencyNanos = random.logUniform(MILLI / 100, 5 * MILLI);
   }
@@ -59,25 +57,25 @@ final class SimulatedThreads implements MachinePorts {
   /**
    * Sets the round of the machine's thread, which returns the pause after it; null ends the thread.
    */
-  void repeat(@Nullable LongSupplier work) {
+  public void repeat(@Nullable LongSupplier work) {
     round = work;
   }
 
   /** Sets what the node's timer does while a round hangs. It gets the steady time of the round. */
-  void watch(LongConsumer action) {
+  public void watch(LongConsumer action) {
     watch = action;
   }
 
   /** Keeps the machine's thread from running, as a slow command does. */
-  void stall(long nanos) {
+  public void stall(long nanos) {
     world.counters.add("machine.stalls");
     stalledUntilNanos = world.now() + nanos;
   }
 
-  /** Blocks the calling round or job for a time, or for {@link Defects#NEVER}. */
-  void hang(long nanos) {
+  /** Blocks the calling round or job for a time, or for {@link #NEVER}. */
+  public void hang(long nanos) {
     Coroutine hung = Objects.requireNonNull(running);
-    if (nanos == Defects.NEVER) {
+    if (nanos == NEVER) {
       isStuck = true;
     } else {
       later(nanos, hung == openRound ? this::resumeRound : this::resume);
@@ -86,12 +84,12 @@ final class SimulatedThreads implements MachinePorts {
   }
 
   /** Whether a round or a job will never end. */
-  boolean isStuck() {
+  public boolean isStuck() {
     return isStuck;
   }
 
   /** Whether the caller is a background job. */
-  boolean isBackground() {
+  public boolean isBackground() {
     return running != null && running != openRound;
   }
 
@@ -138,7 +136,7 @@ final class SimulatedThreads implements MachinePorts {
     Violation.unless(
         roundsWithoutPause < MAX_ROUNDS_WITHOUT_PAUSE,
         "LoopRests",
-        () -> "the machine of " + life.session() + " spins");
+        () -> "a thread of " + process.session() + " spins");
     scheduleRound(isWoken ? 0 : Math.max(0, pause));
   }
 
@@ -167,20 +165,20 @@ final class SimulatedThreads implements MachinePorts {
     world.queue.after(
         nanos,
         () -> {
-          if (life.isAlive() && node.isPaused()) {
+          if (process.isAlive() && process.isPaused()) {
             later(20 * MILLI, step);
-          } else if (life.isAlive()) {
+          } else if (process.isAlive()) {
             world.watch(step);
           }
         });
   }
 
-  void callBackLater(Runnable task) {
+  public void callBackLater(Runnable task) {
     callbacks.add(task);
     later(latency(), this::runCallbacks);
   }
 
-  void runCallbacks() {
+  public void runCallbacks() {
     while (!callbacks.isEmpty()) {
       callbacks.remove().run();
     }
@@ -194,12 +192,12 @@ final class SimulatedThreads implements MachinePorts {
 
   @Override
   public long nowNanos() {
-    return life.nowNanos();
+    return process.nowNanos();
   }
 
   @Override
   public long wallMillis() {
-    return node.wallMillis();
+    return process.wallMillis();
   }
 
   @Override
@@ -243,16 +241,16 @@ final class SimulatedThreads implements MachinePorts {
   }
 
   /** Whether a job or a hanging round has not ended. */
-  boolean isBusy() {
+  public boolean isBusy() {
     return !jobs.isEmpty() || openRound != null;
   }
 
-  boolean isUnwound() {
+  public boolean isUnwound() {
     return isUnwound;
   }
 
   /** Ends the real threads, because the process or the run has ended. */
-  void unwind() {
+  public void unwind() {
     isUnwound = true;
     if (openRound != null) {
       openRound.unwind();

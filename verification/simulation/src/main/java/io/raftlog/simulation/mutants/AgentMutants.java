@@ -1,0 +1,53 @@
+package io.raftlog.simulation.mutants;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Typical bugs of the cluster's agent. The simulator must find every one of them. */
+public final class AgentMutants {
+  /** All of them. */
+  public static final List<Mutant> ALL =
+      Stream.of(
+              Mutant.of(
+                  "empty voters form a log beside a learner",
+                  "a second cluster acknowledged offset 0 again",
+                  "cluster/LocalState.java",
+                  "return mayForm ? plan : plan.unsettled();",
+                  "return plan;"),
+              Mutant.of(
+                      "a log is created under a name that a builder has",
+                      "a call stopped the nodes of the older release",
+                      "cluster/LogCalls.java",
+                      "local -> ifInNoBuilder(name, state)",
+                      "local -> Optional.of(state)")
+                  .and("cluster/Reconciler.java", "isHidden(log) && wasOpen", "isHidden(log)"),
+              Mutant.of(
+                      "a node acts on a catalog that it only replays",
+                      "a log that was deleted long ago kept an emptied node from starting",
+                      "cluster/CatalogLog.java",
+                      "return isCurrent ? Optional.of(state) : Optional.empty();",
+                      "return Optional.of(state);")
+                  .and(
+                      "cluster/Reconciler.java",
+                      "return node.builderLogs().containsKey(log.name());",
+                      "return false;")
+                  .andIsSlow(),
+              Mutant.of(
+                      "a node that has just returned names a new log's voters",
+                      "a created log never got a leader",
+                      "cluster/CatalogLog.java",
+                      "return Objects.requireNonNull(machine).query(read, catalog -> state);",
+                      "return CompletableFuture.completedFuture(state);")
+                  .andIsSlow(),
+              Mutant.of(
+                      "a repeated question drops the answer of a far leader",
+                      "linearizable reads never ended",
+                      "read/ReadRounds.java",
+                      "if (round.refused || hasOtherLeader(round) ||",
+                      "if (round.id > 0 ||")
+                  .andIsSlow())
+          .map(Mutant::andRunsAgents)
+          .toList();
+
+  private AgentMutants() {}
+}

@@ -1,0 +1,138 @@
+package io.raftlog.simulation.operations;
+
+import io.raftlog.AppendResult;
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.entry.ProducerId;
+import io.raftlog.internal.entry.RecordBodies;
+import io.raftlog.internal.replica.Replica;
+import io.raftlog.simulation.checkers.Append;
+import io.raftlog.simulation.checkers.History;
+import io.raftlog.simulation.checkers.RecordKey;
+import io.raftlog.simulation.checkers.Violation;
+import io.raftlog.simulation.cluster.SeededRandom;
+import io.raftlog.simulation.cluster.World;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Creates, fills and deletes logs through any member, and remembers what it was told. */
+final class Application {
+  private static final List<String> NAMES = List.of("topic-a", "topic-b", "topic-c");
+
+  /** The created logs that must exist, and the storage id that each had. */
+  final Map<String, String> created = new TreeMap<>();
+
+  private final World world;
+  private final Site site;
+  private final SeededRandom random;
+  private final Map<String, History> historyByStorageId = new HashMap<>();
+  private final long appendNanos;
+  private final List<Script.Call> openAppends = new ArrayList<>();
+  private int appends;
+
+  Application(World world, Site site) {
+    this.world = world;
+    this.site = site;
+    this.random = world.newRandom();
+    this.appendNanos =
+        random.chance(0.05) ? 10 * Site.MILLI : random.logUniform(100, 3_000) * Site.MILLI;
+  }
+
+  /** Creates and deletes logs until the site is healed. Some clusters have no catalog for long. */
+  void changeLogs(Script script) {
+    long meanNanos = random.logUniform(300 * Site.MILLI, 20 * Site.SECOND);
+    while (!site.isHealed) {
+      long dueNanos = world.now() + random.exponential(meanNanos);
+      script.await("TimePasses", () -> "its turn", () -> site.isHealed || world.now() >= dueNanos);
+      String name = random.pick(NAMES);
+      if (random.chance(0.35)) {
+        delete(script, name);
+      } else {
+        create(script, name, site::members);
+      }
+    }
+  }
+
+  void create(Script script, String name, Supplier<List<Server>> on) {
+    script.note("create", name);
+    NodeProcess process =
+        script.insist("create " + name, on, agent -> agent.logs().create(name, Site.OPTIONS));
+    String storageId = process.logs.replica(name).orElseThrow().config().storageId();
+    String before = created.put(name, storageId);
+    Violation.unless(
+        before == null || before.equals(storageId),
+        "CreatedLogsStay",
+        () -> before + " was not deleted, but is now " + storageId);
+  }
+
+  void delete(Script script, String name) {
+    script.note("delete", name);
+    created.remove(name);
+    script.insist("delete " + name, site::members, agent -> agent.logs().delete(name));
+  }
+
+  /** Appends to any log of any running node, removed ones too, until the site is healed. */
+  void keepAppending() {
+    world.queue.after(
+        random.exponential(appendNanos),
+        () -> {
+          if (!site.isHealed) {
+            List<NodeProcess> running =
+                site.servers.stream()
+                    .flatMap(server -> server.process().stream())
+                    .filter(process -> process.agent().isPresent() && !process.isPaused())
+                    .toList();
+            if (!running.isEmpty()) {
+              world.watch(() -> appendOn(random.pick(running)));
+            }
+            keepAppending();
+          }
+        });
+  }
+
+  private void appendOn(NodeProcess process) {
+    List<Replica> logs = process.logs.replicas().filter(log -> log.config().isOfUser()).toList();
+    if (!logs.isEmpty()) {
+      openAppends.removeIf(Script.Call::hasEnded);
+      openAppends.add(new Script.Call("append", process, append(process, random.pick(logs))));
+    }
+  }
+
+  boolean haveAppendsEnded() {
+    return openAppends.stream().allMatch(Script.Call::hasEnded);
+  }
+
+  /** Appends one record, as a producer of its own. */
+  CompletableFuture<?> append(NodeProcess process, Replica log) {
+    History history = history(log);
+    RecordKey key = new RecordKey("p" + appends++, 0, 0);
+    Append append = history.invoke(process.session(), key, 1);
+    world.counters.add("client.appends");
+    CompletableFuture<AppendResult> future =
+        log.appends()
+            .append(ProducerId.of(key.producer()), 0, 0, RecordBodies.of(List.of(new byte[8])));
+    var unused =
+        future.whenComplete(
+            (result, thrown) -> {
+              if (result != null) {
+                world.counters.add("client.acknowledged");
+                history.acknowledged(append, result.offset(), "");
+              } else {
+                boolean isRefused =
+                    thrown instanceof RaftLogException failure
+                        && failure.fate() == RaftLogException.Fate.NOT_APPENDED;
+                history.failed(append, isRefused, thrown.toString());
+              }
+              world.trace("appended", process.session(), append.offset(), append::toString);
+            });
+    return future;
+  }
+
+  History history(Replica log) {
+    return historyByStorageId.computeIfAbsent(log.config().storageId(), id -> new History());
+  }
+}

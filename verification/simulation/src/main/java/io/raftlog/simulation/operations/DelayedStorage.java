@@ -1,0 +1,117 @@
+package io.raftlog.simulation.operations;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.stored.StoredCatalog;
+import io.raftlog.simulation.cluster.SeededRandom;
+import io.raftlog.simulation.cluster.Settings;
+import io.raftlog.simulation.cluster.World;
+import io.raftlog.spi.LogStorage;
+import io.raftlog.spi.NodeStorage;
+import io.raftlog.spi.StorageListener;
+import io.raftlog.spi.StorageWrite;
+import io.raftlog.spi.StoredState;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.LongConsumer;
+
+/**
+ * One process' view of a storage in memory. Writes become durable later, and a crash loses the
+ * newest. Calls that block let the process' other threads run.
+ */
+final class DelayedStorage implements NodeStorage {
+  private final World world;
+  private final SeededRandom random;
+  private final NodeStorage durable;
+  private final UUID incarnation;
+  private final LongConsumer block;
+  private final ArrayDeque<Runnable> unsynced = new ArrayDeque<>();
+
+  DelayedStorage(World world, NodeStorage durable, UUID incarnation, LongConsumer block) {
+    this.world = world;
+    this.random = world.newRandom();
+    this.durable = durable;
+    this.incarnation = incarnation;
+    this.block = block;
+  }
+
+  private long syncNanos() {
+    Settings.DiskSettings disk = world.settings.disk();
+    return disk.syncNanos() + random.exponential(disk.jitterNanos());
+  }
+
+  @Override
+  public UUID open(String clusterId, NodeId nodeId) {
+    var unused = durable.open(clusterId, nodeId); // its own incarnation has no seed
+    return incarnation;
+  }
+
+  @Override
+  public LogStorage openLog(String logId, StorageListener listener) {
+    block.accept(syncNanos());
+    LogStorage log = durable.openLog(logId, listener);
+    return new LogStorage() {
+      @Override
+      public StoredState storedState() {
+        return log.storedState();
+      }
+
+      @Override
+      public void write(StorageWrite write) {
+        if (logId.equals(StoredCatalog.STORAGE_ID)) {
+          // Its writer waits on a real semaphore, so the time passes here.
+          block.accept(syncNanos());
+          log.write(write);
+          block.accept(syncNanos());
+        } else {
+          writeLater(() -> log.write(write));
+        }
+      }
+
+      @Override
+      public List<ByteBuffer> read(long fromIndex, int maxBytes) {
+        return log.read(fromIndex, maxBytes);
+      }
+
+      @Override
+      public long indexOf(long offset) {
+        return log.indexOf(offset);
+      }
+    };
+  }
+
+  private void writeLater(Runnable write) {
+    unsynced.add(write);
+    if (unsynced.size() == 1) {
+      world.queue.after(syncNanos(), () -> world.watch(() -> sync(unsynced.size())));
+    }
+  }
+
+  private void sync(int writes) {
+    for (int i = 0; i < writes; i++) {
+      unsynced.remove().run();
+    }
+  }
+
+  @Override
+  public boolean deleteLog(String logId) {
+    block.accept(syncNanos());
+    return durable.deleteLog(logId);
+  }
+
+  @Override
+  public Optional<Set<String>> logIds() {
+    return durable.logIds();
+  }
+
+  /** Closes the storage as a power failure does. */
+  @Override
+  public void close() {
+    sync((int) random.between(0, unsynced.size()));
+    unsynced.clear();
+    durable.close();
+  }
+}

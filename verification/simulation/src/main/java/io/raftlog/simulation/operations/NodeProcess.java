@@ -1,0 +1,227 @@
+package io.raftlog.simulation.operations;
+
+import io.raftlog.LogOptions;
+import io.raftlog.LogStatus;
+import io.raftlog.NodeId;
+import io.raftlog.NodeStartException;
+import io.raftlog.internal.cluster.ClusterAgent;
+import io.raftlog.internal.cluster.ClusterContext;
+import io.raftlog.internal.entry.Member;
+import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.node.FrameRouter;
+import io.raftlog.internal.replica.Replica;
+import io.raftlog.simulation.checkers.Violation;
+import io.raftlog.simulation.cluster.SimulatedClock;
+import io.raftlog.simulation.cluster.SimulatedProcess;
+import io.raftlog.simulation.cluster.SimulatedThreads;
+import io.raftlog.simulation.cluster.World;
+import io.raftlog.spi.Transport;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** One process of a server, put together as {@code Node} does it. */
+final class NodeProcess implements SimulatedProcess {
+  private static final String CLUSTER = "simulated";
+
+  final Member self;
+  final long startNanos;
+  final boolean leadsOnlyIfItMust;
+  final Transport transport;
+  final DelayedStorage storage;
+  final ProcessLogs logs;
+
+  private final World world;
+  private final String session;
+  private final SimulatedClock clock;
+  private final ClusterContext context;
+
+  /** Its rounds are the agent's. Its jobs are the start, the reconciler's rounds and the close. */
+  private final SimulatedThreads threads;
+
+  /** Null until the start is complete. */
+  private @Nullable ClusterAgent agent;
+
+  private boolean isAgentWoken;
+  private boolean isReconcilerWoken;
+  private boolean isClosing;
+  private boolean isAlive = true;
+  private long pausedUntilNanos;
+
+  /** Starts a process with the server's present configuration. */
+  NodeProcess(World world, Site site, Server server, int count) {
+    this.world = world;
+    this.session = server.id + "#" + count;
+    this.self = new Member(server.id, server.incarnation());
+    this.startNanos = world.now();
+    this.leadsOnlyIfItMust = world.newRandom().chance(site.isFar(server) ? 0.5 : 0.1);
+    this.clock = new SimulatedClock(world.queue, world.newRandom().nextLong(), 0);
+    this.threads = new SimulatedThreads(world, this, () -> false);
+    this.transport = new DelayedTransport(world, site, server.id);
+    this.storage = new DelayedStorage(world, server.disk(), self.incarnation(), this::block);
+    this.logs = new ProcessLogs(world, this);
+    Map<NodeId, String> members = new TreeMap<>();
+    server.members.forEach(id -> members.put(id, Server.address(id)));
+    NavigableMap<String, LogOptions> builderLogs = new TreeMap<>();
+    server.logs.forEach(name -> builderLogs.put(name, Site.OPTIONS));
+    this.context =
+        new ClusterContext(
+            self, members, builderLogs, transport, logs, logs.callbacks, this::nowNanos);
+    trace("start", members.keySet() + " " + server.logs);
+    threads.inBackground(() -> world.watch(this::start));
+  }
+
+  private void start() {
+    var unused = storage.open(CLUSTER, self.node());
+    ClusterAgent started;
+    try {
+      started = new ClusterAgent(context, storage, this::wakeAgent, this::wakeReconciler);
+    } catch (NodeStartException e) {
+      throw new Violation("NodesKeepRunning", session + " does not start: " + e.getMessage());
+    }
+    started.connect(
+        CLUSTER, new FrameRouter(self.node(), logs.codec, logs.scheduler, started.inbox(), null));
+    logs.startLoop();
+    started.start();
+    agent = started;
+    threads.repeat(started::work);
+    if (isAgentWoken) {
+      threads.wakeUp();
+    }
+  }
+
+  private void wakeAgent() {
+    isAgentWoken = true;
+    if (agent != null) {
+      threads.wakeUp();
+    }
+  }
+
+  private void wakeReconciler() {
+    if (!isReconcilerWoken) {
+      isReconcilerWoken = true;
+      threads.inBackground(
+          () -> {
+            isReconcilerWoken = false;
+            agent().ifPresent(ClusterAgent::reconcile);
+          });
+    }
+  }
+
+  /** Blocks the calling job. */
+  void block(long nanos) {
+    threads.sleep(nanos);
+  }
+
+  /** The agent, from the end of the start to the beginning of the close. */
+  Optional<ClusterAgent> agent() {
+    return Optional.ofNullable(agent).filter(any -> isAlive && !isClosing);
+  }
+
+  boolean isReady() {
+    return !isPaused() && agent().filter(ClusterAgent::isReady).isPresent();
+  }
+
+  boolean isRemoved() {
+    return agent().filter(running -> running.members().isRemoved()).isPresent();
+  }
+
+  /** Whether the start or the reconciler is under way. */
+  boolean isUsingStorage() {
+    return threads.isBusy();
+  }
+
+  void pause(long nanos) {
+    trace("pause", nanos + " ns");
+    pausedUntilNanos = world.now() + nanos;
+  }
+
+  /** Closes the node in good order, and then ends the process. */
+  void close() {
+    ClusterAgent running = agent().orElse(null);
+    if (running == null) {
+      return;
+    }
+    trace("close", "");
+    isClosing = true;
+    threads.repeat(null);
+    running.close();
+    threads.inBackground(
+        () ->
+            world.watch(
+                () -> {
+                  logs.close();
+                  world.queue.after(0, this::kill);
+                }));
+  }
+
+  void kill() {
+    if (isAlive) {
+      trace("end", "");
+      isAlive = false;
+      threads.unwind();
+      logs.unwind();
+      transport.close();
+      storage.close();
+    }
+  }
+
+  void trace(String what, String detail) {
+    world.trace(what, session, detail.hashCode(), () -> detail);
+  }
+
+  @Override
+  public String session() {
+    return session;
+  }
+
+  @Override
+  public boolean isAlive() {
+    return isAlive;
+  }
+
+  @Override
+  public boolean isPaused() {
+    return world.now() < pausedUntilNanos;
+  }
+
+  @Override
+  public long nowNanos() {
+    return clock.steadyNanos();
+  }
+
+  @Override
+  public long wallMillis() {
+    return clock.wallMillis();
+  }
+
+  @Override
+  public String toString() {
+    return logs.replicas()
+        .map(replica -> "\n    " + describe(replica))
+        .collect(
+            Collectors.joining(
+                "", session + (isReady() ? " ready" : "") + (isRemoved() ? " removed" : ""), ""));
+  }
+
+  private static String describe(Replica replica) {
+    LogStatus status = replica.status();
+    Membership committed = replica.members().committed();
+    return String.format(
+        Locale.ROOT,
+        "%s %s term=%d leader=%s formed=%b voting=%b caughtUp=%b voters=%s %s",
+        replica.config().storageId(),
+        status.role(),
+        status.term(),
+        status.leader().map(NodeId::value).orElse("-"),
+        status.formed(),
+        status.voting(),
+        status.caughtUp(),
+        committed == null ? "-" : committed.voterIds() + "v" + committed.planVersion(),
+        status.failure().orElse(""));
+  }
+}

@@ -1,0 +1,227 @@
+package io.raftlog.simulation.operations;
+
+import io.raftlog.LogOptions;
+import io.raftlog.NodeClosedException;
+import io.raftlog.RaftLog;
+import io.raftlog.Replicated;
+import io.raftlog.StateMachine;
+import io.raftlog.StateOptions;
+import io.raftlog.internal.cluster.LogHost;
+import io.raftlog.internal.core.state.CoreConfig;
+import io.raftlog.internal.core.state.MemberPlan;
+import io.raftlog.internal.entry.LogSettings;
+import io.raftlog.internal.log.Journal;
+import io.raftlog.internal.machine.MachineLog;
+import io.raftlog.internal.machine.ReplicatedMachine;
+import io.raftlog.internal.machine.RequestHeap;
+import io.raftlog.internal.port.Callbacks;
+import io.raftlog.internal.port.LogDroppedException;
+import io.raftlog.internal.port.MemoryBudget;
+import io.raftlog.internal.port.ReadPauses;
+import io.raftlog.internal.port.ReplicaConfig;
+import io.raftlog.internal.port.ReplicaPorts;
+import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.schedule.Scheduler;
+import io.raftlog.internal.schedule.Slot;
+import io.raftlog.internal.wire.WireCodec;
+import io.raftlog.simulation.checkers.Violation;
+import io.raftlog.simulation.cluster.SeededRandom;
+import io.raftlog.simulation.cluster.Settings;
+import io.raftlog.simulation.cluster.SimulatedThreads;
+import io.raftlog.simulation.cluster.World;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The logs of one process, run by the shipped scheduler on simulated threads. */
+final class ProcessLogs implements LogHost {
+  /** The agent only hands a log's API on to its caller. The simulator's clients call replicas. */
+  private static final RaftLog API =
+      (RaftLog)
+          Proxy.newProxyInstance(
+              RaftLog.class.getClassLoader(),
+              new Class<?>[] {RaftLog.class},
+              (proxy, method, arguments) -> {
+                throw new UnsupportedOperationException(method.getName());
+              });
+
+  private static final long CLOSE_POLL_NANOS = 10_000_000;
+
+  final Scheduler scheduler;
+  final WireCodec codec = new WireCodec();
+  final Callbacks callbacks;
+
+  private final World world;
+  private final NodeProcess process;
+  private final SeededRandom random;
+  private final SimulatedThreads loop;
+  private final SimulatedThreads machineThreads;
+  private final Map<String, Replica> replicas = new TreeMap<>();
+  private @Nullable ReplicatedMachine<?> catalog;
+  private boolean isClosed;
+
+  ProcessLogs(World world, NodeProcess process) {
+    this.world = world;
+    this.process = process;
+    this.random = world.newRandom();
+    this.loop = new SimulatedThreads(world, process, () -> false);
+    this.machineThreads = new SimulatedThreads(world, process, () -> false);
+    this.callbacks = Callbacks.onOneThread(loop::callBackLater);
+    this.scheduler =
+        new Scheduler(
+            process.self.node(), process.transport::send, process::nowNanos, loop::wakeUp);
+  }
+
+  void startLoop() {
+    loop.repeat(
+        () -> {
+          scheduler.runRound();
+          return scheduler.nextDeadlineNanos() - process.nowNanos();
+        });
+    loop.wakeUp();
+  }
+
+  @Override
+  public void open(
+      String logId,
+      String storageId,
+      LogOptions options,
+      MemberPlan plan,
+      Consumer<Replica> prepare) {
+    if (isClosed) {
+      throw new NodeClosedException(process.session() + " is closed");
+    }
+    Violation.unless(!replicas.containsKey(logId), "OpenedOnce", () -> logId + " is open already");
+    Slot slot = scheduler.newSlot();
+    Journal journal = new Journal(slot::wakeUp);
+    ReplicaPorts ports =
+        new ReplicaPorts(
+            process.transport::send,
+            process.storage.openLog(storageId, journal),
+            callbacks,
+            loop::callBackLater,
+            loop::callBackLater,
+            process::wallMillis,
+            random.fork(),
+            slot::wakeUp,
+            process.transport::connections,
+            MemoryBudget.unlimited(),
+            ReadPauses.NONE);
+    Replica replica =
+        new Replica(
+            config(logId, storageId, options, plan), codec, ports, journal, process.nowNanos());
+    prepare.accept(replica);
+    scheduler.add(slot, replica);
+    loop.wakeUp();
+    replicas.put(logId, replica);
+    process.trace("open", storageId);
+  }
+
+  private ReplicaConfig config(
+      String logId, String storageId, LogOptions options, MemberPlan plan) {
+    Settings.ReplicaSettings drawn = world.settings.replica();
+    CoreConfig core =
+        new CoreConfig(
+            process.self.node(),
+            process.self.incarnation(),
+            plan,
+            options.electionTimeout().toNanos(),
+            options.heartbeatInterval().toNanos(),
+            1 << 20,
+            16 << 20,
+            256,
+            options.maxInFlightBytes(),
+            new LogSettings(options.maxProducers(), options.producerExpiry().toNanos()),
+            process.leadsOnlyIfItMust);
+    return new ReplicaConfig(
+        logId,
+        storageId,
+        core,
+        process.startNanos,
+        options.appendTimeout().toNanos(),
+        options.maxBatchBytes(),
+        options.maxInFlightBytes(),
+        options.maxInFlightAppends(),
+        options.maxWaitingReads(),
+        drawn.cacheBytes(),
+        drawn.checkpointBytes(),
+        options.retention());
+  }
+
+  @Override
+  public void delete(String storageId) {
+    for (Replica replica : List.copyOf(replicas.values())) {
+      if (replica.config().storageId().equals(storageId)) {
+        replicas.remove(replica.config().logId());
+        scheduler.remove(replica, new LogDroppedException("it was deleted"));
+      }
+    }
+    var unused = process.storage.deleteLog(storageId);
+    process.trace("delete", storageId);
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    scheduler.beginClose();
+    loop.wakeUp();
+    while (!scheduler.isClosed()) {
+      process.block(CLOSE_POLL_NANOS);
+    }
+    if (catalog != null) {
+      catalog.close();
+    }
+  }
+
+  /** Ends the real threads, because the process has ended. */
+  void unwind() {
+    machineThreads.unwind();
+  }
+
+  @Override
+  public Stream<Replica> replicas() {
+    return List.copyOf(replicas.values()).stream();
+  }
+
+  @Override
+  public Optional<Replica> replica(String logId) {
+    return Optional.ofNullable(replicas.get(logId));
+  }
+
+  @Override
+  public Optional<RaftLog> log(String logId) {
+    return replica(logId).map(replica -> API);
+  }
+
+  @Override
+  public <S extends StateMachine> Replicated<S> replicated(
+      String logId, Supplier<S> factory, StateOptions options) {
+    MachineLog log =
+        new MachineLog(
+            replica(logId).orElseThrow(),
+            LogOptions.DEFAULT_MAX_PAYLOAD_BYTES,
+            callbacks,
+            machineThreads);
+    // Small, so that empty nodes also load the catalog from a snapshot.
+    StateOptions drawn = options.withSnapshotBytes(random.logUniform(1 << 10, 1 << 18));
+    ReplicatedMachine<S> machine =
+        new ReplicatedMachine<>(log, factory, drawn, new RequestHeap(Long.MAX_VALUE));
+    machineThreads.repeat(
+        () -> {
+          long pauseNanos = machine.doWork();
+          if (machine.hasEnded()) {
+            machineThreads.repeat(null);
+          }
+          return pauseNanos;
+        });
+    machineThreads.wakeUp();
+    catalog = machine;
+    return machine;
+  }
+}

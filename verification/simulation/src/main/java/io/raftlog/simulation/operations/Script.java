@@ -1,0 +1,153 @@
+package io.raftlog.simulation.operations;
+
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.cluster.ClusterAgent;
+import io.raftlog.internal.port.Futures;
+import io.raftlog.simulation.checkers.Violation;
+import io.raftlog.simulation.cluster.Coroutine;
+import io.raftlog.simulation.cluster.SeededRandom;
+import io.raftlog.simulation.cluster.World;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a procedure that is written step by step, with waits. Once the site is healed, each wait has
+ * a time limit.
+ */
+final class Script {
+  private static final long POLL_NANOS = 20 * Site.MILLI;
+  private static final long PATIENCE_NANOS = 40 * Site.SECOND;
+
+  final SeededRandom random;
+
+  private final World world;
+  private final Site site;
+  private final String name;
+  private @Nullable Coroutine steps;
+  private boolean isDone;
+
+  Script(World world, Site site, String name) {
+    this.world = world;
+    this.site = site;
+    this.name = name;
+    this.random = world.newRandom();
+  }
+
+  void start(Runnable procedure) {
+    steps = new Coroutine(() -> world.watch(procedure));
+    world.queue.after(0, this::resume);
+  }
+
+  private void resume() {
+    isDone = Objects.requireNonNull(steps).resume();
+  }
+
+  boolean isDone() {
+    return isDone;
+  }
+
+  /** Ends the real thread. */
+  void unwind() {
+    if (steps != null) {
+      steps.unwind();
+    }
+  }
+
+  /** Traces and counts a step. */
+  void note(String what, Object detail) {
+    world.counters.add(name + "." + what);
+    world.trace(what, name, detail.toString().hashCode(), detail::toString);
+  }
+
+  void sleep(long nanos) {
+    world.queue.after(nanos, this::resume);
+    Objects.requireNonNull(steps).suspend();
+  }
+
+  /** Waits for a condition. If that takes too long, the rule is broken. */
+  void await(String rule, Supplier<String> what, BooleanSupplier condition) {
+    if (!condition.getAsBoolean()) {
+      poll(rule, what, condition, 0);
+      Objects.requireNonNull(steps).suspend();
+    }
+  }
+
+  private void poll(String rule, Supplier<String> what, BooleanSupplier condition, long waited) {
+    world.queue.after(
+        POLL_NANOS,
+        () -> {
+          if (condition.getAsBoolean()) {
+            resume();
+          } else if (waited >= PATIENCE_NANOS) {
+            world.report(new Violation(rule, name + " waits in vain for " + what.get() + site));
+          } else {
+            poll(rule, what, condition, site.isHealed ? waited + POLL_NANOS : 0);
+          }
+        });
+  }
+
+  /** A call that was made on one process. */
+  record Call(String what, NodeProcess process, CompletableFuture<?> future) {
+    boolean hasEnded() {
+      return future.isDone() || !process.isAlive();
+    }
+
+    boolean hasSucceeded() {
+      return future.isDone() && !future.isCompletedExceptionally();
+    }
+  }
+
+  /** Makes a call on one of some servers, as soon as one of them runs. */
+  Call begin(
+      String what, Supplier<List<Server>> on, Function<ClusterAgent, CompletableFuture<?>> call) {
+    Supplier<List<NodeProcess>> running =
+        () ->
+            on.get().stream()
+                .flatMap(server -> server.process().stream())
+                .filter(process -> process.agent().isPresent() && !process.isPaused())
+                .toList();
+    await("NodesKeepRunning", () -> "a node to " + what, () -> !running.get().isEmpty());
+    NodeProcess process = random.pick(running.get());
+    process.trace("call", what);
+    return new Call(what, process, call.apply(process.agent().orElseThrow()));
+  }
+
+  /** Waits for the end of a call, and returns whether it has succeeded. */
+  boolean end(Call call) {
+    await(
+        "EveryCallCompletes",
+        () -> call.what() + " on " + call.process().session(),
+        call::hasEnded);
+    Throwable failure = Futures.failureOf(call.future());
+    call.process().trace("called", call.what() + ": " + (call.hasSucceeded() ? "done" : failure));
+    Violation.unless(
+        failure == null
+            || failure instanceof RaftLogException
+            || failure instanceof IllegalStateException,
+        "FailsAsDocumented",
+        () -> call.what() + " failed with " + failure);
+    return call.hasSucceeded();
+  }
+
+  /** Repeats a call until it succeeds, as the docs say, and returns the process that did it. */
+  NodeProcess insist(
+      String what, Supplier<List<Server>> on, Function<ClusterAgent, CompletableFuture<?>> call) {
+    long hopeNanos = world.now();
+    Call last = begin(what, on, call);
+    while (!end(last)) {
+      hopeNanos = site.isHealed ? hopeNanos : world.now();
+      if (world.now() - hopeNanos >= PATIENCE_NANOS) {
+        throw new Violation(
+            "EveryCallCanSucceed", what + " fails with " + Futures.failureOf(last.future()) + site);
+      }
+      sleep(random.logUniform(10 * Site.MILLI, Site.SECOND));
+      last = begin(what, on, call);
+    }
+    return last.process();
+  }
+}

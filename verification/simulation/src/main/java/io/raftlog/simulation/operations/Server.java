@@ -1,0 +1,116 @@
+package io.raftlog.simulation.operations;
+
+import io.raftlog.NodeId;
+import io.raftlog.memory.MemoryStorage;
+import io.raftlog.simulation.cluster.SeededRandom;
+import io.raftlog.simulation.cluster.World;
+import io.raftlog.spi.NodeStorage;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** A machine with a disk and a configuration, whose supervisor starts a process that has ended. */
+final class Server {
+  /** What the operator has made of a server. */
+  enum Role {
+    UNUSED,
+    /** It is being added or removed. */
+    CHANGING,
+    VOTER,
+    LEARNER,
+    REMOVED
+  }
+
+  final NodeId id;
+
+  /** The members and logs of the builder, for the next start. */
+  final SortedSet<NodeId> members = new TreeSet<>();
+
+  final SortedSet<String> logs = new TreeSet<>();
+
+  Role role = Role.UNUSED;
+
+  private final World world;
+  private final Site site;
+  private final SeededRandom random;
+  private MemoryStorage disk = new MemoryStorage();
+  private UUID incarnation;
+  private @Nullable NodeProcess process;
+  private int starts;
+  private boolean isOn;
+  private long downUntilNanos;
+
+  Server(World world, Site site, NodeId id) {
+    this.world = world;
+    this.site = site;
+    this.id = id;
+    this.random = world.newRandom();
+    this.incarnation = random.uuid();
+  }
+
+  static String address(NodeId id) {
+    return id + ":7400";
+  }
+
+  NodeStorage disk() {
+    return disk.reopened();
+  }
+
+  UUID incarnation() {
+    return incarnation;
+  }
+
+  boolean isMember() {
+    return role == Role.VOTER || role == Role.LEARNER;
+  }
+
+  boolean isOn() {
+    return isOn;
+  }
+
+  Optional<NodeProcess> process() {
+    return Optional.ofNullable(process).filter(NodeProcess::isAlive);
+  }
+
+  boolean isReady() {
+    return process().filter(NodeProcess::isReady).isPresent();
+  }
+
+  void switchOn() {
+    isOn = true;
+    supervise();
+  }
+
+  void switchOff() {
+    isOn = false;
+    process().ifPresent(NodeProcess::kill);
+  }
+
+  /** Switches the server off, and gives it an empty disk. */
+  void empty() {
+    switchOff();
+    world.trace("empty", id.value(), 0, () -> "");
+    disk = new MemoryStorage();
+    incarnation = random.uuid();
+  }
+
+  void crash(long downNanos) {
+    world.counters.add("node.crashes");
+    process().ifPresent(NodeProcess::kill);
+    downUntilNanos = world.now() + downNanos;
+  }
+
+  /** Starts a process if one is due. */
+  void supervise() {
+    if (isOn && process().isEmpty() && world.now() >= downUntilNanos) {
+      process = new NodeProcess(world, site, this, ++starts);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return role + " " + process().map(NodeProcess::toString).orElse(id + " down");
+  }
+}

@@ -1,0 +1,69 @@
+package io.raftlog.simulation.operations;
+
+import io.raftlog.LogOptions;
+import io.raftlog.NodeId;
+import io.raftlog.memory.MemoryNetwork;
+import io.raftlog.simulation.cluster.SeededRandom;
+import io.raftlog.simulation.cluster.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** The servers of a run, and the network between them. */
+final class Site {
+  static final long MILLI = 1_000_000;
+  static final long SECOND = 1_000 * MILLI;
+
+  /** The options of all logs. */
+  static final LogOptions OPTIONS =
+      LogOptions.builder().appendTimeout(Duration.ofSeconds(4)).build();
+
+  private static final int SERVERS = 7;
+
+  final MemoryNetwork network = new MemoryNetwork();
+  final List<Server> servers = new ArrayList<>();
+
+  /** Whether the faults have ended. */
+  boolean isHealed;
+
+  /** A server with 160 to 300 ms of round trip to all others. */
+  private final NodeId far;
+
+  private final long farNanos;
+
+  Site(World world) {
+    for (int number = 1; number <= SERVERS; number++) {
+      servers.add(new Server(world, this, new NodeId("n" + number)));
+    }
+    SeededRandom random = world.newRandom();
+    far = random.pick(servers).id;
+    farNanos = random.chance(0.5) ? random.between(80, 150) * MILLI : 0;
+  }
+
+  long distanceNanos(NodeId from, NodeId to) {
+    return from.equals(far) || to.equals(far) ? farNanos : 0;
+  }
+
+  boolean isFar(Server server) {
+    return distanceNanos(server.id, server.id) > 0;
+  }
+
+  List<Server> where(Predicate<Server> which) {
+    return servers.stream().filter(which).toList();
+  }
+
+  List<Server> members() {
+    return where(Server::isMember);
+  }
+
+  List<Server> with(Server.Role role) {
+    return where(server -> server.role == role);
+  }
+
+  @Override
+  public String toString() {
+    return where(Server::isOn).stream().map(one -> "\n  " + one).collect(Collectors.joining());
+  }
+}

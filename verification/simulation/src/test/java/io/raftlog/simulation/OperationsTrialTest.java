@@ -1,0 +1,62 @@
+package io.raftlog.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.simulation.cluster.Counters;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A cluster stays one cluster, and its calls end, whatever its operator does. */
+class OperationsTrialTest {
+  private static final int SEEDS = Effort.choose(10, 10, 200);
+  private static final int MAX_SEEDS = 200;
+  private static final long SECONDS = Effort.choose(10, 10, 60);
+
+  private static final List<String> CASES =
+      List.of(
+          "application.create",
+          "application.delete",
+          "fault.crashOnStorage",
+          "operator.add",
+          "operator.addFar",
+          "operator.addLog",
+          "operator.cancel",
+          "operator.changeRole",
+          "operator.createOldLog",
+          "operator.loseAllVoters",
+          "operator.newDisk",
+          "operator.newDisksWithout",
+          "operator.remove",
+          "operator.replace",
+          "operator.replaceLost");
+
+  @Test
+  void shouldDoTheSameForTheSameSeed() {
+    SimulationResult first = run(1);
+
+    assertThat(first.counters().of("client.acknowledged")).isPositive();
+    assertThat(run(1).traceHash()).isEqualTo(first.traceHash());
+  }
+
+  @Tag("long")
+  @Test
+  void shouldReachEveryCase() {
+    Counters total = new Counters();
+    for (long seed = 1; seed <= SEEDS || (seed <= MAX_SEEDS && !missing(total).isEmpty()); seed++) {
+      total.addAll(run(seed).counters());
+    }
+
+    assertThat(missing(total)).isEmpty();
+  }
+
+  private static SimulationResult run(long seed) {
+    SimulationResult result = new OperationsTrial(seed, SECONDS, null).run();
+    assertThat(result.violation()).as(result::report).isNull();
+    return result;
+  }
+
+  private static List<String> missing(Counters total) {
+    return CASES.stream().filter(name -> total.of(name) == 0).toList();
+  }
+}
