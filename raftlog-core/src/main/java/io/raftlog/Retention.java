@@ -24,16 +24,17 @@ import java.util.Objects;
  *
  * @param age younger records stay; from 0 to 36,500 days. Only time in which the log had a leader
  *     counts, and no wall clock is used
- * @param minBytes a floor: this many of the newest bytes stay, whatever their age. At most {@code
- *     maxBytes}, or {@link Long#MAX_VALUE} for all that {@code maxBytes} allows
+ * @param bytes a floor, also called {@link #minBytes}: this many of the newest bytes stay, whatever
+ *     their age. At most {@code maxBytes}, or {@link Long#MAX_VALUE} for all that {@code maxBytes}
+ *     allows
  * @param heldBytes records that a durable subscription has not committed stay, up to this many
  *     bytes beyond what {@code age} and {@code minBytes} keep. So a forgotten subscription cannot
  *     fill the disks
  * @param maxBytes a ceiling: older bytes are trimmed, however young they are, and even if a durable
- *     subscription has not committed them. Positive; {@link Long#MAX_VALUE} for none. The leader
- *     checks it once in an election timeout, and after every 32 MiB
+ *     subscription has not committed them. {@link Long#MAX_VALUE} for none; the constructor also
+ *     takes 0 for that. The leader checks it once in an election timeout, and after every 32 MiB
  */
-public record Retention(Duration age, long minBytes, long heldBytes, long maxBytes) {
+public record Retention(Duration age, long bytes, long heldBytes, long maxBytes) {
   /** The default of {@link #heldBytes}: 10 GiB, a day of 100 records of 1 KiB a second. */
   public static final long DEFAULT_HELD_BYTES = 10L << 30;
 
@@ -56,16 +57,15 @@ public record Retention(Duration age, long minBytes, long heldBytes, long maxByt
     if (age.isNegative() || age.compareTo(LONGEST_AGE) > 0) {
       throw new IllegalArgumentException("age must be from 0 to 36,500 days, is " + age);
     }
-    if (minBytes < 0 || heldBytes < 0) {
+    if (bytes < 0 || heldBytes < 0) {
       throw new IllegalArgumentException(
-          "minBytes and heldBytes must not be negative, are " + minBytes + " and " + heldBytes);
+          "minBytes and heldBytes must not be negative, are " + bytes + " and " + heldBytes);
     }
-    if (maxBytes <= 0) {
-      throw new IllegalArgumentException("maxBytes must be positive, is " + maxBytes);
-    }
-    if (minBytes > maxBytes && minBytes < Long.MAX_VALUE) {
+    // Settings and JSON that are bound by reflection give 0 for a component that they lack.
+    maxBytes = maxBytes == 0 ? Long.MAX_VALUE : positive(maxBytes);
+    if (bytes > maxBytes && bytes < Long.MAX_VALUE) {
       throw new IllegalArgumentException(
-          "minBytes " + minBytes + " must not be more than maxBytes " + maxBytes);
+          "minBytes " + bytes + " must not be more than maxBytes " + maxBytes);
     }
   }
 
@@ -120,9 +120,9 @@ public record Retention(Duration age, long minBytes, long heldBytes, long maxByt
     return ofMinBytes(bytes);
   }
 
-  /** {@return the same as {@link #minBytes}, whose name says that the size is a floor} */
-  public long bytes() {
-    return minBytes;
+  /** {@return the same as {@link #bytes}, under a name that says that the size is a floor} */
+  public long minBytes() {
+    return bytes;
   }
 
   /** {@return whether there is a ceiling} */
@@ -147,7 +147,7 @@ public record Retention(Duration age, long minBytes, long heldBytes, long maxByt
    * @return the copy
    */
   public Retention withHeldBytes(long newHeldBytes) {
-    return new Retention(age, minBytes, newHeldBytes, maxBytes);
+    return new Retention(age, bytes, newHeldBytes, maxBytes);
   }
 
   /**
@@ -158,7 +158,7 @@ public record Retention(Duration age, long minBytes, long heldBytes, long maxByt
    * @return the copy
    */
   public Retention withMaxBytes(long newMaxBytes) {
-    return new Retention(age, minBytes, heldBytes, newMaxBytes);
+    return new Retention(age, bytes, heldBytes, positive(newMaxBytes));
   }
 
   @Override
@@ -166,12 +166,19 @@ public record Retention(Duration age, long minBytes, long heldBytes, long maxByt
     return "Retention[age="
         + age
         + ", minBytes="
-        + size(minBytes)
+        + size(bytes)
         + ", heldBytes="
         + size(heldBytes)
         + ", maxBytes="
         + size(maxBytes)
         + "]";
+  }
+
+  private static long positive(long maxBytes) {
+    if (maxBytes <= 0) {
+      throw new IllegalArgumentException("maxBytes must be positive, is " + maxBytes);
+    }
+    return maxBytes;
   }
 
   private static String size(long bytes) {

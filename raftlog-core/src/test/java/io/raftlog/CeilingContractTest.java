@@ -35,6 +35,7 @@ class CeilingContractTest {
     assertThat(Retention.ofBytes(5).bytes()).isEqualTo(5);
     assertThat(WEEK.toString()).endsWith("maxBytes=unlimited]");
     assertThatIllegalArgumentException().isThrownBy(() -> WEEK.withMaxBytes(0));
+    assertThat(new Retention(WEEK.age(), 0, WEEK.heldBytes(), 0)).isEqualTo(WEEK);
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Retention.ofMinBytes(3).withMaxBytes(2))
         .withMessage("minBytes 3 must not be more than maxBytes 2");
