@@ -3,9 +3,11 @@ package io.raftlog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stored bytes do not match their checksum. A corrupted entry is never served: the read fails, and
- * this replica stops, because its disk cannot be trusted. The failed call appended nothing. The
- * other nodes continue, and the record can be read there.
+ * Stored bytes do not match their checksum, and no intact copy could be fetched from another member
+ * and stored. A corrupted entry is never served. Only this read fails: the replica goes on, and
+ * keeps asking for a copy. Read on another node, or here when a member with a copy is back. If no
+ * member has one, the message names the {@link RaftLog#trimBefore} that drops the entry. The failed
+ * call appended nothing.
  */
 public final class CorruptedLogException extends RaftLogException {
   private static final long serialVersionUID = 1;

@@ -188,8 +188,9 @@ public interface RaftLog {
    *   <li>{@link StaleReadException} when this node lags more than the options allow;
    *   <li>{@link BackpressureException} when too many reads already wait, for the log or for this
    *       node's disk;
-   *   <li>{@link CorruptedLogException}, {@link LogFailedException} or {@link NodeClosedException}
-   *       when this node can no longer serve the log.
+   *   <li>{@link CorruptedLogException} when the record is damaged here and cannot be repaired now;
+   *   <li>{@link LogFailedException} or {@link NodeClosedException} when this node can no longer
+   *       serve the log.
    * </ul>
    *
    * @param offset the first record's offset
@@ -254,8 +255,9 @@ public interface RaftLog {
    *
    * <ul>
    *   <li>{@link NodeClosedException} when the node is closed;
-   *   <li>{@link LogFailedException} or {@link CorruptedLogException} when this node's replica has
-   *       stopped;
+   *   <li>{@link LogFailedException} when this node's replica has stopped;
+   *   <li>{@link CorruptedLogException} when the next record is damaged here and cannot be repaired
+   *       now;
    *   <li>{@link OffsetOutOfRangeException} when a leader has confirmed that the start is beyond
    *       the end;
    *   <li>{@link OffsetTrimmedException} when the next record was trimmed and the options do not

@@ -244,12 +244,14 @@ class ColdReadTest {
   void shouldTellThatTheDiskFailed() {
     StorageException failed = new StorageException("Input/output error", null);
     assertTold(failed, LogFailedException.class);
+    await().atMost(SOON).until(() -> cluster.log("n2").status().failure().isPresent());
   }
 
   @Test
   void shouldTellThatTheStorageFoundCorruptedBytes() {
     StorageException failed = StorageException.corrupted("block checksum mismatch", null);
     assertTold(failed, CorruptedLogException.class);
+    get(cluster.log("n2").append("p", 3, bytes("x")));
   }
 
   private void assertTold(StorageException cause, Class<? extends RaftLogException> type) {
@@ -264,12 +266,11 @@ class ColdReadTest {
     RaftLogException failed = failure(cluster.log("n2").read(1), type);
     // then
     assertThat(failed).hasMessageContaining(cause.getMessage());
-    await().atMost(SOON).until(() -> cluster.log("n2").status().failure().isPresent());
     assertThat(get(cluster.log("n1").read(1)).records()).isNotEmpty();
   }
 
   @Test
-  void shouldNotServeACorruptedEntryAndStopOnlyThatReplica() {
+  void shouldNotServeACorruptedEntryAndFailOnlyThatRead() {
     // given: n2 no longer has offset 1 in memory, since its loop has gone on to another append of
     // its own; right after it is applied an entry may still be there
     cluster = TestCluster.started(3, NO_CACHE);
@@ -282,15 +283,10 @@ class ColdReadTest {
     CorruptedLogException corrupted =
         failure(cluster.log("n2").read(1), CorruptedLogException.class);
     // then
-    assertThat(corrupted).hasMessageContaining("offset 1");
-    await().atMost(SOON).until(() -> cluster.log("n2").status().role() == LogStatus.Role.FAILED);
-    LogFailedException failed =
-        failure(cluster.log("n2").append("p", 3, bytes("x")), LogFailedException.class);
-    assertThat(failed.fate()).isEqualTo(RaftLogException.Fate.NOT_APPENDED);
-    failure(cluster.log("n2").read(0), LogFailedException.class);
-    failure(cluster.log("n2").read(0, LINEARIZABLE), LogFailedException.class);
-    // and the others go on
-    assertThat(get(cluster.log("n3").append("p", 3, bytes("x"))).offset()).isEqualTo(3);
+    assertThat(corrupted).hasMessageContaining("offset 1").hasMessageContaining("trimBefore(2)");
+    assertThat(get(cluster.log("n2").append("p", 3, bytes("x"))).offset()).isEqualTo(3);
+    assertThat(get(cluster.log("n2").read(0)).records()).hasSize(1);
+    assertThat(get(cluster.log("n2").read(2, LINEARIZABLE)).records()).isNotEmpty();
     assertThat(get(cluster.log("n1").read(1)).records()).isNotEmpty();
   }
 
@@ -308,11 +304,10 @@ class ColdReadTest {
     cluster.stored(leader).flip(indexOf(1, leader), 600);
     // when
     cluster.start(behind);
-    // then: the leader finds out and stops, another one leads, and all is well there
+    // then: the leader, whose storage cannot repair, passes on the third node's copy
     await().atMost(SOON).until(() -> cluster.log(behind).status().endOffset() == 2);
     assertThat(cluster.readAll(behind)).containsExactly("p:0=payload 0", "p:1=payload 1");
-    assertThat(cluster.log(leader).status().role()).isEqualTo(LogStatus.Role.FAILED);
-    assertThat(cluster.log(leader).status().failure()).isPresent();
+    assertThat(cluster.log(leader).status().failure()).isEmpty();
     assertThat(get(cluster.log(third).append("p", 2, bytes("2"))).offset()).isEqualTo(2);
   }
 

@@ -9,6 +9,7 @@ import io.raftlog.internal.log.Checkpoint;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -75,6 +76,31 @@ class DamagedEntryTest {
     nodes.wipe("n3");
     nodes.start("n3");
     cluster.assertAllBeginAt(7);
+  }
+
+  @Test
+  void shouldLetAFollowerWaitForATrimPastAnEntryThatIsDamagedEverywhere() {
+    fill();
+    cluster.restartAll();
+    nodes.stop("n3");
+    nodes.wipe("n3");
+    damage("n1", 6);
+    damage("n2", 6);
+
+    nodes.start("n3");
+
+    until(() -> problems().anyMatch(problem -> problem.contains("trimBefore(7)")));
+    cluster.append(cluster.leader(), 1);
+    get(cluster.leader().trimBefore(7));
+    cluster.assertAllBeginAt(7);
+    until(() -> problems().findAny().isEmpty());
+  }
+
+  private Stream<String> problems() {
+    return nodes.running().stream()
+        .flatMap(id -> nodes.log(id).status().peers().stream())
+        .filter(PeerStatus::connected)
+        .flatMap(peer -> peer.problem().stream());
   }
 
   @Test

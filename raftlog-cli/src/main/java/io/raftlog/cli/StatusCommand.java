@@ -195,6 +195,8 @@ final class StatusCommand extends Action {
                 + " cannot reach "
                 + peer.node()
                 + (peer.problem() == null ? "" : ": " + peer.problem()));
+      } else if (peer.problem() != null) {
+        found.accept(peer.node() + " " + peer.problem());
       }
     }
   }

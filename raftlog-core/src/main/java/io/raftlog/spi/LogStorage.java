@@ -105,7 +105,7 @@ public interface LogStorage {
   }
 
   /**
-   * Whether {@link #repair} is implemented. If not, a damaged entry stops the replica. Never
+   * Whether {@link #repair} is implemented. If not, every read of a damaged entry fails. Never
    * blocks.
    *
    * @return false unless overridden
@@ -122,7 +122,7 @@ public interface LogStorage {
    * @param fromIndex the first entry's index
    * @param entries consecutive entries from another node, with exactly the bytes that were written
    *     here
-   * @throws StorageException when they cannot be stored; the replica stops
+   * @throws StorageException when they cannot be stored; the reads that need them fail
    */
   default void repair(long fromIndex, List<ByteBuffer> entries) {
     throw new StorageException("this storage cannot repair entries", null);

@@ -81,16 +81,20 @@ class DamageTest {
   }
 
   @Test
-  void shouldStopWhenNoMemberHasTheEntry() throws IOException {
+  void shouldFailOnlyTheReadAndRepairWhenACopyComesBack() throws IOException {
     restartAll();
-    for (String id : IDS) {
-      flip(id, 3);
-    }
+    nodes.get("n3").close();
+    flip("n1", 3);
+    flip("n2", 3);
 
     assertThatThrownBy(() -> log("n1").read(3).join())
-        .hasCauseInstanceOf(CorruptedLogException.class);
+        .hasCauseInstanceOf(CorruptedLogException.class)
+        .hasMessageContaining("trimBefore(4)");
+    log("n1").append("q", 0, new byte[1]).join();
 
-    await().atMost(SOON).until(() -> !nodes.get("n1").isAlive());
+    start("n3");
+    await().atMost(SOON).until(() -> find("n1", 3) != null);
+    assertAllRecords("n1");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.raftlog.internal.cluster;
 
+import io.raftlog.NodeId;
 import io.raftlog.internal.catalog.Catalog;
 import io.raftlog.internal.catalog.CatalogCommands;
 import io.raftlog.internal.catalog.MemberRole;
@@ -196,7 +197,7 @@ final class ChangeDriver {
     boolean mustCatchUp = seat.isJoining() && local.roster().phase() == Roster.Phase.CATCHING_UP;
     if (seat.id().equals(node.id())) {
       return mustCatchUp && !isReadyToJoin(local)
-          ? Optional.of("is catching up")
+          ? Optional.of(catchingUp(seat.id()))
           : Optional.empty();
     }
     Note note = gossip.from(seat.id()).orElse(null);
@@ -218,7 +219,23 @@ final class ChangeDriver {
               + "; start it with an empty storage, or cancel the change");
     }
     return mustCatchUp && note != null && note.kind() != Note.Kind.CAUGHT_UP
-        ? Optional.of("is catching up")
+        ? Optional.of(catchingUp(seat.id()))
         : Optional.empty();
+  }
+
+  /** Only the leader of a log knows that a member waits for a damaged entry. */
+  private String catchingUp(NodeId member) {
+    return node.logs()
+        .replicas()
+        .flatMap(
+            replica ->
+                replica.status().peers().stream()
+                    .filter(peer -> peer.node().equals(member) && peer.connected())
+                    .flatMap(peer -> peer.problem().stream())
+                    .map(
+                        problem ->
+                            "is catching up; log " + replica.config().logId() + " " + problem))
+        .findFirst()
+        .orElse("is catching up");
   }
 }

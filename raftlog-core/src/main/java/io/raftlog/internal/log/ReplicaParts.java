@@ -14,6 +14,7 @@ public record ReplicaParts(
     LogApplier applier,
     Journal journal,
     ShiftedStorage storage,
+    DamagedEntries damaged,
     FeatureLevels levels,
     MessageSender outbound,
     LoopTasks loop,

@@ -43,9 +43,4 @@ public record LoopTasks(
   public void readFailed(FailedRead read) {
     execute(() -> repairs.accept(read));
   }
-
-  /** Has a failed read repaired, or else stops the replica. */
-  public void readFailed(long index, Throwable cause, Runnable retry) {
-    readFailed(new FailedRead(index, cause, retry, this::fail));
-  }
 }

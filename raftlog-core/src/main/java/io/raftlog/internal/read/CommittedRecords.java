@@ -74,12 +74,19 @@ final class CommittedRecords {
     /** Made in advance, for when nothing can be allocated. */
     final Runnable withoutMemory = this::failWithoutMemory;
 
+    /** Whether the log's state machine needs the entry, so that the replica stops without it. */
+    final boolean isVital;
+
+    StorageRead(boolean isVital) {
+      this.isVital = isVital;
+    }
+
     private void failWithoutMemory() {
       future.completeExceptionally(noMemory());
     }
   }
 
-  /** Thrown for a damaged entry, if the storage can repair entries. */
+  /** Thrown for a damaged entry whose index is known. */
   private static final class DamagedEntryException extends RuntimeException {
     private static final long serialVersionUID = 1;
     final long index;
@@ -187,11 +194,14 @@ final class CommittedRecords {
     return found.records().isEmpty() && found.nextOffset() < found.endOffset();
   }
 
-  /** The entry with an applied record; also before the start offset, while the storage has it. */
+  /**
+   * The entry with an applied record; also before the start offset, while the storage has it. If it
+   * is damaged and not repaired, the replica stops.
+   */
   CompletableFuture<LogEntry> entry(long offset) {
     LogEntry known = inMemory(offset);
     return known == null
-        ? onReadingThread("offset " + offset, () -> loaded(offset, false))
+        ? onReadingThread("offset " + offset, true, () -> loaded(offset, false))
         : CompletableFuture.completedFuture(known);
   }
 
@@ -241,6 +251,7 @@ final class CommittedRecords {
       long offset, int maxRecords, CommittedRange view, ReadLease lease) {
     return onReadingThread(
         "offset " + offset,
+        false,
         () -> {
           ReadResult found = collectStored(offset, maxRecords, view, lease);
           return needsStorage(found)
@@ -297,7 +308,7 @@ final class CommittedRecords {
     if (cause != null) {
       return CompletableFuture.failedFuture(cause);
     }
-    return onReadingThread("the first offset at " + epochMillis, () -> firstAt(epochMillis));
+    return onReadingThread("the first offset at " + epochMillis, false, () -> firstAt(epochMillis));
   }
 
   private long firstAt(long epochMillis) {
@@ -364,8 +375,8 @@ final class CommittedRecords {
     return known == null ? stored(offset, 1).get(0) : known;
   }
 
-  private <T> CompletableFuture<T> onReadingThread(String what, Supplier<T> read) {
-    StorageRead<T> waiting = new StorageRead<>();
+  private <T> CompletableFuture<T> onReadingThread(String what, boolean isVital, Supplier<T> read) {
+    StorageRead<T> waiting = new StorageRead<>(isVital);
     storageReads.add(waiting);
     boolean refused = false;
     try {
@@ -421,16 +432,17 @@ final class CommittedRecords {
     }
   }
 
-  /** Fails a read, and stops the replica. */
+  /** Fails a read, and stops the replica if its disk has failed or the read is vital. */
   private void fail(StorageRead<?> waiting, String what, Throwable failure) {
+    boolean stops = waiting.isVital || !LogEntry.isDamage(failure);
     RaftLogException known = closed;
     Runnable outcome;
     try {
-      RaftLogException cause = known == null ? unreadable(what, failure) : known;
+      RaftLogException cause = known == null ? unreadable(what, failure, stops) : known;
       outcome = () -> waiting.future.completeExceptionally(cause);
       storageReads.remove(waiting); // first, so that the caller gets this failure
     } finally {
-      if (known == null) {
+      if (known == null && stops) {
         loop.fail(failure);
       }
     }
@@ -463,8 +475,9 @@ final class CommittedRecords {
         index++;
       }
     } catch (StorageException | MalformedEntryException e) {
-      boolean isRepairable = index > 0 && LogEntry.isDamage(e) && ports.storage().canRepair();
-      throw isRepairable ? new DamagedEntryException(index, e) : e;
+      if (entries.isEmpty()) { // otherwise only an entry that was read ahead is damaged
+        throw index > 0 && LogEntry.isDamage(e) ? new DamagedEntryException(index, e) : e;
+      }
     }
     if (entries.isEmpty() || !entries.get(0).holds(offset)) {
       throw StorageException.corrupted("the storage does not hold offset " + offset, null);
@@ -472,13 +485,15 @@ final class CommittedRecords {
     return entries;
   }
 
-  private RaftLogException unreadable(String what, Throwable cause) {
+  private RaftLogException unreadable(String what, Throwable cause, boolean stops) {
     String message =
         "log "
             + config.logId()
             + ": "
             + what
-            + " cannot be read on this node, whose replica stops; read it on another: "
+            + " cannot be read on this node, whose replica "
+            + (stops ? "stops" : "goes on")
+            + "; read it on another: "
             + AppendFailures.reason(cause);
     return LogEntry.isDamage(cause)
         ? new CorruptedLogException(message, cause)

@@ -4,6 +4,8 @@ import io.raftlog.NodeId;
 import io.raftlog.internal.append.AppendFailures;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.entry.MalformedEntryException;
+import io.raftlog.internal.log.CommittedRange;
+import io.raftlog.internal.log.DamagedEntries;
 import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.log.ReplicaParts;
 import io.raftlog.internal.message.RepairRequest;
@@ -16,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 
 /**
  * Fetches damaged entries from the other members, stores them again, and then checks the whole log.
@@ -24,81 +27,142 @@ import java.util.concurrent.RejectedExecutionException;
  * <p>Any member's copy will do: entries with the same index and term are equal (§5.3), and the
  * terms of this log are in memory. Nothing is truncated, so the replica goes on voting and
  * acknowledging meanwhile.
+ *
+ * <p>When no member sends an entry, the reads that wait for it are given up. The entry is noted in
+ * {@link DamagedEntries}, and requested again until it is repaired or trimmed.
  */
 final class EntryRepair {
-  /** The replica stops if no member has sent an entry within this many election timeouts. */
+  /**
+   * Election timeouts for which a read waits for a copy, and between later requests for it. A read
+   * of an entry that was given up before waits for one timeout.
+   */
   private static final int PATIENCE_TIMEOUTS = 10;
 
-  /** What is being done for the first read that waits. */
+  /** Election timeouts between two ERROR lines while entries stay damaged: a minute by default. */
+  private static final int REPORT_TIMEOUTS = 120;
+
+  private static final String CANNOT_REPAIR = "this storage cannot repair entries";
+  private static final String ANY_TRIM = "a trim past it";
+
   private enum State {
     IDLE,
+    /** The entry of the first waiting read has been requested. */
     FETCHING,
-    STORING
+    /** A task on the catch-up executor has yet to report. */
+    ON_DISK
+  }
+
+  private record Waiting(FailedRead read, long sinceNanos) {
+    boolean isOf(long first, long last) {
+      return read.index() >= first && read.index() <= last;
+    }
   }
 
   private final ReplicaParts parts;
   private final RaftCore core;
+  private final DamagedEntries damaged;
   private final Executor disk;
   private final EntryScan scan;
 
   /** Bounded by the limits on reads from the storage. */
-  private final ArrayDeque<FailedRead> waiting = new ArrayDeque<>();
+  private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
   private State state = State.IDLE;
-  private int requests;
+  private long requestedIndex;
   private long requestedNanos;
+  private long reportedNanos;
+  private long roundNanos;
 
   EntryRepair(ReplicaParts parts, Executor disk, long nowNanos) {
     this.parts = parts;
     this.core = parts.core();
+    this.damaged = parts.damaged();
     this.disk = disk;
     this.scan = new EntryScan(parts, disk, nowNanos);
+    this.requestedNanos = nowNanos;
   }
 
-  void add(FailedRead read) {
-    boolean isRepairable =
-        LogEntry.isDamage(read.cause()) && parts.storage().canRepair() && !core.peers().isEmpty();
+  void add(FailedRead read, long nowNanos) {
     if (read.index() <= core.baseIndex()) {
       read.retry().run();
-    } else if (isRepairable) {
-      waiting.add(read);
+    } else if (LogEntry.isDamage(read.cause())) {
+      waiting.add(new Waiting(read, nowNanos));
     } else {
       read.giveUp().accept(read.cause());
     }
   }
 
   void work(long nowNanos) {
+    roundNanos = nowNanos;
     scan.work(nowNanos);
-    FailedRead first = waiting.peek();
-    if (first == null || state == State.STORING) {
+    if (!damaged.isEmpty()) {
+      damaged.remove(0, core.baseIndex());
+    }
+    if (state == State.ON_DISK) {
       return;
     }
-    if (first.index() <= core.baseIndex()) {
+    Waiting first = waiting.peek();
+    if (first == null) {
+      maybeRequestAgain();
+    } else if (first.read().index() <= core.baseIndex()) {
       retry(0, core.baseIndex());
+    } else if (state == State.IDLE) {
+      fetch(first.read());
+    } else if (havePassed(1, requestedNanos)) {
+      long index = first.read().index();
+      if (damaged.problem(index).isPresent() || havePassed(PATIENCE_TIMEOUTS, first.sinceNanos())) {
+        giveUp(index, "no other member has sent it");
+      } else {
+        request(index);
+      }
+    }
+  }
+
+  private boolean havePassed(int timeouts, long sinceNanos) {
+    return roundNanos - sinceNanos >= timeouts * core.config().electionTimeoutNanos();
+  }
+
+  /** Requests the entries that were given up, in turn. */
+  private void maybeRequestAgain() {
+    if (awaitsCopies() && havePassed(PATIENCE_TIMEOUTS, requestedNanos)) {
+      long next = damaged.firstAfter(requestedIndex);
+      request(next == Long.MAX_VALUE ? damaged.firstAfter(0) : next);
+    }
+  }
+
+  private boolean awaitsCopies() {
+    return !damaged.isEmpty() && parts.storage().canRepair() && !core.peers().isEmpty();
+  }
+
+  private void fetch(FailedRead read) {
+    if (core.peers().isEmpty()) {
+      giveUp(read.index(), "the log has no other member");
       return;
     }
-    if (state == State.IDLE) {
-      state = State.FETCHING;
-      requests = 0;
+    if (!parts.storage().canRepair() && read.useCopy() == null) {
+      giveUp(read.index(), CANNOT_REPAIR);
+      return;
+    }
+    if (damaged.isEmpty()) {
       parts
           .log()
           .warn(
               "asks the other members for damaged entry "
-                  + first.index()
+                  + read.index()
                   + ": "
-                  + AppendFailures.reason(first.cause()));
-    } else if (nowNanos - requestedNanos < core.config().electionTimeoutNanos()) {
-      return;
+                  + AppendFailures.reason(read.cause()));
     }
-    if (requests++ == PATIENCE_TIMEOUTS) {
-      giveUp("no other member has sent it");
-      return;
-    }
-    requestedNanos = nowNanos;
+    state = State.FETCHING;
+    request(read.index());
+  }
+
+  private void request(long index) {
+    requestedIndex = index;
+    requestedNanos = roundNanos;
     List<NodeId> unable = parts.levels().below(FeatureLevels.BASIC);
     for (NodeId member : core.peers()) {
       if (!unable.contains(member)) {
-        parts.outbound().send(member, new RepairRequest(core.term(), first.index()), List.of());
+        parts.outbound().send(member, new RepairRequest(core.term(), index), List.of());
       }
     }
   }
@@ -136,11 +200,19 @@ final class EntryRepair {
                 entry ->
                     entry.index() <= settledIndex && entry.term() == core.termAt(entry.index()))
             .toList();
-    if (state == State.FETCHING
-        && !entries.isEmpty()
-        && entries.get(0).index() == waiting.element().index()) {
+    if (state == State.ON_DISK || entries.isEmpty()) {
+      return;
+    }
+    long index = entries.get(0).index();
+    boolean isAwaited = state == State.FETCHING && index == requestedIndex;
+    if (!isAwaited && damaged.problem(index).isEmpty()) {
+      return;
+    }
+    if (parts.storage().canRepair()) {
       disk.execute(() -> store(from, entries));
-      state = State.STORING;
+      state = State.ON_DISK;
+    } else {
+      notStored(entries, CANNOT_REPAIR);
     }
   }
 
@@ -152,7 +224,7 @@ final class EntryRepair {
       var unused = LogEntry.read(parts.storage(), first, parts.config().core().maxAppendBytes());
       parts.loop().execute(() -> stored(from, first, first + entries.size() - 1));
     } catch (Throwable e) {
-      parts.loop().execute(() -> notStored(first, e));
+      parts.loop().execute(() -> notStored(entries, AppendFailures.reason(e)));
     }
   }
 
@@ -167,35 +239,108 @@ final class EntryRepair {
                 + " from peer="
                 + from
                 + "; check this node's disk");
+    damaged.remove(first, last);
     retry(first, last);
     scan.checkAll();
   }
 
-  private void notStored(long index, Throwable cause) {
+  private void notStored(List<LogEntry> entries, String why) {
+    long index = entries.get(0).index();
     if (index <= core.baseIndex()) {
       retry(0, core.baseIndex());
-    } else {
-      giveUp(AppendFailures.reason(cause));
+      return;
     }
+    for (FailedRead read : readsOf(index, index)) {
+      Consumer<List<ByteBuffer>> useCopy = read.useCopy();
+      if (useCopy != null) {
+        useCopy.accept(bytes(entries));
+      }
+    }
+    giveUp(index, why);
   }
 
   private void retry(long first, long last) {
+    take(first, last).forEach(read -> read.retry().run());
+  }
+
+  private List<FailedRead> readsOf(long first, long last) {
+    return waiting.stream().filter(one -> one.isOf(first, last)).map(Waiting::read).toList();
+  }
+
+  private List<FailedRead> take(long first, long last) {
     state = State.IDLE;
-    for (int left = waiting.size(); left > 0; left--) {
-      FailedRead read = waiting.remove();
-      if (read.index() >= first && read.index() <= last) {
-        read.retry().run();
-      } else {
-        waiting.add(read);
-      }
+    List<FailedRead> reads = readsOf(first, last);
+    waiting.removeIf(one -> one.isOf(first, last));
+    if (!waiting.isEmpty()) {
+      parts.loop().wakeUp();
+    }
+    return reads;
+  }
+
+  /** Gives up the reads of an entry, when it is known which trim would remove the entry. */
+  private void giveUp(long index, String why) {
+    try {
+      disk.execute(
+          () -> {
+            String trim = trimPast(index);
+            parts.loop().execute(() -> givenUp(index, why, trim));
+          });
+      state = State.ON_DISK;
+    } catch (RejectedExecutionException e) {
+      givenUp(index, why, ANY_TRIM);
     }
   }
 
-  private void giveUp(String why) {
-    state = State.IDLE;
-    FailedRead read = waiting.remove();
-    parts.log().warn("cannot repair entry " + read.index() + ": " + why);
-    read.giveUp().accept(read.cause());
+  /** The entry's header may be damaged, so its end is searched in the storage's index. */
+  private String trimPast(long index) {
+    try {
+      CommittedRange view = parts.applier().view();
+      long low = view.startOffset();
+      long high = view.endOffset();
+      while (low < high) {
+        long middle = low + (high - low) / 2;
+        long found = parts.storage().indexOf(middle);
+        if (found == 0 || found > index) {
+          high = middle;
+        } else {
+          low = middle + 1;
+        }
+      }
+      return "trimBefore(" + Math.max(1, low) + ")";
+    } catch (Throwable e) {
+      return ANY_TRIM;
+    }
+  }
+
+  private void givenUp(long index, String why, String trim) {
+    if (index <= core.baseIndex()) {
+      retry(0, core.baseIndex());
+      return;
+    }
+    List<FailedRead> reads = take(index, index);
+    if (reads.isEmpty()) {
+      return; // a copy that no read waited for could not be stored
+    }
+    Throwable cause = reads.get(0).cause();
+    String problem =
+        "entry "
+            + index
+            + " is damaged on node "
+            + core.config().self()
+            + " ("
+            + AppendFailures.reason(cause)
+            + ") and not repaired: "
+            + why
+            + ". If no member has an intact copy, also none that is down, "
+            + trim
+            + " drops the entry and all records before it";
+    if (damaged.isEmpty() || havePassed(REPORT_TIMEOUTS, reportedNanos)) {
+      reportedNanos = roundNanos;
+      parts.log().error("fails the reads of an entry, and followers wait for it: " + problem);
+    }
+    damaged.add(index, problem);
+    StorageException failure = StorageException.corrupted(problem, cause);
+    reads.forEach(read -> read.giveUp().accept(failure));
   }
 
   private static List<ByteBuffer> bytes(List<LogEntry> entries) {
@@ -203,6 +348,6 @@ final class EntryRepair {
   }
 
   boolean isIdle() {
-    return !scan.isUrgent() && waiting.isEmpty();
+    return !scan.isUrgent() && waiting.isEmpty() && !awaitsCopies();
   }
 }

@@ -3,6 +3,7 @@ package io.raftlog.internal.replica;
 import io.raftlog.internal.append.AppendFailures;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.log.BackgroundRead;
+import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.log.ReplicaParts;
 import java.util.concurrent.Executor;
 
@@ -101,16 +102,15 @@ final class EntryScan {
   }
 
   private void skip(long index, Throwable cause) {
-    if (unreadable++ == 0) {
+    if (unreadable++ == 0 && !LogEntry.isDamage(cause)) { // the repair has logged damage
       parts
           .log()
           .error(
-              "cannot read or repair entry "
+              "cannot read entry "
                   + index
                   + ": "
                   + AppendFailures.reason(cause)
-                  + ". A read of it will stop this replica. If another member has it, start this"
-                  + " node with an empty directory; otherwise trim the log beyond it");
+                  + ". A read of it will stop this replica. Check this node's disk");
     }
     passed(index, 1);
   }

@@ -2,10 +2,12 @@ package io.raftlog.internal.replica;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.log.DamagedEntries;
 import io.raftlog.internal.log.EntryTail;
 import io.raftlog.internal.log.LogApplier;
 import io.raftlog.internal.log.LogEntry;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,7 @@ final class FollowerLags {
   private final RaftCore core;
   private final EntryTail tail;
   private final LogApplier applier;
+  private final DamagedEntries damaged;
 
   /** The last entry that each follower was known to have. */
   private final Map<NodeId, Place> places = new TreeMap<>();
@@ -31,10 +34,11 @@ final class FollowerLags {
    */
   private final Map<NodeId, TreeMap<Long, Long>> read = new TreeMap<>();
 
-  FollowerLags(RaftCore core, EntryTail tail, LogApplier applier) {
+  FollowerLags(RaftCore core, EntryTail tail, LogApplier applier, DamagedEntries damaged) {
     this.core = core;
     this.tail = tail;
     this.applier = applier;
+    this.damaged = damaged;
   }
 
   /** Notes where entries are that were read from the storage for a follower. */
@@ -70,6 +74,17 @@ final class FollowerLags {
     return place == null
         ? OptionalLong.empty()
         : OptionalLong.of(Math.max(0, tail.appliedEndOffset() - place.endOffset()));
+  }
+
+  /** The damage that keeps this leader from sending a follower its next entry, if any. */
+  Optional<String> problem(NodeId follower, long nowNanos) {
+    if (damaged.isEmpty()
+        || !core.role().hasHeard(follower, nowNanos - core.config().electionTimeoutNanos())) {
+      return Optional.empty();
+    }
+    return damaged
+        .problem(Math.max(core.role().matchIndex(follower), core.baseIndex()) + 1)
+        .map(problem -> "waits for an entry that the leader cannot read: " + problem);
   }
 
   private @Nullable Place place(NodeId follower, long match) {

@@ -14,6 +14,7 @@ import io.raftlog.internal.core.Effects;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.entry.ProducerId;
 import io.raftlog.internal.log.Checkpoint;
+import io.raftlog.internal.log.DamagedEntries;
 import io.raftlog.internal.log.EntryTail;
 import io.raftlog.internal.log.Journal;
 import io.raftlog.internal.log.LogApplier;
@@ -119,7 +120,8 @@ public final class Replica {
     this.pending = new PendingAppends(failures, checkpoint.tables(), accumulator, completions);
     this.applier = new LogApplier(tail, checkpoint, recovery.timeSteps());
     this.core = recovery.resume(config, tail, applier, pending, ports.random(), nowNanos);
-    FollowerLags lags = new FollowerLags(core, tail, applier);
+    DamagedEntries damaged = new DamagedEntries();
+    FollowerLags lags = new FollowerLags(core, tail, applier, damaged);
     this.members = new ReplicaMembers(core, tail, applier, loop);
     FeatureLevels levels = members.levels;
     accumulator.guardResults(levels, applier.tables());
@@ -136,7 +138,7 @@ public final class Replica {
         new WaitingReads(config, ports, applier, cache, loop, readRounds, completions, failures);
     ReplicaParts parts =
         new ReplicaParts(
-            config, core, tail, applier, journal, storage, levels, replicator, loop, log);
+            config, core, tail, applier, journal, storage, damaged, levels, replicator, loop, log);
     this.trimming = new Trimming(parts, pending, completions, ports.catchUpReads(), nowNanos);
     this.repair = new EntryRepair(parts, ports.catchUpReads(), nowNanos);
     this.messages =
@@ -354,7 +356,7 @@ public final class Replica {
   }
 
   private void repair(FailedRead read) {
-    repair.add(read);
+    repair.add(read, roundNanos);
   }
 
   private void beginClose(long nowNanos) {

@@ -7,6 +7,7 @@ import io.raftlog.internal.log.EntryTail;
 import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.message.Envelope;
 import io.raftlog.internal.message.RaftMessage;
+import io.raftlog.internal.port.FailedRead;
 import io.raftlog.internal.port.FeatureLevels;
 import io.raftlog.internal.port.LoopTasks;
 import io.raftlog.internal.port.MessageSender;
@@ -18,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,8 +121,14 @@ final class Replicator implements MessageSender {
     } catch (OutOfMemoryError e) {
       // As if the message was lost: the core sends it again.
     } catch (Throwable e) {
-      loop.readFailed(fromIndex, e, () -> {}); // the core sends the probe again
+      // The core sends the probe again, so the follower waits for a repair or a trim.
+      Consumer<Throwable> giveUp = LogEntry.isDamage(e) ? cause -> {} : loop::fail;
+      loop.readFailed(new FailedRead(fromIndex, e, () -> {}, giveUp, copy -> sendCopy(send, copy)));
     }
+  }
+
+  private void sendCopy(Send send, List<ByteBuffer> copy) {
+    sendCatchUp(new CatchUp(send, copy.stream().map(LogEntry::parse).toList()));
   }
 
   /**

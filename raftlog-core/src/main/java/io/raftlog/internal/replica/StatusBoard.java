@@ -95,7 +95,11 @@ final class StatusBoard {
   private static PeerStatus connected(PeerStatus peer, @Nullable PeerConnection connection) {
     return connection == null
         ? peer
-        : new PeerStatus(peer.node(), connection.connected(), connection.problem(), peer.behind());
+        : new PeerStatus(
+            peer.node(),
+            connection.connected(),
+            connection.problem().or(peer::problem),
+            peer.behind());
   }
 
   void refresh(long nowNanos) {
@@ -183,7 +187,10 @@ final class StatusBoard {
       peersNanos = nowNanos;
       peers =
           others.stream()
-              .map(id -> new PeerStatus(id, true, Optional.empty(), followerLags.of(id)))
+              .map(
+                  id ->
+                      new PeerStatus(
+                          id, true, followerLags.problem(id, nowNanos), followerLags.of(id)))
               .collect(toUnmodifiableList()); // each status would copy the result of toList()
     }
   }

@@ -141,8 +141,12 @@ final class Checkpoints {
       return false;
     }
     checkedNanos = nowNanos;
-    long freed = nextBase(nowNanos).bytes() - applier.marks().base().bytes();
-    boolean isOverdue = (nowNanos - writtenNanos) / PATIENCE_TIMEOUTS >= timeout;
+    Mark base = nextBase(nowNanos);
+    long freed = base.bytes() - applier.marks().base().bytes();
+    boolean isOverdue =
+        (nowNanos - writtenNanos) / PATIENCE_TIMEOUTS >= timeout
+            || parts.damaged().firstAfter(0)
+                <= base.index(); // a follower may wait for this deletion
     return freed > 0
         && (isOverdue ? parts.journal().isCheckpointDue(Long.MAX_VALUE, 0) : isDue(freed, 0));
   }
@@ -176,8 +180,9 @@ final class Checkpoints {
   /**
    * Up to where entries may be deleted. A leader keeps what an answering follower still lacks, up
    * to a bound. Otherwise a follower that begins at the base would be behind it again after each
-   * trim. A follower whose disk has no room is not waited for: a snapshot frees its disk. This
-   * node's state machine is waited for like a follower, since its callers need the answers.
+   * trim. A follower whose disk has no room is not waited for: a snapshot frees its disk. Nor is
+   * one that lacks a damaged entry. This node's state machine is waited for like a follower, since
+   * its callers need the answers.
    */
   private Mark nextBase(long nowNanos) {
     Marks marks = applier.marks();
@@ -193,7 +198,8 @@ final class Checkpoints {
           && core.role().hasHeard(member, nowNanos - 2 * core.config().electionTimeoutNanos())) {
         long matchIndex = core.role().matchIndex(member);
         Mark reached = marks.floor(Mark::index, matchIndex);
-        if (matchIndex < base.index() && reached.bytes() >= heldFrom) {
+        boolean canReach = parts.damaged().firstAfter(matchIndex) > base.index();
+        if (matchIndex < base.index() && canReach && reached.bytes() >= heldFrom) {
           base = reached;
         }
       }
