@@ -11,7 +11,6 @@ import io.raftlog.memory.MemoryStorage;
 import io.raftlog.netty.NettyTransport;
 import io.raftlog.rocksdb.RocksDbStorage;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -135,11 +134,19 @@ final class NodeBuilders {
 
   private static Retention retention(RaftLogProperties.Log.Retention kept) {
     // Otherwise the log would keep nothing, by omission.
-    Assert.isTrue(kept.age() != null || kept.bytes() != null, "a retention needs age or bytes");
+    boolean hasFloor = kept.age() != null || kept.minBytes() != null;
+    Assert.isTrue(
+        hasFloor || kept.maxBytes() != null, "a retention needs age, min-bytes or max-bytes");
+    Retention base = hasFloor ? Retention.NEEDED : Retention.FOREVER;
     return new Retention(
-        Objects.requireNonNullElse(kept.age(), Duration.ZERO),
-        kept.bytes() == null ? 0 : kept.bytes().toBytes(),
-        kept.heldBytes() == null ? Retention.DEFAULT_HELD_BYTES : kept.heldBytes().toBytes());
+        Objects.requireNonNullElse(kept.age(), base.age()),
+        bytesOr(kept.minBytes(), base.minBytes()),
+        bytesOr(kept.heldBytes(), base.heldBytes()),
+        bytesOr(kept.maxBytes(), base.maxBytes()));
+  }
+
+  private static long bytesOr(@Nullable DataSize size, long otherwise) {
+    return size == null ? otherwise : size.toBytes();
   }
 
   private static NettyTransport transport(

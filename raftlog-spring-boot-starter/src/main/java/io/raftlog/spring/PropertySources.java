@@ -22,6 +22,7 @@ import org.springframework.boot.origin.OriginTrackedValue;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.util.Assert;
 
 /**
  * Prepares the application's property sources for the binder. They are ordered by precedence, the
@@ -186,16 +187,36 @@ final class PropertySources {
     }
   }
 
+  /**
+   * Only an age or a floor replaces the word. After a limit alone, a log that was to be kept
+   * forever would get the default age.
+   */
   private void separate(int position, ConfigurationPropertyName word) {
-    if (sources.subList(0, position).stream()
-        .anyMatch(
-            higher -> higher.containsDescendantOf(word) == ConfigurationPropertyState.PRESENT)) {
-      hide(position, word::equals);
-    } else {
+    List<ConfigurationProperty> options =
+        sources.subList(0, position + 1).stream()
+            .flatMap(source -> propertiesOf(source).stream())
+            .filter(option -> word.isAncestorOf(option.getName()))
+            .toList();
+    if (options.isEmpty()) {
       for (int lower = position + 1; lower < sources.size(); lower++) {
         hide(lower, word::isAncestorOf);
       }
+      return;
     }
+    Assert.isTrue(
+        sources.get(position).containsDescendantOf(word) != ConfigurationPropertyState.PRESENT
+            && options.stream().anyMatch(this::isFloor),
+        word
+            + " is a word, and also has the option "
+            + options.get(0).getName()
+            + "; replace the word by age or min-bytes");
+    hide(position, word::equals);
+  }
+
+  private boolean isFloor(ConfigurationProperty option) {
+    return Set.of("age", "bytes", "minbytes")
+            .contains(option.getName().getLastElement(ConfigurationPropertyName.Form.UNIFORM))
+        && !String.valueOf(placeholders.resolvePlaceholders(option.getValue())).isBlank();
   }
 
   private void hide(int position, Predicate<ConfigurationPropertyName> hidden) {

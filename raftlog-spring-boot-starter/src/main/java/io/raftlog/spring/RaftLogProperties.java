@@ -140,19 +140,39 @@ public record RaftLogProperties(
      * What a log keeps; see {@link io.raftlog.Retention}.
      *
      * @param age Age up to which records stay. A number without a unit is days.
-     * @param bytes Size of the newest records that stay, whatever their age.
+     * @param bytes Older name of min-bytes. It is no ceiling.
      * @param heldBytes Most bytes that stay only because a subscription has not committed them.
+     * @param minBytes Floor: size of the newest records that stay, however old they are.
+     * @param maxBytes Ceiling: size beyond which records are trimmed, however young they are, and
+     *     even if a subscription has not committed them.
      */
     public record Retention(
         @DurationUnit(ChronoUnit.DAYS) @Nullable Duration age,
         @Nullable DataSize bytes,
-        @Nullable DataSize heldBytes) {
+        @Nullable DataSize heldBytes,
+        @Nullable DataSize minBytes,
+        @Nullable DataSize maxBytes) {
+      private static final DataSize UNLIMITED = DataSize.ofBytes(Long.MAX_VALUE);
+
       static final Retention FOREVER =
-          new Retention(
-              io.raftlog.Retention.FOREVER.age(),
-              DataSize.ofBytes(Long.MAX_VALUE),
-              DataSize.ofBytes(Long.MAX_VALUE));
+          new Retention(io.raftlog.Retention.FOREVER.age(), null, UNLIMITED, UNLIMITED, UNLIMITED);
       static final Retention NEEDED = new Retention(Duration.ZERO, DataSize.ofBytes(0), null);
+
+      /** Gives both names of the floor the same value. */
+      @ConstructorBinding
+      public Retention {
+        Assert.isTrue(
+            bytes == null || minBytes == null || bytes.equals(minBytes),
+            "bytes is the older name of min-bytes; set only one of them");
+        minBytes = minBytes != null ? minBytes : bytes;
+        bytes = minBytes;
+      }
+
+      /** Creates a retention without a ceiling. */
+      public Retention(
+          @Nullable Duration age, @Nullable DataSize bytes, @Nullable DataSize heldBytes) {
+        this(age, bytes, heldBytes, null, null);
+      }
 
       /**
        * Takes each missing option from the defaults. Forever is what holds without options, so it
@@ -164,8 +184,10 @@ public record RaftLogProperties(
         }
         return new Retention(
             age != null ? age : defaults.age,
-            bytes != null ? bytes : defaults.bytes,
-            heldBytes != null ? heldBytes : defaults.heldBytes);
+            null,
+            heldBytes != null ? heldBytes : defaults.heldBytes,
+            minBytes != null ? minBytes : defaults.minBytes,
+            maxBytes != null ? maxBytes : defaults.maxBytes);
       }
     }
   }

@@ -3,6 +3,8 @@ package io.raftlog.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import java.util.List;
@@ -200,5 +202,14 @@ class ListenerSearchTest {
   @Test
   void shouldAcceptWhatJacksonCanRead() {
     assertThat(listenersOf(Convertible.class)).hasSize(4);
+  }
+
+  @Test
+  void shouldJudgeParametersAlikeWithJackson2() {
+    start(beans -> beans.register(ObjectMapper.class, Convertible.class)).close();
+
+    assertThatThrownBy(() -> start(beans -> beans.register(ObjectMapper.class, Abstract.class)))
+        .hasCauseInstanceOf(IllegalArgumentException.class)
+        .hasRootCauseInstanceOf(InvalidDefinitionException.class);
   }
 }

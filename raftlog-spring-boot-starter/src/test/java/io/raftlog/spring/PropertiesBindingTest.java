@@ -210,4 +210,42 @@ class PropertiesBindingTest {
         .rootCause()
         .hasMessageContaining("retention.age=7d");
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "RAFTLOG_OPTIONS_A_RETENTION_MAX_BYTES=1GB",
+        "RAFTLOG_OPTIONS_A_RETENTION_AGE=",
+        "options.a.retention.age=1d"
+      })
+  void shouldNotEndForeverByAccident(String option) {
+    assertThatThrownBy(
+            () -> retention("defaults.retention.age=7d", "options.a.retention=forever", option))
+        .rootCause()
+        .hasMessageContaining("is a word, and also has");
+  }
+
+  @Test
+  void shouldTellACeilingFromAFloor() {
+    assertThat(retention("defaults.retention.age=7d", "options.a.retention.max-bytes=50GB"))
+        .isEqualTo(Retention.ofAge(WEEK).withMaxBytes(50L << 30));
+    assertThat(retention("defaults.retention.max-bytes=1KB")).isEqualTo(Retention.ofMaxBytes(1024));
+    assertThat(retention("defaults.retention.max-bytes=1KB", "options.a.retention=forever"))
+        .isEqualTo(Retention.FOREVER);
+    assertThat(retention("defaults.retention.bytes=2KB", "options.a.retention.min-bytes=1KB"))
+        .isEqualTo(Retention.ofMinBytes(1024));
+    assertThatThrownBy(
+            () -> retention("defaults.retention.bytes=2KB", "defaults.retention.min-bytes=1KB"))
+        .rootCause()
+        .hasMessageContaining("older name");
+  }
+
+  @Test
+  void shouldPassOnThatANodeLeadsOnlyIfItMust() {
+    RaftLogNode.Builder builder =
+        NodeBuilders.from(
+            bind("in-memory=true", "RAFTLOG_LEADS_ONLY_IF_IT_MUST=true"), null, name -> null);
+
+    assertThat(builder).hasFieldOrPropertyWithValue("leadsOnlyIfItMust", true);
+  }
 }
