@@ -79,7 +79,8 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
         new BeanPostProcessor() {
           @Override
           public Object postProcessAfterInitialization(Object bean, String name) {
-            if (beans.containsBeanDefinition(name)
+            if (!beans.containsSingleton(name)
+                && beans.containsBeanDefinition(name)
                 && beans.getMergedBeanDefinition(name).isSingleton()) {
               search
                   .listenersIn(name, AopProxyUtils.ultimateTargetClass(bean))

@@ -163,7 +163,8 @@ class ListenerSearchTest {
     try (var context = start(beans -> beans.register(LazyBeans.class))) {
       assertThat(listeners(context)).isEmpty();
 
-      context.getBean("handler");
+      // Spring Cloud initializes a bean again when it refreshes properties.
+      context.getBeanFactory().initializeBean(context.getBean("handler"), "handler");
 
       assertThat(listeners(context)).hasSize(1);
       assertThat(Thread.getAllStackTraces().keySet())
