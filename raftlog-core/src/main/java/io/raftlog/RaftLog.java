@@ -187,7 +187,7 @@ public interface RaftLog {
    *       had not applied in time what the leader has committed;
    *   <li>{@link StaleReadException} when this node lags more than the options allow;
    *   <li>{@link BackpressureException} when too many reads already wait, for the log or for this
-   *       node's disk;
+   *       node's disk, or the results that wait for their callers take too much memory;
    *   <li>{@link CorruptedLogException} when the record is damaged here and cannot be repaired now;
    *   <li>{@link LogFailedException} or {@link NodeClosedException} when this node can no longer
    *       serve the log.
@@ -247,8 +247,10 @@ public interface RaftLog {
    *
    * <p>{@code onSubscribe} is called on the subscribing thread, and so is {@code onError} if the
    * node is already closed. All other calls are made on threads of the node, one at a time for each
-   * subscriber. A subscriber may block there. It delays no other subscriber while fewer than 256
-   * block on one node. If a subscriber throws, the exception is logged and its subscription ends.
+   * subscriber. A subscriber may block there. Subscribers on one node share 256 threads, and an
+   * eighth of the heap for their records. When those that block or are slow hold all of either,
+   * other subscribers wait, and the node logs a warning. If a subscriber throws, the exception is
+   * logged and its subscription ends.
    *
    * <p>A publisher never calls {@code onComplete}. A subscription ends when it is cancelled, or
    * with {@code onError} and

@@ -3,6 +3,7 @@ package io.raftlog.internal.node;
 import io.raftlog.NodeId;
 import io.raftlog.internal.port.Callbacks;
 import io.raftlog.internal.subscription.DeliveryThreads;
+import io.raftlog.internal.subscription.Shortage;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.SynchronousQueue;
@@ -24,7 +25,9 @@ final class PooledDeliveries implements DeliveryThreads {
   private static final Logger LOG = LoggerFactory.getLogger(PooledDeliveries.class);
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  private final NodeId node;
   private final int maxRunning;
+  private final Shortage shortage = new Shortage(this);
   private final NodeTimer timer;
   private final ThreadPoolExecutor pool;
   private final AtomicBoolean lacksThreads = new AtomicBoolean();
@@ -37,14 +40,15 @@ final class PooledDeliveries implements DeliveryThreads {
   private int running;
 
   PooledDeliveries(NodeId node, int maxRunning, NodeTimer timer) {
-    this(maxRunning, timer, NodeThreads.mayBlock("raftlog-" + node + "-deliveries"));
+    this(node, maxRunning, timer, NodeThreads.mayBlock("raftlog-" + node + "-deliveries"));
   }
 
   /**
    * Makes a pool without threads. Its queue is a SynchronousQueue, since a timed poll of a
    * LinkedTransferQueue may spin for ever on JDK 17 (JDK-8301341).
    */
-  PooledDeliveries(int maxRunning, NodeTimer timer, ThreadFactory threads) {
+  PooledDeliveries(NodeId node, int maxRunning, NodeTimer timer, ThreadFactory threads) {
+    this.node = node;
     this.maxRunning = maxRunning;
     this.timer = timer;
     this.pool =
@@ -67,7 +71,20 @@ final class PooledDeliveries implements DeliveryThreads {
     Runnable first = () -> runFrom(task);
     if (mayRunNow(task)) {
       start(first);
+    } else {
+      shortage.begins(this::areShort, this::warnOfShortage);
     }
+  }
+
+  private void warnOfShortage() {
+    LOG.warn(
+        "node={} subscribers wait for a thread, because those that block or are slow hold all {}:"
+            + " waiting={}; let consumers return sooner (a thread dump shows them), run fewer of"
+            + " them on this node, or use a Flow.Subscriber that hands each record on and requests"
+            + " the next when that is done",
+        node,
+        maxRunning,
+        waiting.size());
   }
 
   /** Counts the task as running and returns true, or queues it if too many are running. */

@@ -17,10 +17,10 @@ import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.log.TailCache;
 import io.raftlog.internal.port.FailedRead;
 import io.raftlog.internal.port.LoopTasks;
-import io.raftlog.internal.port.ReadBudget;
 import io.raftlog.internal.port.ReadLease;
 import io.raftlog.internal.port.ReplicaConfig;
 import io.raftlog.internal.port.ReplicaPorts;
+import io.raftlog.internal.read.BudgetedResults.NoRoomException;
 import io.raftlog.spi.LogUsage;
 import io.raftlog.spi.StorageException;
 import java.nio.ByteBuffer;
@@ -138,8 +138,8 @@ final class CommittedRecords {
   /**
    * Reads from an offset on; at the end of the log the result is empty.
    *
-   * @param lease counts the result in the node's budget; null if the records are the caller's own
-   *     as soon as the future completes
+   * @param lease counts the result in the node's budget, and the read waits for room; null if the
+   *     records are the caller's own as soon as the future completes
    */
   CompletableFuture<ReadResult> read(long offset, int maxRecords, @Nullable ReadLease lease) {
     RaftLogException cause = closed;
@@ -167,6 +167,8 @@ final class CommittedRecords {
       found = collect(inMemory(from), from, maxRecords, view, lease);
     } catch (OutOfMemoryError e) {
       return CompletableFuture.failedFuture(noMemory());
+    } catch (NoRoomException e) {
+      return readStored(from, maxRecords, view, e.lease); // which can wait for room
     }
     if (!needsStorage(found)) {
       return CompletableFuture.completedFuture(found);
@@ -174,7 +176,7 @@ final class CommittedRecords {
     if (lease != null) {
       return readStored(found.nextOffset(), maxRecords, view, lease);
     }
-    ReadLease untilTold = new ReadLease();
+    ReadLease untilTold = new ReadLease(ReadLease.Kind.CALLER);
     CompletableFuture<ReadResult> read =
         readStored(found.nextOffset(), maxRecords, view, untilTold);
     var unused = read.whenComplete((result, thrown) -> untilTold.release());
@@ -218,28 +220,25 @@ final class CommittedRecords {
     int most = (int) Math.min(maxRecords, view.endOffset() - offset);
     List<LogRecord> records = new ArrayList<>(Math.min(most, 64));
     long bytes = 0;
-    long entryBytes = 0;
+    List<LogEntry> viewed = new ArrayList<>();
     long next = offset;
     LogEntry entry = first;
     while (entry != null) {
       int before = records.size();
       long from = next;
       bytes += entry.collect(from, most, MAX_RESULT_BYTES - bytes, records);
-      entryBytes += entry.length();
+      if (records.size() > before && (before == 0 || viewed.get(viewed.size() - 1) != entry)) {
+        viewed.add(entry);
+      }
       next = entry.firstVisible(from + records.size() - before);
       boolean hasRoom = records.size() < most && bytes < MAX_RESULT_BYTES;
       entry = hasRoom && next > from && next < view.endOffset() ? inMemory(next) : null;
     }
     applier.hidden().add(offset, records.isEmpty() ? next : records.get(0).offset());
     ReadResult whole = result(next, records, view);
-    if (lease == null || records.isEmpty()) {
-      return whole;
-    }
-    ReadBudget budget = ports.memory().reads();
-    long heldBytes = entryBytes + (long) records.size() * RecordCopies.RECORD_OVERHEAD_BYTES;
-    return budget.tryHoldEntries(lease, heldBytes)
+    return lease == null || records.isEmpty()
         ? whole
-        : RecordCopies.shorten(whole, budget, lease);
+        : BudgetedResults.hold(whole, viewed, ports.memory().reads(), lease);
   }
 
   private @Nullable LogEntry inMemory(long offset) {
@@ -405,6 +404,13 @@ final class CommittedRecords {
       storageReads.remove(waiting);
     } catch (OutOfMemoryError e) {
       // A read changes nothing, so the replica goes on.
+      outcome = waiting.withoutMemory;
+      storageReads.remove(waiting);
+    } catch (NoRoomException e) {
+      if (e.lease.kind() != ReadLease.Kind.CALLER) {
+        ports.memory().reads().await(e.lease, e.bytes, () -> readAgain(waiting, what, read));
+        return;
+      }
       outcome = waiting.withoutMemory;
       storageReads.remove(waiting);
     } catch (DamagedEntryException e) {

@@ -19,4 +19,9 @@ public interface DeliveryThreads {
 
   /** Whether tasks wait for a thread, so that one that has run for long should let others run. */
   boolean areShort();
+
+  /** The steady clock. */
+  default long nowNanos() {
+    return System.nanoTime();
+  }
 }

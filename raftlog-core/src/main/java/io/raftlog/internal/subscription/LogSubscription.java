@@ -8,6 +8,7 @@ import io.raftlog.OffsetTrimmedException;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.SubscribeOptions;
+import io.raftlog.internal.port.ReadBudget;
 import io.raftlog.internal.port.ReadLease;
 import java.time.Duration;
 import java.util.List;
@@ -44,6 +45,9 @@ final class LogSubscription implements Flow.Subscription {
 
   /** Least time between two warnings about failed reads. */
   private static final long WARN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** A subscriber that takes less time for a batch may use the reserve of the node's budget. */
+  private static final long PROMPT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final long UNKNOWN = -1;
 
@@ -86,7 +90,13 @@ final class LogSubscription implements Flow.Subscription {
   private List<LogRecord> buffer = List.of();
 
   /** Counts the buffer, or the read for the next one, in the node's budget. */
-  private ReadLease lease = new ReadLease();
+  private ReadLease lease = new ReadLease(ReadLease.Kind.SLOW);
+
+  /** How the subscriber did with its last batch. */
+  private ReadLease.Kind kind = ReadLease.Kind.SLOW;
+
+  /** When the buffer was filled. */
+  private long filledNanos;
 
   private int delivered;
   private long nextOffset = UNKNOWN;
@@ -238,6 +248,10 @@ final class LogSubscription implements Flow.Subscription {
     if (awaited != null || delivered < buffer.size() || ending.get() != null) {
       return;
     }
+    if (delivered > 0) {
+      boolean isPrompt = threads.nowNanos() - filledNanos < PROMPT_NANOS;
+      kind = isPrompt ? ReadLease.Kind.PROMPT : ReadLease.Kind.SLOW;
+    }
     buffer = List.of();
     delivered = 0;
     lease.release();
@@ -245,12 +259,28 @@ final class LogSubscription implements Flow.Subscription {
       if (nextOffset == UNKNOWN) {
         await(source.firstOffset(), first -> nextOffset = first);
       } else if (demand.get() > 0) {
-        lease = new ReadLease();
+        lease = new ReadLease(kind, this::waitsForMemory);
         await(source.read(nextOffset, readOptions(), lease), this::arrived);
       }
     } catch (Throwable e) {
       fail(e);
     }
+  }
+
+  /** Any thread. */
+  private void waitsForMemory(ReadBudget budget) {
+    Runnable warn =
+        () ->
+            LOG.warn(
+                "{} subscribers wait for memory, because those that block or are slow hold this"
+                    + " node's share for records: waiting={} heldBytes={} shareBytes={}; let"
+                    + " consumers return sooner (a thread dump shows them), run fewer of them on"
+                    + " this node, or raise the heap, of which the share is an eighth",
+                name,
+                budget.waiting(),
+                budget.heldBytes(),
+                budget.capacityBytes());
+    subscriptions.ofMemory().begins(() -> budget.waiting() > 0, warn);
   }
 
   private ReadOptions readOptions() {
@@ -267,6 +297,7 @@ final class LogSubscription implements Flow.Subscription {
 
   private void arrived(ReadResult result) {
     buffer = result.records();
+    filledNanos = threads.nowNanos();
     nextOffset = result.nextOffset();
     hasRead |= !buffer.isEmpty();
     linearizable = false;

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class Subscriptions {
   private final DeliveryThreads threads;
   private final AtomicLong numbers;
+  private final Shortage ofMemory;
 
   /** The node's subscriptions, which include this group; null if these are the node's. */
   private final @Nullable Subscriptions all;
@@ -30,6 +31,7 @@ public final class Subscriptions {
     this.threads = threads;
     this.numbers = numbers;
     this.all = all;
+    this.ofMemory = all == null ? new Shortage(threads) : all.ofMemory;
   }
 
   /** Makes a group of these that can be closed without the others, and is closed with them. */
@@ -39,6 +41,11 @@ public final class Subscriptions {
 
   public DeliveryThreads threads() {
     return threads;
+  }
+
+  /** One for the whole node. */
+  Shortage ofMemory() {
+    return ofMemory;
   }
 
   long nextNumber() {

@@ -67,6 +67,18 @@ class PooledDeliveriesTest {
     assertThat(deliveries.areShort()).isFalse();
   }
 
+  @Test
+  void shouldWarnWhenTasksKeepWaitingForAThread() {
+    try (ErrorOutput output = new ErrorOutput()) {
+      for (int i = 0; i < MAX + 2; i++) {
+        deliveries.execute(this::block);
+      }
+
+      await().atMost(SOON).until(() -> output.text().contains("subscribers wait for a thread"));
+      assertThat(output.text()).contains("node=n1", "hold all 3: waiting=2");
+    }
+  }
+
   /** Regression: a subscriber was never called again when a thread could not be started once. */
   @Test
   void shouldTryAgainWhenNoThreadCanBeStarted() {
@@ -75,6 +87,7 @@ class PooledDeliveriesTest {
     AtomicInteger tries = new AtomicInteger();
     PooledDeliveries unlucky =
         new PooledDeliveries(
+            new NodeId("n1"),
             1,
             timer,
             task -> {

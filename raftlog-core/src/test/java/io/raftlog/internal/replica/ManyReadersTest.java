@@ -1,7 +1,9 @@
 package io.raftlog.internal.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlog.BackpressureException;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.ReadOptions;
@@ -11,11 +13,16 @@ import io.raftlog.internal.entry.RecordBodies;
 import io.raftlog.internal.port.Callbacks;
 import io.raftlog.internal.port.MemoryBudget;
 import io.raftlog.internal.port.ReadLease;
+import io.raftlog.internal.port.ReadLease.Kind;
 import io.raftlog.memory.MemoryStorage;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +32,11 @@ class ManyReadersTest {
   private static final int RECORDS = 200;
   private static final int RECORD_BYTES = 1_000;
   private static final ReadOptions ALL = ReadOptions.DEFAULT.withMaxRecords(RECORDS);
+  private static final int LARGE_RECORDS = 60;
+  private static final int LARGE_BYTES = 100_000;
+  private static final ReadOptions ONE = ReadOptions.DEFAULT.withMaxRecords(1);
+
+  private record Reader(long offset, ReadLease lease, CompletableFuture<ReadResult> result) {}
 
   private final MemoryBudget memory = new MemoryBudget(1, 1 << 24, 1 << 24, BUDGET_BYTES);
   private final MemoryStorage storage = new MemoryStorage();
@@ -59,7 +71,7 @@ class ManyReadersTest {
 
   @Test
   void shouldShortenResultsToStayWithinTheBudget() {
-    ReadLease ofEndedReader = new ReadLease();
+    ReadLease ofEndedReader = new ReadLease(Kind.SLOW);
     ofEndedReader.release();
     List<LogRecord> all = read(ofEndedReader).records();
     assertThat(all).hasSize(RECORDS);
@@ -67,7 +79,7 @@ class ManyReadersTest {
     long payloadBytes = 0;
 
     for (int reader = 0; reader < 200; reader++) {
-      leases.add(new ReadLease());
+      leases.add(new ReadLease(Kind.PROMPT));
       ReadResult result = read(leases.get(reader));
       int count = result.records().size();
       assertThat(result.records()).isNotEmpty().isEqualTo(all.subList(0, count));
@@ -81,10 +93,85 @@ class ManyReadersTest {
   }
 
   @Test
-  void shouldGiveOneRecordWhenOthersHoldTheWholeBudget() {
-    memory.reads().hold(new ReadLease(), BUDGET_BYTES);
+  void shouldStayWithinTheBudgetAndServeReadersInOrderWhenOthersKeepLargeRecords() {
+    List<Reader> readers = blockedReaders();
 
-    assertThat(read(new ReadLease()).records()).hasSize(1);
+    int served = served(readers);
+    assertThat(served).isBetween(10, BUDGET_BYTES / LARGE_BYTES);
+    assertThat(memory.reads().heldBytes()).isLessThanOrEqualTo(BUDGET_BYTES);
+    for (Reader reader : readers) {
+      assertThat(reader.result()).isCompleted();
+      assertThat(reader.result().join().records().get(0).offset()).isEqualTo(reader.offset());
+      reader.lease().release();
+      assertThat(memory.reads().heldBytes()).isLessThanOrEqualTo(BUDGET_BYTES);
+    }
+    assertThat(memory.reads().heldBytes()).isZero();
+  }
+
+  @Test
+  void shouldGiveABatchOfLargeRecordsOnlyToAPromptReader() {
+    appendLarge();
+    ReadOptions five = ReadOptions.DEFAULT.withMaxRecords(5);
+
+    assertThat(replica.reader().read(RECORDS, five, 0, new ReadLease(Kind.SLOW)).join().records())
+        .hasSize(1);
+    assertThat(replica.reader().read(RECORDS, five, 0, new ReadLease(Kind.PROMPT)).join().records())
+        .hasSize(5);
+  }
+
+  @Test
+  void shouldCountALargeRecordOnceForAllWhoHoldIt() {
+    appendLarge();
+
+    List<Reader> readers = Stream.generate(() -> reader(RECORDS)).limit(200).toList();
+
+    assertThat(served(readers)).isEqualTo(200);
+    assertThat(memory.reads().heldBytes()).isLessThan(2L * LARGE_BYTES);
+    readers.subList(1, 200).forEach(reader -> reader.lease().release());
+    assertThat(memory.reads().heldBytes()).isGreaterThan(LARGE_BYTES);
+  }
+
+  @Test
+  void shouldServePromptReadersAndSmallRecordsFromTheReserveWhileOthersWait() {
+    var unused = blockedReaders();
+
+    assertThat(reader(RECORDS + LARGE_RECORDS).result()).isCompleted();
+    List<Reader> prompt =
+        IntStream.range(30, 40)
+            .mapToObj(i -> reader(RECORDS + i, new ReadLease(Kind.PROMPT)))
+            .toList();
+    assertThat(served(prompt)).isBetween(1, 9);
+    assertThat(memory.reads().heldBytes()).isLessThanOrEqualTo(BUDGET_BYTES);
+    for (Reader reader : prompt) {
+      assertThat(reader.result()).isCompleted();
+      reader.lease().release();
+    }
+  }
+
+  @Test
+  void shouldServeCallersBesideBlockedReadersAndRefuseThemBeyondTheirOwnShare() {
+    var unused = blockedReaders();
+
+    List<Reader> callers =
+        IntStream.range(20, 60)
+            .mapToObj(i -> reader(RECORDS + i, new ReadLease(Kind.CALLER)))
+            .toList();
+
+    assertThat(callers.get(0).result()).isCompleted();
+    assertThatThrownBy(callers.get(39).result()::join)
+        .hasCauseInstanceOf(BackpressureException.class);
+    assertThat(memory.reads().heldBytes()).isLessThanOrEqualTo(2L * BUDGET_BYTES);
+  }
+
+  @Test
+  void shouldForgetReadersThatEndWhileTheyWait() {
+    List<Reader> readers = new ArrayList<>(blockedReaders());
+    Collections.reverse(readers);
+
+    readers.forEach(reader -> reader.lease().release());
+
+    assertThat(memory.reads().waiting()).isZero();
+    assertThat(memory.reads().heldBytes()).isZero();
   }
 
   @Test
@@ -92,6 +179,36 @@ class ManyReadersTest {
     assertThat(replica.reader().read(0, ALL, 0).join().records()).hasSize(RECORDS);
 
     assertThat(memory.reads().heldBytes()).isZero();
+  }
+
+  /** Readers of a large record each, who do not give it back. */
+  private List<Reader> blockedReaders() {
+    appendLarge();
+    return IntStream.range(0, LARGE_RECORDS).mapToObj(i -> reader(RECORDS + i)).toList();
+  }
+
+  /** Appends the large records, and a small one after them. */
+  private void appendLarge() {
+    for (int i = 0; i <= LARGE_RECORDS; i++) {
+      RecordBodies large = RecordBodies.of(List.of(new byte[i < LARGE_RECORDS ? LARGE_BYTES : 1]));
+      var appended = replica.appends().append(ProducerId.of("large"), 0, i, large);
+      for (int round = 0; round < 10 && !appended.isDone(); round++) {
+        replica.doWork(10 * Configs.ELECTION_NANOS);
+      }
+      assertThat(appended).isCompleted();
+    }
+  }
+
+  private Reader reader(int offset) {
+    return reader(offset, new ReadLease(Kind.SLOW));
+  }
+
+  private Reader reader(int offset, ReadLease lease) {
+    return new Reader(offset, lease, replica.reader().read(offset, ONE, 0, lease));
+  }
+
+  private static int served(List<Reader> readers) {
+    return (int) readers.stream().filter(reader -> reader.result().isDone()).count();
   }
 
   private ReadResult read(ReadLease lease) {

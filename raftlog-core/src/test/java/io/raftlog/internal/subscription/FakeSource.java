@@ -22,7 +22,9 @@ final class FakeSource implements RecordSource {
   final List<ReadOptions> reads = new ArrayList<>();
 
   /** Counts a byte for each read. */
-  final ReadBudget budget = new ReadBudget(1);
+  final ReadBudget budget = new ReadBudget(Long.MAX_VALUE);
+
+  final List<ReadLease> leases = new ArrayList<>();
 
   int starts;
   long first;
@@ -52,7 +54,8 @@ final class FakeSource implements RecordSource {
   @Override
   public CompletableFuture<ReadResult> read(long offset, ReadOptions options, ReadLease lease) {
     reads.add(options);
-    budget.hold(lease, 1);
+    leases.add(lease);
+    var unused = budget.tryHold(lease, ReadBudget.Cost.of(1));
     if (!failures.isEmpty()) {
       return CompletableFuture.failedFuture(failures.remove());
     }

@@ -16,6 +16,8 @@ import io.raftlog.OnTrimmed;
 import io.raftlog.RaftLogException;
 import io.raftlog.ReadOptions;
 import io.raftlog.SubscribeOptions;
+import io.raftlog.internal.port.ReadLease;
+import io.raftlog.internal.port.ReadLease.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Flow;
@@ -65,6 +67,21 @@ class LogSubscriptionTest {
     recorder.subscription.cancel();
 
     assertThat(source.budget.heldBytes()).isZero();
+  }
+
+  @Test
+  void shouldCountAsPromptOnlyAfterABatchThatTookLessThanASecond() {
+    FakeSource source = new FakeSource(0, 1_000);
+    subscribe(source);
+    request(1);
+    request(1);
+    threads.stepNanos = TimeUnit.SECONDS.toNanos(1);
+    request(1);
+    request(1);
+
+    assertThat(source.leases)
+        .extracting(ReadLease::kind)
+        .containsExactly(Kind.SLOW, Kind.PROMPT, Kind.PROMPT, Kind.SLOW);
   }
 
   @Test

@@ -8,6 +8,11 @@ import java.util.List;
 final class ManualThreads implements DeliveryThreads {
   final List<Long> delays = new ArrayList<>();
   boolean shortOfThreads;
+  long nowNanos;
+
+  /** How far the clock moves each time it is read. */
+  long stepNanos;
+
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private final ArrayDeque<Runnable> later = new ArrayDeque<>();
 
@@ -25,6 +30,12 @@ final class ManualThreads implements DeliveryThreads {
   @Override
   public boolean areShort() {
     return shortOfThreads;
+  }
+
+  @Override
+  public long nowNanos() {
+    nowNanos += stepNanos;
+    return nowNanos;
   }
 
   /** How many tasks it took. */

@@ -55,6 +55,11 @@ final class SimulatedDeliveries implements DeliveryThreads {
     return random.chance(0.2);
   }
 
+  @Override
+  public long nowNanos() {
+    return world.now();
+  }
+
   /** Runs all waiting tasks, because the process is closing. */
   void drain() {
     draining = true;
