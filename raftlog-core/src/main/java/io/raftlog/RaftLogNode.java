@@ -283,7 +283,9 @@ public final class RaftLogNode implements AutoCloseable {
    *
    * <p>While another log is formed, a log that is not formed yet is ignored, because it is being
    * added. It is formed when all members run with it, so a rolling update that waited for it would
-   * never end. For the state of one log see {@link LogStatus#isReady}.
+   * never end. It is not ignored once a member has shown that it has the log, nor during the first
+   * six election timeouts of a node that started empty. For the state of one log see {@link
+   * LogStatus#isReady}.
    *
    * @return whether the node is ready
    */

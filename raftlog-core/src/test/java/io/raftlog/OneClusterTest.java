@@ -126,6 +126,22 @@ class OneClusterTest {
   }
 
   @Test
+  void shouldNotBeReadyWithAnEmptyDiskWhileAnotherMemberHasALogThatItLacks() {
+    cluster.logs = WITH_TOPIC;
+    cluster.form("a", "b", "c");
+    cluster.logs = List.of(TestCluster.LOG);
+    cluster.stop("c");
+    restart("b");
+    soon(() -> cluster.node("a").log("topic").status().leader().isEmpty());
+    cluster.logs = WITH_TOPIC;
+
+    cluster.startEmpty("c", "a", "b");
+
+    soon(() -> cluster.log("c").status().isReady());
+    Awaitility.await().during(Duration.ofSeconds(2)).until(() -> !cluster.node("c").isReady());
+  }
+
+  @Test
   void shouldRefuseToCreateALogThatOtherBuildersName() {
     cluster.logs = WITH_TOPIC;
     cluster.form("a", "b", "c");

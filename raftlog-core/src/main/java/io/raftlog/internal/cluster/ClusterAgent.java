@@ -1,13 +1,10 @@
 package io.raftlog.internal.cluster;
 
-import io.raftlog.LogStatus;
 import io.raftlog.Members;
 import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.internal.catalog.Catalog;
-import io.raftlog.internal.catalog.MemberRole;
 import io.raftlog.internal.catalog.Roster;
-import io.raftlog.internal.replica.Replica;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.TransportContext;
 import io.raftlog.spi.TransportListener;
@@ -41,6 +38,7 @@ public final class ClusterAgent {
   private final AddressBook addresses;
   private final Gossip gossip;
   private final KnownCluster known;
+  private final Readiness readiness;
   private final ChangeDriver driver;
   private final Waits waits;
   private final CatalogClient client;
@@ -76,6 +74,7 @@ public final class ClusterAgent {
     addresses = new AddressBook(node, wanted);
     gossip = new Gossip(node, addresses);
     known = new KnownCluster(node, gossip, wanted);
+    readiness = new Readiness(node, known.wasEmpty);
     driver = new ChangeDriver(node, catalog, gossip);
     waits = new Waits(node.callbacks(), wakeAgent);
     client = new CatalogClient(node, catalog, reconciler, waits);
@@ -206,35 +205,9 @@ public final class ClusterAgent {
 
   /** See {@link io.raftlog.RaftLogNode#isReady}, which also asks the state machines. */
   public boolean isReady() {
-    List<LogStatus> statuses = node.logs().replicas().map(Replica::status).toList();
-    boolean isLearner = isLearner();
     return isAlive()
         && catalog.hasCaughtUp(reconciler.applied())
-        && statuses.stream().anyMatch(LogStatus::formed)
-        && statuses.stream()
-            .allMatch(
-                status ->
-                    status.isReady() || isBeingAdded(status) || (isLearner && keepsUp(status)));
-  }
-
-  private static boolean isBeingAdded(LogStatus status) {
-    return !status.formed() && status.isAlive();
-  }
-
-  private static boolean keepsUp(LogStatus status) {
-    return status.caughtUp() && status.storageDelay().compareTo(LogStatus.MAX_STORAGE_DELAY) < 0;
-  }
-
-  /** Whether this node is a member that is not meant to vote. */
-  private boolean isLearner() {
-    return wanted
-        .roster()
-        .seat(node.id())
-        .filter(
-            seat ->
-                seat.role() == MemberRole.LEARNER
-                    || (seat.role() == MemberRole.VOTER && seat.target() == MemberRole.LEARNER))
-        .isPresent();
+        && readiness.holds(wanted.roster());
   }
 
   /** Fails the calls that wait, and later ones. To be called after the agent's last round. */

@@ -38,7 +38,9 @@ final class KnownCluster {
   private final Map<NodeId, Long> departing = new TreeMap<>();
 
   private final long startNanos;
-  private final boolean wasEmpty;
+
+  /** Whether this node has started without any formed log. */
+  final boolean wasEmpty;
 
   private volatile CatalogState catalog;
   private volatile boolean isRemoved;

@@ -31,6 +31,9 @@ final class PeerRecognition {
   private @Nullable MemberPlan peersPlan;
   private List<NodeId> peers = List.of();
 
+  /** Whether a member has shown that it has the formed log. */
+  boolean hasHeardOfFormation;
+
   PeerRecognition(RaftState state) {
     this.state = state;
     this.self = new Member(state.config.self(), state.config.incarnation());
@@ -100,6 +103,7 @@ final class PeerRecognition {
     if (!believable || !peers().contains(envelope.from())) {
       return false;
     }
+    hasHeardOfFormation |= isFormed(envelope);
     return switch (envelope.message().kind()) {
       case PRE_VOTE_REQUEST, VOTE_REQUEST, APPEND_RESPONSE -> true;
       case PRE_VOTE_RESPONSE, VOTE_RESPONSE -> recognises(envelope);

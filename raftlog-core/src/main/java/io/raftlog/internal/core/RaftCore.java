@@ -404,6 +404,11 @@ public final class RaftCore {
     return true;
   }
 
+  /** Whether another member has shown that it has the formed log, since this start. */
+  public boolean hasHeardOfFormation() {
+    return state.cluster.hasHeardOfFormation;
+  }
+
   /** See {@link AppendRequest#isPlanned}. */
   public boolean isPlanned() {
     return state.isPlanned();

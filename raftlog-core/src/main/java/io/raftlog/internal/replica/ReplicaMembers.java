@@ -27,6 +27,7 @@ public final class ReplicaMembers {
   private volatile List<NodeId> peers = List.of();
   private volatile @Nullable Membership committed;
   private volatile Runnable listener = () -> {};
+  private volatile boolean hasHeardOfFormation;
   private boolean isPlanned;
 
   ReplicaMembers(RaftCore core, EntryTail tail, LogApplier applier, LoopTasks loop) {
@@ -45,6 +46,9 @@ public final class ReplicaMembers {
       isPlanned = core.isPlanned();
       levels.setPeers(peers, isPlanned);
     }
+    if (!hasHeardOfFormation && core.hasHeardOfFormation()) {
+      hasHeardOfFormation = true;
+    }
     if (committed != applier.membership()) {
       Membership next = applier.membership();
       committed = next;
@@ -62,6 +66,11 @@ public final class ReplicaMembers {
   /** The last committed membership, null before the first. */
   public @Nullable Membership committed() {
     return committed;
+  }
+
+  /** See {@link RaftCore#hasHeardOfFormation}. */
+  public boolean hasHeardOfFormation() {
+    return hasHeardOfFormation;
   }
 
   /** Sets a task that runs when a membership with a plan version is committed. It never blocks. */

@@ -20,7 +20,8 @@ public final class AgentMutants {
                       "cluster/LogCalls.java",
                       "local -> ifInNoBuilder(name, state)",
                       "local -> Optional.of(state)")
-                  .and("cluster/Reconciler.java", "isHidden(log) && wasOpen", "isHidden(log)"),
+                  .and("cluster/Reconciler.java", "isHidden(log) && wasOpen", "isHidden(log)")
+                  .andIsSlow(),
               Mutant.of(
                       "a node acts on a catalog that it only replays",
                       "a log that was deleted long ago kept an emptied node from starting",
@@ -30,15 +31,13 @@ public final class AgentMutants {
                   .and(
                       "cluster/Reconciler.java",
                       "return node.builderLogs().containsKey(log.name());",
-                      "return false;")
-                  .andIsSlow(),
+                      "return false;"),
               Mutant.of(
-                      "a node that has just returned names a new log's voters",
-                      "a created log never got a leader",
-                      "cluster/CatalogLog.java",
-                      "return Objects.requireNonNull(machine).query(read, catalog -> state);",
-                      "return CompletableFuture.completedFuture(state);")
-                  .andIsSlow(),
+                  "a node that has just returned names a new log's voters",
+                  "a created log never got a leader",
+                  "cluster/CatalogLog.java",
+                  "return Objects.requireNonNull(machine).query(read, catalog -> state);",
+                  "return CompletableFuture.completedFuture(state);"),
               Mutant.of(
                       "a repeated question drops the answer of a far leader",
                       "linearizable reads never ended",

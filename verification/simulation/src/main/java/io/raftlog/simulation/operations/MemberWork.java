@@ -121,7 +121,7 @@ final class MemberWork {
     server.role = Server.Role.CHANGING;
     script.insist(
         what,
-        () -> site.where(one -> one.isMember() || one.role == Server.Role.CHANGING),
+        () -> site.where(one -> one.isMember() || one.equals(server)),
         agent -> call.apply(agent.members()));
     server.role = Server.Role.REMOVED;
     if (random.chance(0.5)) {

@@ -139,9 +139,10 @@ final class Script {
       String what, Supplier<List<Server>> on, Function<ClusterAgent, CompletableFuture<?>> call) {
     long hopeNanos = world.now();
     Call last = begin(what, on, call);
-    while (!end(last)) {
+    for (int failures = 1; !end(last); failures++) {
       hopeNanos = site.isHealed ? hopeNanos : world.now();
-      if (world.now() - hopeNanos >= PATIENCE_NANOS) {
+      // Without a log in the builder, one call may take 30 seconds.
+      if (world.now() - hopeNanos >= PATIENCE_NANOS && failures > 2) {
         throw new Violation(
             "EveryCallCanSucceed", what + " fails with " + Futures.failureOf(last.future()) + site);
       }
