@@ -1,0 +1,68 @@
+package io.raftlog.internal.cluster;
+
+import io.raftlog.LogStatus;
+import io.raftlog.internal.catalog.MemberRole;
+import io.raftlog.internal.catalog.Roster;
+import io.raftlog.internal.catalog.Seat;
+import io.raftlog.internal.replica.Replica;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a node's replicas let it be ready. Any thread.
+ *
+ * <p>A log that is not formed here may be one that a release adds, which must not hold up the
+ * rolling update. But it may also be one that this node has lost with its disk. Then the node must
+ * not be ready, since an operator would go on to the next disk.
+ */
+final class Readiness {
+  private final ClusterContext node;
+  private final boolean wasEmpty;
+
+  /** Since when the formed logs are known to be ready. */
+  private volatile @Nullable Long readyNanos;
+
+  Readiness(ClusterContext node, boolean wasEmpty) {
+    this.node = node;
+    this.wasEmpty = wasEmpty;
+  }
+
+  boolean holds(Roster roster) {
+    boolean isLearner = roster.seat(node.id()).filter(Readiness::isLearner).isPresent();
+    boolean hasFormed = false;
+    boolean hasUnformed = false;
+    for (Replica replica : node.logs().replicas().toList()) {
+      LogStatus status = replica.status();
+      if (status.isReady() || (isLearner && keepsUp(status))) {
+        hasFormed = true;
+      } else if (!status.formed() && status.isAlive() && !replica.members().hasHeardOfFormation()) {
+        hasUnformed = true;
+      } else {
+        return false;
+      }
+    }
+    return hasFormed && (!wasEmpty || hasWaitedForNews(hasUnformed));
+  }
+
+  /** An emptied node gives the others time to tell it of the logs that it lacks. */
+  private boolean hasWaitedForNews(boolean hasUnformed) {
+    long now = node.nowNanos();
+    Long since = readyNanos;
+    if (!hasUnformed) {
+      since = now - node.formationNewsNanos();
+    } else if (since == null) {
+      since = now;
+    }
+    readyNanos = since;
+    return now - since >= node.formationNewsNanos();
+  }
+
+  private static boolean keepsUp(LogStatus status) {
+    return status.caughtUp() && status.storageDelay().compareTo(LogStatus.MAX_STORAGE_DELAY) < 0;
+  }
+
+  /** Whether a member is not meant to vote. */
+  private static boolean isLearner(Seat seat) {
+    return seat.role() == MemberRole.LEARNER
+        || (seat.role() == MemberRole.VOTER && seat.target() == MemberRole.LEARNER);
+  }
+}
