@@ -155,15 +155,10 @@ final class Operator {
     if (random.chance(0.6)) {
       application.create(script, name, site::members);
       application.delete(script, name);
-      script.await(
-          "DeletedLogsGo",
-          () -> name,
-          () ->
-              site.members().stream()
-                  .allMatch(
-                      one ->
-                          one.isReady()
-                              && one.process().orElseThrow().logs.replica(name).isEmpty()));
+      for (Server server : site.members()) {
+        // A node that has missed the deletion would refuse the release.
+        script.insist("delete " + name, () -> List.of(server), agent -> agent.logs().delete(name));
+      }
     }
     script.note("addLog", name);
     release.add(name);
