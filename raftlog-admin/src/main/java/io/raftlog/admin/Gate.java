@@ -10,9 +10,12 @@ import io.raftlog.admin.internal.Problem;
 import io.raftlog.admin.internal.ProblemException;
 import java.io.IOException;
 import java.security.MessageDigest;
+import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,11 +24,14 @@ final class Gate implements HttpHandler {
   private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
   private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** The scheme has any case, see RFC 9110, section 11.1. */
+  private static final Pattern BEARER = Pattern.compile("(?i)bearer +(\\S+)");
+
   /** Reads, appends and exports at a time. The other threads stay free for status and repairs. */
   private static final int MAX_DATA_REQUESTS = Workers.THREADS / 2;
 
   private final NodeId node;
-  private final byte[] authorization;
+  private final byte[] token;
   private final boolean readOnly;
   private final Workers workers;
   private final Operations operations;
@@ -34,7 +40,7 @@ final class Gate implements HttpHandler {
 
   Gate(RaftLogNode node, String token, boolean readOnly, Workers workers) {
     this.node = node.id();
-    this.authorization = ("Bearer " + token).getBytes(UTF_8);
+    this.token = token.getBytes(UTF_8);
     this.readOnly = readOnly;
     this.workers = workers;
     this.operations = new Operations(node);
@@ -59,9 +65,10 @@ final class Gate implements HttpHandler {
   }
 
   private void authenticate(HttpExchange exchange) {
-    String shown = exchange.getRequestHeaders().getFirst("Authorization");
+    String header = exchange.getRequestHeaders().getFirst("Authorization");
+    Matcher shown = BEARER.matcher(Objects.requireNonNullElse(header, ""));
     // The time of this comparison depends only on the length of its first argument.
-    if (shown != null && MessageDigest.isEqual(shown.getBytes(UTF_8), authorization)) {
+    if (shown.matches() && MessageDigest.isEqual(shown.group(1).getBytes(UTF_8), token)) {
       return;
     }
     long warned = warnedNanos.get();

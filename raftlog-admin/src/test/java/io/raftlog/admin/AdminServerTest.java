@@ -59,6 +59,17 @@ class AdminServerTest {
   }
 
   @Test
+  void shouldTakeTheSchemeInAnyCase() throws IOException {
+    try (Socket socket = connect(server)) {
+      String request = "GET /v1/status HTTP/1.0\r\nAuthorization: bearer " + TOKEN + "\r\n\r\n";
+      socket.getOutputStream().write(request.getBytes(UTF_8));
+
+      assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+          .startsWith("HTTP/1.1 200");
+    }
+  }
+
+  @Test
   void shouldTellNothingWithoutTheToken() throws IOException {
     for (String wrong : List.of("", TOKEN + "0", TOKEN.substring(1))) {
       assertThat(call(server, wrong, "GET /v1/status", ""))

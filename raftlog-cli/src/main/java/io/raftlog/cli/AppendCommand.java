@@ -8,7 +8,6 @@ import io.raftlog.admin.internal.Bytes;
 import io.raftlog.admin.internal.HeaderView;
 import io.raftlog.admin.internal.Problem;
 import io.raftlog.admin.internal.Protocol;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -49,6 +48,12 @@ final class AppendCommand extends Action {
       paramLabel = "FILE",
       description = "Append the whole file as one record.")
   @Nullable Path file;
+
+  @Option(
+      names = "--raw",
+      description =
+          "Keep all bytes of standard input but line feeds. Otherwise it is text, and is stored as UTF-8 without a byte order mark or carriage returns.")
+  boolean raw;
 
   @Option(names = "--key", paramLabel = "TEXT", description = "The key of every record.")
   @Nullable String key;
@@ -91,9 +96,9 @@ final class AppendCommand extends Action {
     Cluster cluster = connection.open(terminal);
     var unused = cluster.any(node -> node.status(log)); // fails before a person has typed the input
     try {
-      for (List<Bytes> batch = nextBatch(terminal.in);
-          !batch.isEmpty();
-          batch = nextBatch(terminal.in)) {
+      InputLines lines =
+          file == null && texts.isEmpty() ? new InputLines(terminal, raw, MAX_PAYLOAD_BYTES) : null;
+      for (List<Bytes> batch = nextBatch(lines); !batch.isEmpty(); batch = nextBatch(lines)) {
         Deque<Bytes> waiting = new ArrayDeque<>(batch);
         long confirmed =
             cluster.any(producer != null, node -> send(node, waiting, parsed, terminal));
@@ -134,11 +139,11 @@ final class AppendCommand extends Action {
   }
 
   /** The payloads that are available without waiting, but at least one; empty at the end. */
-  private List<Bytes> nextBatch(InputStream in) throws IOException {
+  private List<Bytes> nextBatch(@Nullable InputLines lines) throws IOException {
     List<Bytes> batch = new ArrayList<>();
     int bytes = 0;
     do {
-      byte[] payload = nextPayload(in);
+      byte[] payload = nextPayload(lines);
       if (payload == null) {
         break;
       }
@@ -155,23 +160,18 @@ final class AppendCommand extends Action {
     } while (file == null
         && bytes < BATCH_BYTES
         && batch.size() < Protocol.MAX_RECORDS
-        && (!texts.isEmpty() || in.available() > 0));
+        && (lines == null || lines.isReady()));
     return batch;
   }
 
-  private byte @Nullable [] nextPayload(InputStream in) throws IOException {
+  private byte @Nullable [] nextPayload(@Nullable InputLines lines) throws IOException {
     if (file != null) {
       return stored > 0 ? null : readFile(file);
     }
-    if (!texts.isEmpty()) {
+    if (lines == null) {
       return nextText < texts.size() ? texts.get(nextText++).getBytes(UTF_8) : null;
     }
-    ByteArrayOutputStream line = new ByteArrayOutputStream();
-    int next = in.read();
-    for (; next >= 0 && next != '\n' && line.size() <= MAX_PAYLOAD_BYTES; next = in.read()) {
-      line.write(next);
-    }
-    return next < 0 && line.size() == 0 ? null : line.toByteArray();
+    return lines.next();
   }
 
   private static byte[] readFile(Path path) throws IOException {

@@ -1,12 +1,15 @@
 package io.raftlog.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftlog.admin.AdminServer;
 import io.raftlog.admin.internal.Protocol;
+import io.raftlog.admin.internal.SavedText;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -119,7 +122,10 @@ final class Connection {
   }
 
   private static SSLSocketFactory trusting(String file) {
-    try (InputStream pem = Files.newInputStream(Path.of(file))) {
+    try {
+      InputStream pem =
+          new ByteArrayInputStream(
+              SavedText.read(Path.of(file), Integer.MAX_VALUE).getBytes(UTF_8));
       KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
       trusted.load(null, null);
       for (Certificate authority :

@@ -2,6 +2,8 @@ package io.raftlog.cli;
 
 import io.raftlog.LogBackup;
 import io.raftlog.internal.backup.BackupFile;
+import io.raftlog.internal.backup.BackupTarget;
+import io.raftlog.internal.backup.LogImport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -17,14 +19,16 @@ import picocli.CommandLine.Parameters;
     name = "export",
     description = "Copy a log to a file, from a running node or a stopped one.")
 final class ExportCommand extends Action {
-  private static final int CHUNK_BYTES = 256 << 10;
 
   @Mixin final Connection connection = new Connection();
 
   @Parameters(index = "0", paramLabel = "LOG")
   String log = "";
 
-  @Parameters(index = "1", paramLabel = "FILE", description = "On this machine; must not exist.")
+  @Parameters(
+      index = "1",
+      paramLabel = "FILE",
+      description = "On this machine; must not exist. With -, standard output.")
   Path file = Path.of("");
 
   @Option(
@@ -43,44 +47,82 @@ final class ExportCommand extends Action {
     if (directory != null && (local || !connection.nodes.isEmpty())) {
       throw new Failure(Exit.USAGE, "--dir cannot be combined with --node or --local");
     }
-    LogBackup backup = directory == null ? download(terminal) : fromDirectory(directory, terminal);
+    boolean isPiped = file.toString().equals("-");
+    BackupTarget target = isPiped ? BackupTarget.of(terminal.bytes()) : this::toFile;
+    LogBackup backup =
+        directory == null ? download(terminal, target) : fromDirectory(directory, terminal, target);
+    if (isPiped) {
+      terminal.note(
+          "exported "
+              + log
+              + " from offset "
+              + backup.startOffset()
+              + " to "
+              + backup.endOffset()
+              + ", checksum "
+              + backup.checksum());
+      return Exit.OK;
+    }
     StoredLogs.Summary.of(backup).print(terminal);
     terminal.text("Wrote " + file + ", " + Values.size(Files.size(file)) + ".");
     return Exit.OK;
   }
 
-  private LogBackup fromDirectory(Path path, Terminal terminal) throws IOException {
-    try (StoredLogs logs = new StoredLogs(path, terminal)) {
-      return logs.export(log, file);
-    }
-  }
-
-  private LogBackup download(Terminal terminal) throws IOException {
-    Cluster cluster = connection.open(terminal);
-    Endpoint.Query query = Endpoint.Query.of("export").with("log", log).with("local", local);
-    try (BackupFile target = new BackupFile(file);
-        InputStream in = cluster.any(node -> node.download(query))) {
+  private LogBackup toFile(BackupTarget.Content content) throws IOException {
+    try (BackupFile target = new BackupFile(file)) {
       target.partial().toFile().deleteOnExit(); // after Ctrl-C
-      OutputStream out = target.stream();
-      long bytes = 0;
-      for (byte[] chunk = receive(in); chunk.length > 0; chunk = receive(in)) {
-        out.write(chunk);
-        bytes += chunk.length;
-        terminal.progress("received " + Values.size(bytes));
-      }
-      LogBackup backup = LogBackup.verify(target.partial());
+      LogBackup backup = content.writeTo(file.toString(), target.stream());
       target.publish();
       return backup;
     }
   }
 
-  private static byte[] receive(InputStream in) {
-    try {
-      return in.readNBytes(CHUNK_BYTES);
-    } catch (IOException e) {
-      throw new Failure(
-          Exit.UNAVAILABLE,
-          "the node stopped sending, and no file was written: " + Failure.describe(e));
+  private LogBackup fromDirectory(Path path, Terminal terminal, BackupTarget target)
+      throws IOException {
+    try (StoredLogs logs = new StoredLogs(path, terminal)) {
+      return logs.export(log, target);
+    }
+  }
+
+  private LogBackup download(Terminal terminal, BackupTarget target) throws IOException {
+    Cluster cluster = connection.open(terminal);
+    Endpoint.Query query = Endpoint.Query.of("export").with("log", log).with("local", local);
+    return target.write(
+        (name, out) -> {
+          try (InputStream in = cluster.any(node -> node.download(query))) {
+            return LogImport.verify(name, new Copying(in, out));
+          }
+        });
+  }
+
+  /** Writes all that is read from a node, so that an export is checked on its way. */
+  private static final class Copying extends InputStream {
+    private final InputStream in;
+    private final OutputStream out;
+
+    Copying(InputStream in, OutputStream out) {
+      this.in = in;
+      this.out = out;
+    }
+
+    @Override
+    public int read() throws IOException {
+      byte[] one = new byte[1];
+      return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
+      int count;
+      try {
+        count = in.read(bytes, offset, length);
+      } catch (IOException e) {
+        throw new Failure(
+            Exit.UNAVAILABLE,
+            "the node stopped sending, so there is no export: " + Failure.describe(e));
+      }
+      out.write(bytes, offset, Math.max(0, count));
+      return count;
     }
   }
 }

@@ -7,11 +7,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * Parses the arguments, runs one command, and turns its failure into a message and an exit code.
@@ -98,15 +102,23 @@ public final class Main {
         .registerConverter(Long.class, Values::natural)
         .registerConverter(long.class, Values::natural)
         .setParameterExceptionHandler(
-            (e, given) ->
-                terminal.fail(
-                    new Failure(
-                        Exit.USAGE,
-                        e.getMessage()
-                            + "; see `"
-                            + e.getCommandLine().getCommandSpec().qualifiedName()
-                            + " --help`")))
+            (e, given) -> terminal.fail(new Failure(Exit.USAGE, explain(e))))
         .setExecutionExceptionHandler((e, command, parsed) -> terminal.fail(Failure.of(e)))
-        .execute(args.length == 0 ? new String[] {"--help"} : args);
+        .execute(args.length == 0 || args[0].equals("help") ? asHelp(args) : args);
+  }
+
+  /** Turns {@code help logs create} into {@code logs create --help}. */
+  private static String[] asHelp(String[] args) {
+    return Stream.concat(Stream.of(args).skip(1), Stream.of("--help")).toArray(String[]::new);
+  }
+
+  private static String explain(ParameterException e) {
+    CommandSpec command = e.getCommandLine().getCommandSpec();
+    String advice = "see `" + command.qualifiedName() + " --help`";
+    if (e instanceof UnmatchedArgumentException unmatched
+        && !unmatched.getSuggestions().isEmpty()) {
+      advice = "did you mean " + String.join(" or ", unmatched.getSuggestions()) + "? Or " + advice;
+    }
+    return e.getMessage() + "; " + advice;
   }
 }

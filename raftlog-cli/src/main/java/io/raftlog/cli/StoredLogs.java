@@ -136,12 +136,12 @@ final class StoredLogs implements Closeable {
     return names.keySet();
   }
 
-  LogBackup export(String log, Path file) throws IOException {
+  LogBackup export(String log, BackupTarget target) throws IOException {
     if (log.equals(Catalog.LOG_ID)) {
       throw new Failure(
           Exit.FAILED, log + " describes this cluster, and must not be imported into another one");
     }
-    return LogExport.ofStored(storage(log), log.replace(HIDDEN, ""), BackupTarget.of(file));
+    return LogExport.ofStored(storage(log), log.replace(HIDDEN, ""), target);
   }
 
   private LogStorage storage(String log) {

@@ -63,6 +63,11 @@ final class Terminal {
     return new PrintWriter(out, true, UTF_8);
   }
 
+  /** Standard output, for a result that is no text. */
+  OutputStream bytes() {
+    return out;
+  }
+
   /** Prints a line for people; nothing with {@code --json}. */
   void text(String line) {
     if (!json) {

@@ -1,5 +1,7 @@
 package io.raftlog.cli;
 
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +17,7 @@ import picocli.CommandLine.TypeConversionException;
 /** Parses and formats numbers, times and sizes. */
 final class Values {
   private static final Pattern DURATION = Pattern.compile("([0-9]{1,5})(ms|s|m|h|d)");
+  private static final Pattern SIZE = Pattern.compile("([0-9]+(?:\\.[0-9]+)?) *(?:([KMGT])I?)?B?");
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
@@ -68,12 +71,20 @@ final class Values {
     }
   }
 
+  /** Takes what the Spring Boot starter takes. All units are powers of 1,024. */
   static long bytes(String text) {
-    Matcher parts = Pattern.compile("([0-9]{1,6})(([KMGT]i)?B)").matcher(text);
-    if (!parts.matches()) {
-      throw new Failure(Exit.USAGE, "'" + text + "' is not a size such as 500MiB or 10GiB");
+    Matcher parts = SIZE.matcher(text.strip().toUpperCase(Locale.ROOT));
+    if (parts.matches()) {
+      int power = parts.group(2) == null ? 0 : "KMGT".indexOf(parts.group(2)) + 1;
+      BigInteger bytes =
+          new BigDecimal(parts.group(1))
+              .multiply(BigDecimal.valueOf(1L << (10 * power)))
+              .toBigInteger();
+      if (bytes.bitLength() < Long.SIZE && (power > 0 || !text.contains("."))) {
+        return bytes.longValue();
+      }
     }
-    return Long.parseLong(parts.group(1)) << (10 * UNITS.indexOf(parts.group(2)));
+    throw new Failure(Exit.USAGE, "'" + text + "' is not a size such as 500MB, 10GiB or 1.5G");
   }
 
   static String time(long epochMillis) {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import io.raftlog.LogBackup;
 import io.raftlog.LogRecord;
 import io.raftlog.RaftLogNode;
 import io.raftlog.Retention;
@@ -19,6 +20,9 @@ import io.raftlog.memory.MemoryStorage;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -90,6 +94,40 @@ class RunningClusterTest {
     assertThat(shell.ok("tail orders --raw -n 2")).isEqualTo("1098\n1099\n");
     assertThat(shell.ok("export orders --json", folder.resolve("file")))
         .contains("\"endOffset\":1100");
+  }
+
+  @Test
+  void shouldStoreTheSameLinesHoweverTheyWereSaved() throws IOException {
+    shell.environment.put(
+        "RAFTLOG_TOKEN_FILE",
+        Files.writeString(folder.resolve("token"), Shell.TOKEN + "\r\n", StandardCharsets.UTF_16)
+            .toString());
+    shell.input = "\uFEFFthé\r\nmilk\r\n";
+    for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
+      shell.inputCharset = Charset.forName(charset);
+      shell.ok("append orders");
+    }
+    shell.inputCharset = StandardCharsets.UTF_8;
+    shell.ok("append orders --raw");
+    assertThat(shell.ok("read orders --raw")).isEqualTo("thé\nmilk\n".repeat(3) + shell.input);
+
+    shell.input = "thé\n";
+    shell.inputCharset = StandardCharsets.UTF_16LE;
+    assertThat(shell.fails(Exit.FAILED, "append orders"))
+        .contains("UTF-16", "Nothing was appended");
+    shell.inputCharset = StandardCharsets.ISO_8859_1;
+    assertThat(shell.fails(Exit.OK, "append orders")).contains("line 1 is not UTF-8");
+  }
+
+  @Test
+  void shouldExportToStandardOutput() throws IOException {
+    shell.ok("append orders tea milk");
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+    assertThat(shell.run(Exit.OK, out, "export orders -")).contains("from offset 0 to 2");
+
+    assertThat(LogBackup.verify(Files.write(folder.resolve("file"), out.toByteArray())).endOffset())
+        .isEqualTo(2);
   }
 
   @Test

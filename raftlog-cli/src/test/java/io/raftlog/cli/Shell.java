@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlog.LogOptions;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.nio.charset.Charset;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -22,6 +23,7 @@ final class Shell {
 
   final Map<String, String> environment = new HashMap<>(Map.of("RAFTLOG_TOKEN", TOKEN));
   String input = "";
+  Charset inputCharset = UTF_8;
 
   /** Returns standard output. */
   String ok(String words, Object... more) {
@@ -43,7 +45,8 @@ final class Shell {
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     int code =
         Main.run(
-            new Terminal(new ByteArrayInputStream(input.getBytes(UTF_8)), out, err, environment),
+            new Terminal(
+                new ByteArrayInputStream(input.getBytes(inputCharset)), out, err, environment),
             args);
     assertThat(code).as("%s: %s%s", words, out, err).isEqualTo(expected.code);
     return err.toString(UTF_8);

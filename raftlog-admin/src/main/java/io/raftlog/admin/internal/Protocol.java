@@ -1,12 +1,8 @@
 package io.raftlog.admin.internal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
@@ -31,9 +27,13 @@ public final class Protocol {
 
   private Protocol() {}
 
-  /** Returns the token without surrounding white space. The exception never shows the token. */
+  /**
+   * Returns the token without surrounding white space or a mark. The exception never shows the
+   * token.
+   */
   public static String checkToken(String token) {
-    String stripped = token.strip();
+    // A variable that was filled from a file may have its byte order mark.
+    String stripped = token.replaceFirst("^\uFEFF", "").strip();
     if (!TOKEN.matcher(stripped).matches()) {
       throw new IllegalArgumentException(
           "the admin token must have 16 to 256 ASCII characters without spaces;"
@@ -43,8 +43,6 @@ public final class Protocol {
   }
 
   public static String readToken(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      return checkToken(new String(in.readNBytes(MAX_TOKEN_FILE_BYTES), UTF_8));
-    }
+    return checkToken(SavedText.read(file, MAX_TOKEN_FILE_BYTES));
   }
 }

@@ -30,7 +30,7 @@ final class BackupReader {
   private final MessageDigest digest = BackupWriter.newDigest();
   private final DataInputStream in;
 
-  private BackupReader(String activity, Path file, InputStream bytes) throws IOException {
+  private BackupReader(String activity, String file, InputStream bytes) throws IOException {
     in =
         new DataInputStream(
             new DigestInputStream(
@@ -48,11 +48,18 @@ final class BackupReader {
     }
     BackupHeader header =
         new BackupHeader(in.readUTF(), in.readLong(), in.readLong(), readBlock(in));
-    scan = new BackupScan(activity, file.toString(), header);
+    scan = new BackupScan(activity, file, header);
   }
 
   static LogBackup read(String activity, Path file, Pass pass) throws IOException {
     try (InputStream bytes = Files.newInputStream(file)) {
+      return read(activity, file.toString(), bytes, pass);
+    }
+  }
+
+  static LogBackup read(String activity, String file, InputStream bytes, Pass pass)
+      throws IOException {
+    try {
       return pass.run(new BackupReader(activity, file, bytes));
     } catch (EOFException e) {
       throw new IOException(file + " is cut off" + REMEDY, e);

@@ -16,6 +16,7 @@ import io.raftlog.spi.StorageException;
 import io.raftlog.spi.StorageWrite;
 import io.raftlog.spi.StoredEntry;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -53,15 +54,19 @@ public final class LogImport {
 
   /** See {@link LogBackup#verify}. */
   public static LogBackup verify(Path file) throws IOException {
-    return BackupReader.read(
-        "verification",
-        file,
-        reader -> {
-          while (reader.scan.hasNext()) {
-            reader.readEntry();
-          }
-          return reader.finish();
-        });
+    return BackupReader.read("verification", file, LogImport::readAll);
+  }
+
+  /** Verifies an export that is not in a file. The name is for messages. */
+  public static LogBackup verify(String name, InputStream bytes) throws IOException {
+    return BackupReader.read("verification", name, bytes, LogImport::readAll);
+  }
+
+  private static LogBackup readAll(BackupReader reader) throws IOException {
+    while (reader.scan.hasNext()) {
+      reader.readEntry();
+    }
+    return reader.finish();
   }
 
   /** See {@link LogBackup#importInto}. The storage is open. */

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +24,19 @@ class SettingsTest {
       assertThat(Path.of("compose.yaml")).content().contains("command: [" + id + "]");
     }
     assertThatThrownBy(() -> compose.member("n4")).hasMessage("node n4 is not among [n1, n2, n3]");
+  }
+
+  @Test
+  void shouldTakeAByteOrderMarkAndNameOtherEncodings(@TempDir Path directory) throws IOException {
+    String text = "a.raft = a:1\r\na.http = a:2\r\n# é";
+    Path file = directory.resolve("file");
+
+    assertThat(Settings.read(Files.writeString(file, "\uFEFF" + text)).members())
+        .containsOnlyKeys("a");
+    for (Charset other : List.of(StandardCharsets.ISO_8859_1, StandardCharsets.UTF_16)) {
+      assertThatThrownBy(() -> Settings.read(Files.writeString(file, text, other)))
+          .hasMessageContaining("save it as UTF-8");
+    }
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -55,5 +56,13 @@ class SettingsTest {
             assertThat(readme)
                 .contains(
                     "| `" + name + "` | " + (value.isEmpty() ? "none" : "`" + value + "`") + " |"));
+  }
+
+  @Test
+  void shouldNameAnotherEncoding() throws IOException {
+    Path file = Files.writeString(folder.resolve(".env"), "BROKER_ID=a", StandardCharsets.UTF_16LE);
+
+    assertThatThrownBy(() -> Settings.load(file, Map.of()))
+        .hasMessageContaining("save it as UTF-8");
   }
 }

@@ -1,0 +1,112 @@
+package io.raftlog.cli;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftlog.admin.internal.SavedText;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Cuts standard input into payloads. Text gives the same payloads however it was saved: UTF-8,
+ * without a byte order mark or carriage return. Owned by the main thread.
+ */
+final class InputLines {
+  /** UTF-8's byte order mark, with a character for each byte. */
+  private static final String MARK = new String("\uFEFF".getBytes(UTF_8), ISO_8859_1);
+
+  /** The beginning of Latin text in UTF-16. */
+  private static final Pattern WIDE = Pattern.compile("\\x00?[ -~]\\x00[ -~\r](\\x00|$)");
+
+  private final Terminal terminal;
+  private final boolean isRaw;
+  private final int maxChars;
+  private final boolean isWide;
+
+  /** Has a character for each byte, unless the input is wide. */
+  private final BufferedReader in;
+
+  private final Set<String> remarks = new HashSet<>();
+  private long number;
+
+  /**
+   * Waits for the first byte.
+   *
+   * @param isRaw whether all bytes but line feeds stay as they are
+   * @param maxBytes a longer line is returned only in part, but is still longer than this
+   */
+  InputLines(Terminal terminal, boolean isRaw, int maxBytes) throws IOException {
+    this.terminal = terminal;
+    this.isRaw = isRaw;
+    this.maxChars = maxBytes + MARK.length() + 1;
+    Charset charset = isRaw ? UTF_8 : SavedText.skipMark(terminal.in);
+    this.isWide = !charset.equals(UTF_8);
+    this.in =
+        new BufferedReader(
+            new InputStreamReader(terminal.in, (isWide ? charset : ISO_8859_1).newDecoder()));
+  }
+
+  /** Whether more input has arrived. */
+  boolean isReady() throws IOException {
+    return in.ready();
+  }
+
+  /** The next payload; null at the end. */
+  byte @Nullable [] next() throws IOException {
+    String line = nextLine();
+    if (line == null || isRaw) {
+      return line == null ? null : line.getBytes(ISO_8859_1);
+    }
+    // Files that were joined have a mark each.
+    String mark = isWide ? "\uFEFF" : MARK;
+    String text =
+        line.substring(
+            line.startsWith(mark) ? mark.length() : 0,
+            line.length() - (line.endsWith("\r") ? 1 : 0));
+    byte[] payload = text.getBytes(isWide ? UTF_8 : ISO_8859_1);
+    if (number == 1 && WIDE.matcher(line).lookingAt()) {
+      throw new Failure(
+          Exit.FAILED,
+          "the input seems to be UTF-16 without a byte order mark; save it as UTF-8, or use --raw");
+    }
+    if (text.contains("\r")) {
+      remark("has a carriage return inside, which is kept: only line feeds end a record");
+    }
+    try {
+      UTF_8.newDecoder().decode(ByteBuffer.wrap(payload));
+    } catch (CharacterCodingException e) {
+      remark("is not UTF-8, perhaps Latin-1; its bytes are kept as they are");
+    }
+    return payload;
+  }
+
+  private @Nullable String nextLine() throws IOException {
+    number++;
+    StringBuilder line = new StringBuilder();
+    try {
+      int next = in.read();
+      for (; next >= 0 && next != '\n' && line.length() <= maxChars; next = in.read()) {
+        line.append((char) next);
+      }
+      return next < 0 && line.isEmpty() ? null : line.toString();
+    } catch (CharacterCodingException e) {
+      throw new Failure(
+          Exit.FAILED, "the input is not in the encoding that its byte order mark names");
+    }
+  }
+
+  /** Names the first line of each kind. */
+  private void remark(String what) {
+    if (remarks.add(what)) {
+      terminal.note("line " + number + " " + what);
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package io.raftlog.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ArgumentsTest {
+  private final Shell shell = new Shell();
+
+  @Test
+  void shouldHelp() {
+    assertThat(shell.ok("help")).contains("Exit codes");
+    assertThat(shell.ok("help append")).contains("--producer");
+    assertThat(shell.fails(Exit.USAGE, "stauts")).contains("did you mean status");
+  }
+
+  @Test
+  void shouldTakeSizesAsPeopleTypeThem() {
+    for (String size : List.of("10GB", "10GiB", "10 gb", "10G", "10Gi", "10737418240")) {
+      assertThat(Values.bytes(size)).as(size).isEqualTo(10L << 30);
+    }
+    assertThat(Values.bytes("1.5K")).isEqualTo(1536);
+    for (String size : List.of("1,5G", "1.5", "-1G", "9999999999T", "")) {
+      assertThatThrownBy(() -> Values.bytes(size)).hasMessageContaining("is not a size");
+    }
+  }
+}
