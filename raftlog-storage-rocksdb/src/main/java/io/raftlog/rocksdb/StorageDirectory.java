@@ -269,7 +269,7 @@ final class StorageDirectory {
     Files.deleteIfExists(newIdentity());
     Files.createFile(newIdentity());
     FileFingerprint.prepare(newIdentity());
-    FileFingerprint witness = FileFingerprint.of(newIdentity());
+    FileFingerprint witness = FileFingerprint.beforeRename(newIdentity());
     DirectoryIdentity identity =
         new DirectoryIdentity(clusterId, nodeId, incarnation, witness, markWitness);
     DurableFiles.write(newIdentity(), identity.encode());

@@ -42,6 +42,12 @@ public final class DirectoryLock implements AutoCloseable {
   private static final String FILE = "lock";
   private static final int MAX_PID_BYTES = 32;
 
+  /**
+   * The locked range begins here, far behind the pid: Windows lets no other process read a locked
+   * range. It overlaps the range of earlier builds, which lock the whole file.
+   */
+  private static final long LOCKED_FROM = 1 << 20;
+
   /** Thrown when the locked data directory was deleted, moved or replaced. */
   public static final class DirectoryLostException extends IOException {
     private static final long serialVersionUID = 1;
@@ -116,7 +122,7 @@ public final class DirectoryLock implements AutoCloseable {
 
   private static void lock(FileChannel channel, Path directory, boolean shared) throws IOException {
     try {
-      if (channel.tryLock(0, Long.MAX_VALUE, shared) == null) {
+      if (channel.tryLock(LOCKED_FROM, Long.MAX_VALUE - LOCKED_FROM, shared) == null) {
         throw locked(directory, "in use by another process" + holder(directory));
       }
     } catch (OverlappingFileLockException e) {

@@ -70,16 +70,21 @@ public final class DurableFiles {
   }
 
   /**
-   * Makes the names in a directory durable. Does nothing on file systems that are not POSIX, which
-   * do not need it.
+   * Makes the names in a directory durable. Does nothing on Windows, where Java cannot open a
+   * directory.
    */
   public static void syncDirectory(Path directory) throws IOException {
-    if (!directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+    if (!isUnix(directory)) {
       return;
     }
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     }
+  }
+
+  /** Whether a path's file system has inodes and directories that can be opened; not on Windows. */
+  public static boolean isUnix(Path path) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("unix");
   }
 
   /**

@@ -44,11 +44,20 @@ public record FileFingerprint(long inode, long birthMillis) {
 
   public static FileFingerprint of(Path file) throws IOException {
     BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-    boolean hasInodes = file.getFileSystem().supportedFileAttributeViews().contains("unix");
+    boolean hasInodes = DurableFiles.isUnix(file);
     boolean hasBirths = !attributes.creationTime().equals(attributes.lastModifiedTime());
     return new FileFingerprint(
         hasInodes ? (Long) Files.getAttribute(file, "unix:ino") : 0,
         hasBirths ? attributes.creationTime().toMillis() : 0);
+  }
+
+  /**
+   * The fingerprint of a file that will be renamed. Windows gives a renamed file the time of birth
+   * of a file that had the new name up to 15 seconds before ("tunneling"). So the fingerprint is
+   * unknown there, and matches every file.
+   */
+  public static FileFingerprint beforeRename(Path file) throws IOException {
+    return DurableFiles.isUnix(file) ? of(file) : new FileFingerprint(0, 0);
   }
 
   /** Whether both may belong to one file. A value that one of them lacks is not compared. */

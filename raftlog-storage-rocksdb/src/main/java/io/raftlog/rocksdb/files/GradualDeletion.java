@@ -45,7 +45,7 @@ public final class GradualDeletion {
 
   /** A file with another link, such as a backup's, must keep its content. */
   private static boolean isOnlyName(Path file) throws IOException {
-    return file.getFileSystem().supportedFileAttributeViews().contains("unix")
+    return DurableFiles.isUnix(file)
         && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
         && Files.getAttribute(file, "unix:nlink").equals(1);
   }

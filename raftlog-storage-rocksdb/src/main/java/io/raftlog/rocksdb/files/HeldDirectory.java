@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * directory's own. Immutable.
  */
 public final class HeldDirectory implements AutoCloseable {
-  private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
+  private static final String DESCRIPTORS = "/proc/self/fd";
   private static final Pattern HELD = Pattern.compile(DESCRIPTORS + "/\\d+/\\.\\.");
   private static final String SUBDIRECTORY = "held";
   private static final Logger LOG = LoggerFactory.getLogger(HeldDirectory.class);
@@ -56,7 +56,7 @@ public final class HeldDirectory implements AutoCloseable {
 
   /** Opens a directory. The caller has its {@link DirectoryLock}. */
   public static HeldDirectory open(Path directory) throws IOException {
-    if (Files.isReadable(DESCRIPTORS)) {
+    if (DurableFiles.isUnix(directory) && Files.isReadable(Path.of(DESCRIPTORS))) {
       Path made = directory.resolve(SUBDIRECTORY);
       Files.deleteIfExists(made);
       Files.createDirectory(made);
@@ -93,7 +93,7 @@ public final class HeldDirectory implements AutoCloseable {
 
   private static List<Path> descriptorsOf(@Nullable Object key) throws IOException {
     List<Path> found = new ArrayList<>();
-    try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(DESCRIPTORS)) {
+    try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(Path.of(DESCRIPTORS))) {
       for (Path descriptor : descriptors) {
         if (key != null && key.equals(keyOf(descriptor))) {
           found.add(descriptor);

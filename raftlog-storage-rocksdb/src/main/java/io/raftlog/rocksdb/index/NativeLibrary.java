@@ -4,16 +4,26 @@ import io.raftlog.NodeStartException;
 import io.raftlog.NodeStartException.Reason;
 import io.raftlog.rocksdb.files.DurableFiles;
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.locks.ReentrantLock;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
+import org.rocksdb.util.Environment;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Loads RocksDB's native library. RocksDB unpacks it to a file, and deletes the file when the JVM
  * exits normally; each process that is killed would leave 15 MB behind. So the file is deleted as
- * soon as it is loaded, where the operating system can delete files that are in use.
+ * soon as it is loaded. Windows deletes no loaded library, not even at exit; there a later process
+ * deletes it.
  */
 public final class NativeLibrary {
   /**
@@ -21,6 +31,13 @@ public final class NativeLibrary {
    * unpacks and loads the library itself.
    */
   private static final String PLACE = "ROCKSDB_SHAREDLIB_DIR";
+
+  private static final String PREFIX = "raftlog-rocksdb";
+
+  /** A library that was unpacked less than this long ago may be about to be loaded. */
+  private static final Duration LOAD_TIME = Duration.ofMinutes(10);
+
+  private static final Logger LOG = LoggerFactory.getLogger(NativeLibrary.class);
 
   private static final ReentrantLock LOADING = new ReentrantLock();
   private static boolean loaded;
@@ -60,7 +77,7 @@ public final class NativeLibrary {
   }
 
   private static void unpackAndLoad() throws IOException {
-    Path directory = Files.createTempDirectory("raftlog-rocksdb");
+    Path directory = Files.createTempDirectory(PREFIX);
     directory.toFile().deleteOnExit(); // at exit, after the loader's file in it
     try {
       NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
@@ -73,8 +90,31 @@ public final class NativeLibrary {
     try {
       DurableFiles.deleteRecursively(directory);
     } catch (IOException e) {
-      // Some systems cannot delete a library that is in use; there the JVM deletes it at exit.
-      return;
+      deleteLeftovers(directory.toAbsolutePath().resolveSibling(""));
+    }
+  }
+
+  /** Deletes the libraries that earlier processes have unpacked, unless they are in use. */
+  static void deleteLeftovers(Path temporary) {
+    FileTime limit = FileTime.from(Instant.now().minus(LOAD_TIME));
+    try (DirectoryStream<Path> directories = Files.newDirectoryStream(temporary, PREFIX + "*")) {
+      for (Path directory : directories) {
+        deleteIfOlder(directory, limit);
+      }
+    } catch (IOException | DirectoryIteratorException e) {
+      LOG.debug("{} cannot be searched for unused libraries", temporary, e);
+    }
+  }
+
+  private static void deleteIfOlder(Path directory, FileTime limit) {
+    try {
+      if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
+          && Files.getLastModifiedTime(directory).compareTo(limit) < 0) {
+        Files.delete(directory.resolve(Environment.getJniLibraryFileName("rocksdb")));
+        Files.delete(directory);
+      }
+    } catch (IOException e) {
+      LOG.debug("{} stays: {}", directory, e.toString());
     }
   }
 }

@@ -34,6 +34,7 @@ public final class RocksErrors {
     String message = String.valueOf(e.getMessage());
     return (status != null && status.getSubCode() == Status.SubCode.NoSpace)
         || message.contains("No space left on device")
+        || message.contains("There is not enough space on the disk")
         || message.contains("Disk quota exceeded")
         || message.contains("Compaction too large");
   }

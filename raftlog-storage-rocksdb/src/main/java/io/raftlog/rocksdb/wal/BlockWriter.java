@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.sun.nio.file.ExtendedOpenOption;
+import io.raftlog.rocksdb.files.DurableFiles;
 import io.raftlog.rocksdb.files.FileDescriptors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,7 +20,8 @@ import org.slf4j.LoggerFactory;
  * Appends to a file in whole blocks, and bypasses the operating system's cache (direct I/O).
  * Written bytes are hardly ever read from that cache, and under load, freeing memory for them there
  * can take more processor time than all other work of a node. Where the file system does not
- * support direct I/O, the cache is used.
+ * support direct I/O, the cache is used. So it is on Windows: for direct I/O the JDK opens a second
+ * handle there and never closes it ({@code setDirect0}), so that the file cannot be deleted.
  *
  * <p>The last block is written again when something is appended to it. Owned by one thread, which
  * uses it for one file after the other.
@@ -71,7 +73,7 @@ public final class BlockWriter implements AutoCloseable {
    * @param position where the next byte belongs; bytes from there on are overwritten
    */
   void open(Path file, long position) throws IOException {
-    if (bypassesCache) {
+    if (bypassesCache && DurableFiles.isUnix(file)) {
       try {
         open(file, position, Set.of(READ, WRITE, ExtendedOpenOption.DIRECT));
         return;

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads entries from the files of the write-ahead log. Each read has a reader of its own, used by
  * one thread. The reader opens the files itself, and not as channels: an interrupted thread would
- * close a shared channel for all other threads.
+ * close a shared channel for all other threads. Windows deletes no file while it is open in this
+ * way, so a reader must not be kept after its read; the reclaimer tries again.
  */
 public final class EntryReader implements AutoCloseable {
   /** The most that is read at once when entries are small, in bytes. */

@@ -89,17 +89,14 @@ public final class WalFile implements AutoCloseable {
    */
   static WalFile create(Path path, WalHeader header) throws IOException {
     Path unfinished = path.resolveSibling(path.getFileName() + WalDirectory.UNFINISHED);
-    RandomAccessFile created = new RandomAccessFile(unfinished.toFile(), "rw");
-    try {
+    try (RandomAccessFile created = new RandomAccessFile(unfinished.toFile(), "rw")) {
       created.setLength(0);
       created.write(header.encode().array());
       created.getChannel().force(true);
-      DurableFiles.rename(unfinished, path);
-      return new WalFile(path, created.getChannel(), header, 0);
-    } catch (IOException | RuntimeException e) {
-      created.close();
-      throw e;
     }
+    // Windows renames no file that a RandomAccessFile has open.
+    DurableFiles.rename(unfinished, path);
+    return new WalFile(path, openChannel(path), header, 0);
   }
 
   /**
@@ -108,7 +105,7 @@ public final class WalFile implements AutoCloseable {
    * @throws NodeStartException when its header is damaged
    */
   public static WalFile open(Path path) throws IOException {
-    return open(path, FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE));
+    return open(path, openChannel(path));
   }
 
   private static WalFile open(Path path, FileChannel channel) throws IOException {
@@ -124,6 +121,10 @@ public final class WalFile implements AutoCloseable {
       channel.close();
       throw e;
     }
+  }
+
+  private static FileChannel openChannel(Path path) throws IOException {
+    return FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
   }
 
   static WalFile openReadOnly(Path path) throws IOException {

@@ -10,11 +10,16 @@ import io.raftlog.rocksdb.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.util.Environment;
 
 /** What a process leaves in the directory for temporary files, and what its JVM must allow. */
 @Tag("jdk")
@@ -35,6 +40,7 @@ class NativeLibraryTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a loaded library cannot be deleted")
   void shouldLeaveNothingBehindWhenTheProcessIsKilled() throws IOException {
     Path tmp = Files.createDirectory(temp.resolve("tmp"));
     try (TestProcess process =
@@ -42,6 +48,25 @@ class NativeLibraryTest {
       assertThat(process.out.readLine()).isEqualTo("open");
     }
     assertThat(list(tmp)).isEmpty();
+  }
+
+  @Test
+  void shouldDeleteOnlyLibrariesThatWereUnpackedLongAgo() throws IOException {
+    String library = Environment.getJniLibraryFileName("rocksdb");
+    unpacked("raftlog-rocksdb1", library, Instant.EPOCH);
+    Path recent = unpacked("raftlog-rocksdb2", library, Instant.now());
+    Path otherFile = unpacked("raftlog-rocksdb3", "notes", Instant.EPOCH);
+    Path otherProgram = unpacked("rocksdb4", library, Instant.EPOCH);
+
+    NativeLibrary.deleteLeftovers(temp);
+
+    assertThat(list(temp)).containsExactlyInAnyOrder(recent, otherFile, otherProgram);
+  }
+
+  private Path unpacked(String name, String file, Instant when) throws IOException {
+    Path directory = Files.createDirectory(temp.resolve(name));
+    Files.createFile(directory.resolve(file));
+    return Files.setLastModifiedTime(directory, FileTime.from(when));
   }
 
   /** Tells why it cannot open a storage. */
