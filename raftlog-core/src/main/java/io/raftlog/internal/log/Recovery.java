@@ -111,9 +111,10 @@ public record Recovery(
             + logId
             + ": the stored data cannot be trusted: "
             + cause.getMessage()
-            + ". Nothing was changed. If the other nodes are healthy, move this node's data away"
-            + " and start it with an empty directory: it will be brought up to date and"
-            + " re-admitted",
+            + ". Nothing was changed. Keep this node's data: it may have the only copy of"
+            + " acknowledged records. Only if the other members have a leader without this node,"
+            + " move the data away and start with an empty directory. Otherwise empty no directory,"
+            + " and see \"Damage\" in raftlog's guide",
         cause);
   }
 

@@ -30,6 +30,9 @@ final class Checkpoints {
   /** A log is quiet when it has applied nothing for this many election timeouts. */
   private static final int QUIET_TIMEOUTS = 2;
 
+  /** A log that is never quiet is treated as quiet after this many election timeouts: 30 s. */
+  private static final int BUSY_TIMEOUTS = 60;
+
   /** No entry stays without a checkpoint for more election timeouts: an hour by default. */
   private static final int UNCOVERED_TIMEOUTS = 7200;
 
@@ -90,14 +93,17 @@ final class Checkpoints {
 
   /**
    * A start needs every entry after the checkpoint intact, while an earlier one can be repaired. So
-   * a log that becomes quiet gets a checkpoint too, unless that is large beside the entries or
-   * would take the disk's reserve.
+   * a log that becomes quiet, or stays busy, gets a checkpoint too, unless that is large beside the
+   * entries or would take the disk's reserve.
    */
   private boolean isCoverDue(long applied, long nowNanos) {
     long timeout = core.config().electionTimeoutNanos();
     boolean isOverdue = (nowNanos - uncoveredNanos) / UNCOVERED_TIMEOUTS >= timeout;
+    boolean isBusy =
+        (nowNanos - uncoveredNanos) / BUSY_TIMEOUTS >= timeout
+            && !parts.journal().areCheckpointsLarge(); // members take turns for those
     return applied > 0
-        && (isOverdue || (nowNanos - grownNanos) / QUIET_TIMEOUTS >= timeout)
+        && (isOverdue || isBusy || (nowNanos - grownNanos) / QUIET_TIMEOUTS >= timeout)
         && parts.journal().isCheckpointDue(isOverdue ? Long.MAX_VALUE : applied, 0)
         && !isDiskFull();
   }

@@ -102,9 +102,31 @@ class ReplicaRecoveryTest {
   }
 
   @Test
-  void shouldCoverATrickleByACheckpointWithinAnHour() {
+  void shouldCoverALogThatIsNeverQuietTwiceAMinute() {
     Replica replica = openWatched(Configs.single());
     long now = 0;
+
+    for (int i = 0; i < 130; i++) {
+      now = append(replica, now + Configs.ELECTION_NANOS, "p", i, 1000);
+    }
+
+    assertThat(checkpoints).isEqualTo(2);
+  }
+
+  @Test
+  void shouldCoverATrickleByALargerCheckpointWithinAnHour() {
+    // given: a checkpoint that is larger than an hour's entries
+    int producers = 10_000;
+    Replica replica = openWatched(Configs.of(1, 1, producers + 1, 0));
+    long now = 0;
+    for (int i = 0; i < producers; i++) {
+      now = append(replica, now, "a producer with a long name, number " + i, 0, 1);
+    }
+    for (int i = 0; i < 100; i++) {
+      now += 100 * Configs.ELECTION_NANOS;
+      replica.doWork(now);
+    }
+    checkpoints = 0;
 
     for (int i = 0; i <= 7201; i++) {
       now = append(replica, now + Configs.ELECTION_NANOS, "p", i, 1);
