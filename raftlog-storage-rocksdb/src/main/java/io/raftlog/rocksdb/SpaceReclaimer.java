@@ -5,6 +5,7 @@ import io.raftlog.rocksdb.files.GradualDeletion;
 import io.raftlog.rocksdb.index.Database;
 import io.raftlog.rocksdb.index.Trim;
 import io.raftlog.rocksdb.wal.WalDirectory;
+import io.raftlog.spi.StorageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +32,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Trimmed entries can be read from a file until it is deleted. So some time after a trim, the
  * current file and all sparse ones are emptied, however little space that frees.
+ *
+ * <p>The thread also begins the flushes of {@link TableFlushes}, so that they cost the writer
+ * nothing.
  */
 final class SpaceReclaimer implements Runnable {
   /** RocksDB's tables are compacted when the places of trimmed entries take up this many bytes. */
@@ -61,6 +65,7 @@ final class SpaceReclaimer implements Runnable {
   /** Keeps {@link #end} from using the options after they were closed. */
   private final ReentrantLock ending = new ReentrantLock();
 
+  private final TableFlushes flushes = new TableFlushes(System.nanoTime());
   private final Semaphore wakeUps = new Semaphore(0);
 
   /** The last trim and the lowest truncated index that were not handled yet, by log number. */
@@ -138,6 +143,7 @@ final class SpaceReclaimer implements Runnable {
     try {
       while (!ended) {
         try {
+          flushIfDue();
           pause(reclaim());
         } catch (Throwable e) {
           knownUsage = null;
@@ -148,6 +154,25 @@ final class SpaceReclaimer implements Runnable {
     } finally {
       end();
       options.close();
+    }
+  }
+
+  /** A failed flush is final, so a full disk gets none that can wait. */
+  private void flushIfDue() {
+    if (gauge.space().filter(space -> space.level().isFull()).isPresent()) {
+      return;
+    }
+    long now = System.nanoTime();
+    try {
+      if (database.read(
+          "RocksDB's memory, to write it to tables",
+          db ->
+              flushes.isDue(db.appliedRecord(), db.persistedRecord(), now)
+                  && db.maybeFlushSmall())) {
+        flushes.begun(now);
+      }
+    } catch (StorageException e) {
+      warn("write RocksDB's tables", e);
     }
   }
 

@@ -122,7 +122,8 @@ final class StorageDirectory {
                 + " has a database or a write-ahead log but no file "
                 + identity()
                 + ": it is unknown which node it belongs to."
-                + " Restore that file, or let the node start with an empty directory",
+                + " Restore that file. Or, only if the other members have a leader without this"
+                + " node, move the directory away and start with an empty one",
             null);
       }
       return format(clusterId, nodeId, held);

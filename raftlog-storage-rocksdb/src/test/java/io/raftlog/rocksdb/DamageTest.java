@@ -98,6 +98,31 @@ class DamageTest {
   }
 
   @Test
+  void shouldStartAfterAKillThoughTheNewestFileOfAQuietNodeIsDamaged() throws IOException {
+    // An image stands for the kill, since a close writes a checkpoint.
+    log("n1").append("q", 0, payload(RECORDS)).join();
+    log("n1").append("q", 1, new byte[1]).join();
+    Path image = directory.resolve("image");
+
+    await()
+        .atMost(Duration.ofSeconds(20))
+        .pollInterval(Duration.ofMillis(500))
+        .ignoreExceptionsInstanceOf(NodeStartException.class)
+        .untilAsserted(
+            () -> {
+              CrashImage.of(directory.resolve("n1"), image);
+              flip("image", RECORDS);
+              RaftLogNode.Builder builder = RaftLogNode.builder("n1").cluster("test").log("log");
+              IDS.forEach(member -> builder.member(member, member));
+              builder
+                  .transport(new MemoryNetwork().transport())
+                  .storage(RocksDbStorage.builder(image).acceptCopiedDirectory(true).build())
+                  .start()
+                  .close();
+            });
+  }
+
+  @Test
   void shouldRepairWhatAnExportMeets() throws IOException {
     restartAll();
     flip("n1", 3);

@@ -26,8 +26,10 @@ public final class Corruption {
         where
             + " is corrupted: "
             + what
-            + ". Check the disk; then let the node start with an empty directory, and it is caught"
-            + " up by the others",
+            + ". Check the disk, and keep this directory: it may have the only copy of acknowledged"
+            + " records. Only if the other members have a leader without this node, move the"
+            + " directory away and start with an empty one. Otherwise empty no directory, and see"
+            + " \"Damage\" in raftlog's guide",
         cause);
   }
 }

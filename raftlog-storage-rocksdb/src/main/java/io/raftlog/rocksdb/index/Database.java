@@ -32,8 +32,9 @@ import org.rocksdb.WriteOptions;
 
 /**
  * Reads and writes the open RocksDB database, and owns all of its native objects. Only one thread
- * writes: the one that opens the storage, and then the writer thread. Any thread may read, through
- * {@link #read}, which keeps the native memory from being freed meanwhile.
+ * writes: the one that opens the storage, and then the writer thread; {@link #maybeFlushSmall}
+ * changes no value. Any thread may read, through {@link #read}, which keeps the native memory from
+ * being freed meanwhile.
  */
 public final class Database implements AutoCloseable {
   /** A read operation. */
@@ -256,6 +257,18 @@ public final class Database implements AutoCloseable {
       flush();
     }
     return isIdle;
+  }
+
+  /**
+   * Calls {@link #maybeFlush} for tables that may be tiny. RocksDB never merges tables that do not
+   * overlap, so each flush would leave two more files for ever. The deletion of a key that is lower
+   * than all others, and never exists, makes the tables overlap. Called by the reclaimer.
+   */
+  public boolean maybeFlushSmall() throws RocksDBException {
+    byte[] lowest = Layout.key(Layout.NODE, 0);
+    rocks.delete(entries().handle(), unlogged, lowest);
+    rocks.delete(offsets().handle(), unlogged, lowest);
+    return maybeFlush();
   }
 
   /**

@@ -75,6 +75,27 @@ final class WalReader {
     return -1;
   }
 
+  /**
+   * Finds the header that follows a damaged record. If the record's own header is intact, its
+   * payload is not searched.
+   *
+   * @return the position of the header, or -1 when there is none
+   */
+  long findAfter(long position, long number) throws IOException {
+    if (isHeader(position, number, number)) {
+      long end = WalFile.end(position, length(position));
+      if (isHeader(end, number + 1, number + 1)) {
+        return end;
+      }
+    }
+    return findLater(position, number);
+  }
+
+  /** The number in the header that was found at this position. */
+  long number(long position) {
+    return window.getLong(at(position));
+  }
+
   private boolean isHeader(long position, long from, long to) throws IOException {
     if (position + WalFile.RECORD_HEADER_BYTES > file.bytes()) {
       return false;

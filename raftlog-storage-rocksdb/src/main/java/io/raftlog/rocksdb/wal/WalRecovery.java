@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads the write-ahead log when a storage is opened. It decides whether a crash can have left the
  * log like that, and replays the records that RocksDB's tables lack. A torn last record is dropped;
- * all other damage is refused. Owned by the thread that opens the storage, or by the writer thread.
+ * damage to a record that the tables have is passed over; all other damage is refused. Owned by the
+ * thread that opens the storage, or by the writer thread.
  *
  * <p>A log ends where no intact record has the next number. That is an end, and not damage, when
  *
@@ -146,7 +147,7 @@ public final class WalRecovery {
     next = files.get(0).header().firstRecord();
     for (int i = 0; i < files.size(); i++) {
       checkContinues(i);
-      findEnd(files.get(i));
+      findEnd(files.get(i), applied);
     }
     WalFile last = files.get(files.size() - 1);
     checkEnd(last, Math.max(applied, durable));
@@ -212,15 +213,45 @@ public final class WalRecovery {
     }
   }
 
-  private void findEnd(WalFile file) throws IOException {
+  private void findEnd(WalFile file, long applied) throws IOException {
     WalReader reader = new WalReader(file);
     position = WalFile.FIRST_RECORD;
     lastPosition = position;
-    while (reader.find(position, next) == WalReader.Found.RECORD) {
-      lastPosition = position;
-      position = WalFile.end(position, reader.payload(position).remaining());
-      next++;
+    while (true) {
+      if (reader.find(position, next) == WalReader.Found.RECORD) {
+        lastPosition = position;
+        position = WalFile.end(position, reader.payload(position).remaining());
+        next++;
+        continue;
+      }
+      long after = passOver(reader, position, next, applied);
+      if (after < 0) {
+        return;
+      }
+      LOG.warn(
+          "node={} passes over a damaged record that RocksDB's tables have; check this node's disk"
+              + " file={} record={} byte={}",
+          node,
+          file.path(),
+          next,
+          position);
+      next = reader.number(after);
+      position = after;
+      lastPosition = after;
     }
+  }
+
+  /**
+   * Finds the record after damaged ones that are not needed, because the tables have them. Their
+   * entries have checksums of their own, and are repaired when they are read. A later header must
+   * show where the damage ends, or the damage could hide the log's last records.
+   *
+   * @return where that record begins, or -1 if the damage may have reached a needed record
+   */
+  private static long passOver(WalReader reader, long at, long number, long applied)
+      throws IOException {
+    long after = number <= applied ? reader.findAfter(at, number) : -1;
+    return after >= 0 && reader.number(after) <= applied + 1 ? after : -1;
   }
 
   private void replay(long last, long applied) throws IOException, RocksDBException {
@@ -234,16 +265,22 @@ public final class WalRecovery {
   private void replay(WalFile file, long until, long applied) throws IOException, RocksDBException {
     WalReader reader = new WalReader(file);
     long at = WalFile.FIRST_RECORD;
-    for (long number = file.header().firstRecord(); number < until; number++) {
+    long number = file.header().firstRecord();
+    while (number < until) {
       if (reader.find(at, number) != WalReader.Found.RECORD) {
-        throw new IOException(file.path() + " has changed while it was read");
+        at = passOver(reader, at, number, applied);
+        if (at < 0) {
+          throw new IOException(file.path() + " has changed while it was read");
+        }
+        number = reader.number(at);
+        continue;
       }
-      ByteBuffer payload = reader.payload(at);
       if (number > applied) {
         long start = at + WalFile.RECORD_HEADER_BYTES;
-        replay.accept(number, file.header().fileNumber(), start, payload);
+        replay.accept(number, file.header().fileNumber(), start, reader.payload(at));
       }
       at = WalFile.end(at, reader.length(at));
+      number++;
     }
   }
 

@@ -226,6 +226,43 @@ class WalRecoveryTest {
     }
   }
 
+  @Test
+  void shouldPassOverAFlippedBitOnlyInARecordThatTheTablesHave() throws Exception {
+    int applied = 4;
+    for (int position = place(1); position < place(LAST); position += 3) {
+      if (isCovered(position)) {
+        CrashImage.flip(file(1), position);
+        if (position < place(applied + 1)) {
+          open(applied, 0).close();
+          assertThat(replayed).containsOnlyKeys((long) LAST - 1, (long) LAST);
+        } else {
+          assertRefused(applied, 0);
+        }
+        CrashImage.flip(file(1), position);
+      }
+    }
+  }
+
+  @Test
+  void shouldPassOverZerosOnlyIfTheyEndWithinWhatTheTablesHave() throws Exception {
+    for (int next = 3; next <= LAST + 1; next++) {
+      byte[] damaged = whole.clone();
+      Arrays.fill(damaged, place(2), place(next), (byte) 0);
+      Files.write(file(1), damaged);
+
+      assertRefused(next - 2, 0);
+      if (next > LAST) {
+        assertRefused(LAST, 0); // nothing shows where the log ends
+      } else {
+        try (WriteAheadLog log = open(next - 1, 0)) {
+          assertThat(log.lastRecord()).isEqualTo(LAST);
+          assertThat(log.position()).isEqualTo(place(LAST + 1));
+        }
+        assertThat(replayed).hasSize(LAST + 1 - next);
+      }
+    }
+  }
+
   /** Whether a checksum covers it: not the last bytes of a header, nor those between records. */
   private boolean isCovered(int position) {
     int i = 1;
