@@ -121,7 +121,9 @@ final class MemberWork {
     server.role = Server.Role.CHANGING;
     script.insist(
         what,
-        () -> site.where(one -> one.isMember() || one.equals(server)),
+        () ->
+            site.where(
+                one -> one.isMember() || (one.role == Server.Role.CHANGING && one.isReady())),
         agent -> call.apply(agent.members()));
     server.role = Server.Role.REMOVED;
     if (random.chance(0.5)) {
