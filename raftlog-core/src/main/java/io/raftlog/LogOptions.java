@@ -378,8 +378,10 @@ public final class LogOptions {
 
     /**
      * Sets how many producers the log remembers. When one more registers or appends, the log
-     * forgets the producer that was idle for longest. Use an id for each writer, not for each item:
-     * with an id for each request, the log forgets a producer after this many requests.
+     * forgets the producer that was idle for longest. It spares those that were registered with
+     * {@link RaftLog#producer} while they take half of this limit at most. Use an id for each
+     * writer, not for each item: with an id for each request, the log forgets a producer after this
+     * many requests at most.
      *
      * <p>When a forgotten producer appends its next sequence, the append fails with {@link
      * UnknownProducerException}. But sequence 0 counts as a first append again: repeating an old

@@ -19,9 +19,11 @@ import java.util.function.Supplier;
  * It is -1 for a new id, and for an id that the log has forgotten: see {@link
  * LogOptions.Builder#producerExpiry}.
  *
- * <p>An open producer does not expire: while it is idle, it renews its registration. The log
- * forgets it only if its node is cut off for half of the expiry, or if new ids fill half of {@link
- * LogOptions.Builder#maxProducers} before a renewal arrives.
+ * <p>An open producer does not expire: while it is idle, it renews its registration. It is not
+ * evicted for plain ids either. The log forgets it only if its node is cut off for half of the
+ * expiry, or if other registered producers fill half of {@link LogOptions.Builder#maxProducers}
+ * after its last append or renewal. Plain ids count as well until the leader knows that all members
+ * run this version or a later one.
  *
  * <p>A producer ends when it is fenced, when the log has forgotten it, or when another writer has
  * used its id without registering. Appends that were already handed to the log still get their own

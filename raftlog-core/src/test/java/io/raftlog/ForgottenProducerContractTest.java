@@ -168,7 +168,7 @@ class ForgottenProducerContractTest {
   void shouldRegisterOnceWhatIsSentAgainAfterItsProducerWasForgotten() {
     // given: as with records
     CompletableFuture<Producer> producer = registerUnheardOf();
-    forgetP();
+    forgetRegisteredP();
     // when
     followerSendsAgainWhatItDoesNotKnowOf();
     // then: the handle is not fenced by another registration of its own
@@ -179,7 +179,7 @@ class ForgottenProducerContractTest {
   void shouldRegisterOnceWhatIsSentAgainAfterItsProducerHasBegunAgain() {
     // given
     CompletableFuture<Producer> producer = registerUnheardOf();
-    forgetP();
+    forgetRegisteredP();
     get(log(leader).append("p", 0, bytes("plain")));
     // when
     followerSendsAgainWhatItDoesNotKnowOf();
@@ -269,6 +269,15 @@ class ForgottenProducerContractTest {
 
       failure(log.append("plain 0", 1, bytes("")), UnknownProducerException.class);
       assertAppended(101, get(open.append(bytes("1"))));
+    }
+  }
+
+  /** Two others register and append: plain ids would not evict it. */
+  private void forgetRegisteredP() {
+    for (String id : List.of("q", "r")) {
+      try (Producer other = get(log(leader).producer(id))) {
+        get(other.append(bytes("")));
+      }
     }
   }
 

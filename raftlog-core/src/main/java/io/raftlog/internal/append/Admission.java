@@ -3,6 +3,7 @@ package io.raftlog.internal.append;
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.state.WantedControl;
+import io.raftlog.internal.entry.ControlRun;
 import io.raftlog.internal.entry.EntryDraft;
 import io.raftlog.internal.entry.Extent;
 import io.raftlog.internal.entry.RunCursor;
@@ -11,6 +12,7 @@ import io.raftlog.internal.log.EntryTail;
 import io.raftlog.internal.log.LogEntry;
 import io.raftlog.internal.log.ReplicatedTables;
 import io.raftlog.internal.message.Verdict;
+import io.raftlog.internal.port.FeatureLevels;
 import io.raftlog.internal.port.ReadIds;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -58,6 +60,7 @@ public final class Admission {
   private final EntryTail tail;
   private final ReplicatedTables tables;
   private final ReplicatedTables committed;
+  private final FeatureLevels levels;
   private final ReadIds readIds;
   private final long maxParkedBytes;
   private final Map<Long, Parked> parked = new HashMap<>();
@@ -85,12 +88,14 @@ public final class Admission {
       EntryTail tail,
       ReplicatedTables tables,
       ReplicatedTables committed,
+      FeatureLevels levels,
       ReadIds readIds,
       long maxParkedBytes) {
     this.core = core;
     this.tail = tail;
     this.tables = tables;
     this.committed = committed;
+    this.levels = levels;
     this.readIds = readIds;
     this.maxParkedBytes = maxParkedBytes;
   }
@@ -112,6 +117,16 @@ public final class Admission {
     LogEntry entry = tail.trim(state, core.nextIndex(), core.term());
     append(entry);
     tables.control(entry);
+  }
+
+  /**
+   * Appends the precedence of registered producers in an entry of its own. That waits until it is
+   * needed, because older versions cannot read the log afterwards.
+   */
+  private void append(ControlRun.Precedence run) {
+    LogEntry entry = tail.single(run, core.nextIndex(), core.term());
+    append(entry);
+    tables.feed(entry, subject -> {});
   }
 
   private void append(LogEntry entry) {
@@ -202,6 +217,11 @@ public final class Admission {
   private Answer decide(ByteBuffer draft, Origin origin, List<Verdict> verdicts, boolean forGood) {
     if (!hasRoom(origin.node()) || (!takesRecords && hasRecords(draft))) {
       return Answer.SEND_AGAIN;
+    }
+    if (tables.producers().needsPrecedence(draft)
+        && levels.below(FeatureLevels.PRECEDENCE).isEmpty()) {
+      append(new ControlRun.Precedence());
+      return decide(draft, origin, verdicts, forGood);
     }
     AdmissionBatch batch =
         new AdmissionBatch(core, tail, tables, committed, draft, origin, verdicts, forGood);

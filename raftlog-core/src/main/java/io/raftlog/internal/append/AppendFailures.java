@@ -99,7 +99,8 @@ public final class AppendFailures {
         case CLAIM -> "ask for the subscription again";
         case POSITION, RESULTS -> "commit again";
         case REMOVAL -> "remove it again";
-        case RECORDS -> throw new IllegalArgumentException("records are not a control run");
+        case RECORDS, PRECEDENCE ->
+            throw new IllegalArgumentException("not a control run of a caller");
       };
     }
     return "retry the same sequence, on any node";

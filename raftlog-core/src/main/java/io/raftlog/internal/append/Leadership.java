@@ -5,6 +5,7 @@ import io.raftlog.internal.core.Role;
 import io.raftlog.internal.core.state.WantedControl;
 import io.raftlog.internal.log.EntryTail;
 import io.raftlog.internal.log.LogApplier;
+import io.raftlog.internal.port.FeatureLevels;
 import io.raftlog.internal.port.ReadIds;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -17,16 +18,23 @@ public final class Leadership {
   private final RaftCore core;
   private final EntryTail tail;
   private final LogApplier applier;
+  private final FeatureLevels levels;
   private final ReadIds readIds;
   private final long maxParkedBytes;
   private @Nullable Admission admission;
   private long admissionTerm;
 
   public Leadership(
-      RaftCore core, EntryTail tail, LogApplier applier, ReadIds readIds, long maxParkedBytes) {
+      RaftCore core,
+      EntryTail tail,
+      LogApplier applier,
+      FeatureLevels levels,
+      ReadIds readIds,
+      long maxParkedBytes) {
     this.core = core;
     this.tail = tail;
     this.applier = applier;
+    this.levels = levels;
     this.readIds = readIds;
     this.maxParkedBytes = maxParkedBytes;
   }
@@ -56,7 +64,13 @@ public final class Leadership {
       tail.beginToLead();
       current =
           new Admission(
-              core, tail, applier.tablesWithTail(), applier.tables(), readIds, maxParkedBytes);
+              core,
+              tail,
+              applier.tablesWithTail(),
+              applier.tables(),
+              levels,
+              readIds,
+              maxParkedBytes);
       admission = current;
       admissionTerm = core.term();
     }

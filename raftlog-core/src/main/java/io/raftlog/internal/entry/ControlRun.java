@@ -51,6 +51,24 @@ public sealed interface ControlRun {
     }
   }
 
+  /**
+   * Gives registered producers precedence over plain ids in the producer table, from here on. Only
+   * a leader makes this run, once for each log.
+   */
+  record Precedence() implements ControlRun {
+    private static final ProducerId NAME = ProducerId.internal("precedence");
+
+    @Override
+    public Subject subject() {
+      return NAME;
+    }
+
+    @Override
+    public RunKind kind() {
+      return RunKind.PRECEDENCE;
+    }
+  }
+
   /** A control run about a subscription. */
   sealed interface OfSubscription extends ControlRun {
     /**

@@ -94,6 +94,8 @@ public final class EntryDraft {
       recordCount += moved.count();
     } else if (run instanceof ControlRun.Removal removal) {
       beginRun(run.kind(), name, removal.generation(), 0);
+    } else if (run instanceof ControlRun.Precedence) {
+      beginRun(run.kind(), name, 1, 0);
     }
     endRun();
     runAt = 0;

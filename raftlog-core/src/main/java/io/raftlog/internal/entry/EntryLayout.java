@@ -46,6 +46,7 @@ import java.util.zip.CRC32C;
  *  3  position       position                      generation
  *  4  removal        0                             generation
  *  5  results        position                      generation  records, at least 1
+ *  6  precedence     0                             1
  * </pre>
  *
  * A record is
@@ -85,7 +86,9 @@ public final class EntryLayout {
   static final int RUN_REGISTRATION = 16;
   static final int RUN_KIND = 24;
   static final int RUN_ID_LENGTH = 25;
-  static final int RUN_ID = 26;
+
+  /** Where the id begins. No run is shorter. */
+  public static final int RUN_ID = 26;
 
   static final int RECORD_CRC = 4;
   static final int RECORD_ATTRIBUTES = 8;

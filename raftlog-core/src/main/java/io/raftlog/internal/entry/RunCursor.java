@@ -117,6 +117,7 @@ public final class RunCursor {
               count,
               entry.slice(recordsFrom, runEnd - recordsFrom));
       case REMOVAL -> new ControlRun.Removal(new SubscriptionId(producer), second);
+      case PRECEDENCE -> new ControlRun.Precedence();
       case RECORDS -> throw new IllegalStateException("a run of records");
     };
   }

@@ -13,7 +13,9 @@ public enum RunKind {
   /** See {@link ControlRun.Removal}. */
   REMOVAL(4),
   /** A {@link ControlRun.Position} with records. Feature level 3. */
-  RESULTS(5);
+  RESULTS(5),
+  /** See {@link ControlRun.Precedence}. Feature level 6. */
+  PRECEDENCE(6);
 
   private final byte code;
 
@@ -33,6 +35,7 @@ public enum RunKind {
       case 3 -> POSITION;
       case 4 -> REMOVAL;
       case 5 -> RESULTS;
+      case 6 -> PRECEDENCE;
       default -> throw new MalformedEntryException("malformed run of unknown kind " + code);
     };
   }

@@ -2,6 +2,8 @@ package io.raftlog.internal.log;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.state.WantedControl;
+import io.raftlog.internal.entry.ControlRun;
+import io.raftlog.internal.entry.EntryDraft;
 import io.raftlog.internal.entry.EntryHeader;
 import io.raftlog.internal.entry.EntryKind;
 import io.raftlog.internal.entry.EntryLayout;
@@ -143,6 +145,13 @@ public final class EntryTail {
     ByteBuffer entry = ByteBuffer.allocate(EntryLayout.HEADER_BYTES + state.encodedBytes());
     entry.duplicate().position(EntryLayout.HEADER_BYTES).put(state.encode());
     return seal(EntryKind.TRIM, entry, index, term);
+  }
+
+  /** Makes an entry of the leader's own with one run, which has no records. */
+  public LogEntry single(ControlRun run, long index, long term) {
+    EntryDraft draft = new EntryDraft(0);
+    draft.append(run);
+    return seal(EntryKind.RECORDS, draft.finish(), index, term);
   }
 
   private LogEntry seal(EntryKind kind, ByteBuffer entry, long index, long term) {

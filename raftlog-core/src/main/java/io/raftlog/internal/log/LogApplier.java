@@ -209,7 +209,7 @@ public final class LogApplier {
   }
 
   /**
-   * Sets a task that the loop thread runs whenever new producers have taken a quarter of the table.
+   * Sets a task that the loop thread runs whenever new producers have taken an eighth of the table.
    */
   public void onProducerTurnover(Runnable task) {
     onProducerTurnover = task;

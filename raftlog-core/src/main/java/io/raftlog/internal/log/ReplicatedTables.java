@@ -110,6 +110,8 @@ public final class ReplicatedTables {
     if (run instanceof ControlRun.Registration registration) {
       producers.register(
           registration.producer(), registration.replaces(), registration.nonce(), index);
+    } else if (run instanceof ControlRun.Precedence) {
+      producers.givePrecedence();
     } else {
       positions.apply((ControlRun.OfSubscription) run, index);
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a log from forgetting the producers that are open on this node. It checks them four times
- * in each expiry, and whenever new producers have taken a quarter of the table. A producer that was
+ * in each expiry, and whenever new producers have taken an eighth of the table. A producer that was
  * idle between two checks renews its registration. Any thread.
  */
 final class OpenProducers {

@@ -35,6 +35,9 @@ public final class FeatureLevels {
   /** A retention with a ceiling, in a log or in the catalog. */
   public static final int CEILINGS = 6;
 
+  /** The precedence of registered producers, and producer tables of version 2. */
+  public static final int PRECEDENCE = 6;
+
   /** The level of this version. */
   public static final int OWN = CEILINGS;
 

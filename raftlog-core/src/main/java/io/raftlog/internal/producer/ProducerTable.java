@@ -1,15 +1,20 @@
 package io.raftlog.internal.producer;
 
+import io.raftlog.internal.entry.ControlRun;
+import io.raftlog.internal.entry.EntryLayout;
 import io.raftlog.internal.entry.LogSettings;
 import io.raftlog.internal.entry.ProducerId;
 import io.raftlog.internal.entry.RunCursor;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,10 +26,11 @@ import org.jspecify.annotations.Nullable;
  * second one, a copy to which it adds its own uncommitted entries, and checks appends against that.
  *
  * <p>The table is bounded. When a new producer would exceed {@link LogSettings#maxProducers}, the
- * one that has not appended for longest is forgotten. A producer is also forgotten after {@link
- * LogSettings#producerExpiryNanos} of log time without an append. Offsets and checksums are
- * remembered only for the log's last {@value #REMEMBERED_RECORDS} records and for every producer's
- * last one.
+ * one that has not appended for longest is forgotten. After {@link #givePrecedence} that is a plain
+ * id, unless registered producers take more than half of the table. A producer is also forgotten
+ * after {@link LogSettings#producerExpiryNanos} of log time without an append. Offsets and
+ * checksums are remembered only for the log's last {@value #REMEMBERED_RECORDS} records and for
+ * every producer's last one.
  *
  * <p>The table also remembers which producers it forgot last, but only those forgotten since it was
  * created or read from a checkpoint ({@link #mayHaveForgottenSince}).
@@ -45,6 +51,11 @@ public final class ProducerTable {
 
   /** New producers since the last turnover. Local: it is not encoded, and decides nothing here. */
   private long newProducers;
+
+  private boolean hasPrecedence;
+
+  /** How many of the producers are registered. */
+  private int registered;
 
   private final ForgottenProducers forgotten;
   private final UseOrder order = new UseOrder();
@@ -189,6 +200,7 @@ public final class ProducerTable {
     }
     ProducerState state = known == null ? added(producer) : known;
     use(state);
+    registered += state.registration == 0 ? 1 : 0;
     state.registration = index;
     state.nonce = nonce;
   }
@@ -289,10 +301,13 @@ public final class ProducerTable {
     }
   }
 
-  /** Adds a producer. If the table is full, forgets the one that has not appended for longest. */
+  /** Adds a producer. If the table is full, forgets another one. */
   private ProducerState added(ProducerId producer) {
     while (producers.size() >= settings.maxProducers()) {
-      forget(Objects.requireNonNull(order.leastRecent()));
+      boolean sparesRegistered = hasPrecedence && registered <= settings.maxProducers() / 2;
+      forget(
+          Objects.requireNonNull(
+              sparesRegistered ? order.leastRecentPlain() : order.leastRecent()));
     }
     ProducerState state = new ProducerState(producer);
     producers.put(producer, state);
@@ -301,9 +316,39 @@ public final class ProducerTable {
     return state;
   }
 
-  /** Whether new producers have taken a quarter of the table since this last returned true. */
+  /** From now on plain ids are forgotten first when the table is full. */
+  public void givePrecedence() {
+    hasPrecedence = true;
+  }
+
+  boolean hasPrecedence() {
+    return hasPrecedence;
+  }
+
+  /**
+   * Whether the runs of a draft may evict a registered producer for want of {@link
+   * #givePrecedence}. Changes nothing.
+   */
+  public boolean needsPrecedence(ByteBuffer draft) {
+    int free = settings.maxProducers() - producers.size();
+    if (hasPrecedence || registered == 0 || draft.remaining() / EntryLayout.RUN_ID <= free) {
+      return false;
+    }
+    int runs = 0;
+    Set<ProducerId> unknown = new HashSet<>();
+    for (RunCursor run = new RunCursor(draft); run.nextRun(); runs++) {
+      boolean isOfProducer = !run.isControl() || run.control() instanceof ControlRun.Registration;
+      if (isOfProducer && !knows(run.producer())) {
+        unknown.add(run.producer());
+      }
+    }
+    // Each run takes one producer at most from the front of the order: it uses or evicts it.
+    return unknown.size() > free && order.hasRegisteredAmong(runs);
+  }
+
+  /** Whether new producers have taken an eighth of the table since this last returned true. */
   public boolean takeTurnover() {
-    boolean isDue = 4 * newProducers >= settings.maxProducers();
+    boolean isDue = 8 * newProducers >= settings.maxProducers();
     if (isDue) {
       newProducers = 0;
     }
@@ -335,6 +380,7 @@ public final class ProducerTable {
 
   private void forget(ProducerState state) {
     state.evicted = true;
+    registered -= state.registration == 0 ? 0 : 1;
     forgotten.add(state.id, entryIndex);
     order.remove(state);
     producers.remove(state.id);
@@ -346,22 +392,25 @@ public final class ProducerTable {
     for (ProducerState state : byLastUse()) {
       copies.add(state.copy());
     }
-    return of(settings, logTimeNanos, copies, forgotten.copy());
+    return of(settings, hasPrecedence, logTimeNanos, copies, forgotten.copy());
   }
 
   /** Creates a table of producers that are given in the order of their last use. */
   static ProducerTable of(
       LogSettings settings,
+      boolean hasPrecedence,
       long logTime,
       List<ProducerState> byLastUse,
       ForgottenProducers forgotten) {
     record Ordered(long offset, ProducerState state) {}
     ProducerTable table = new ProducerTable(settings, forgotten);
+    table.hasPrecedence = hasPrecedence;
     table.logTimeNanos = logTime;
     List<Ordered> order = new ArrayList<>();
     for (ProducerState state : byLastUse) {
       table.producers.put(state.id, state);
       table.order.add(state);
+      table.registered += state.registration == 0 ? 0 : 1;
       int unordered = state.runs.size() - state.orderedRuns;
       for (RememberedRun run : state.runs) {
         if (unordered-- <= 0) {

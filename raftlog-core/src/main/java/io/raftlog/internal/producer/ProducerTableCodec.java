@@ -12,10 +12,12 @@ import java.util.List;
  * log time, u32 producers, and for each in the order of last use: u16 id length, id, u64 last
  * sequence, u64 registration, u64 nonce, u64 last use, u32 ordered runs, u32 runs, and for each:
  * u64 first sequence, u64 first offset, u64 timestamp, u32 records, u32 CRC32C a record. Equal
- * tables have equal bytes.
+ * tables have equal bytes. Version 2 has the same layout, and says that registered producers have
+ * precedence.
  */
 public final class ProducerTableCodec {
   private static final byte VERSION = 1;
+  private static final byte VERSION_WITH_PRECEDENCE = 2;
   private static final int RUN_BYTES = 28;
 
   private ProducerTableCodec() {}
@@ -23,7 +25,7 @@ public final class ProducerTableCodec {
   /** Encodes what comes before the producers. */
   static byte[] encodeHead(ProducerTable table) {
     ByteBuffer head = ByteBuffer.allocate(1 + LogSettings.BYTES + 8 + 4);
-    head.put(VERSION);
+    head.put(table.hasPrecedence() ? VERSION_WITH_PRECEDENCE : VERSION);
     table.settings().encode(head);
 
     head.putLong(table.logTimeNanos()).putInt(table.size());
@@ -60,9 +62,13 @@ public final class ProducerTableCodec {
    */
   public static ProducerTable decode(ByteBuffer from, long appliedIndex) {
     byte version = from.get();
-    if (version != VERSION) {
+    boolean hasPrecedence = version == VERSION_WITH_PRECEDENCE;
+    if (version != VERSION && !hasPrecedence) {
       throw new MalformedEntryException(
-          "producer table format version " + version + ", this version reads " + VERSION);
+          "producer table format version "
+              + version
+              + ", this version reads up to "
+              + VERSION_WITH_PRECEDENCE);
     }
     LogSettings settings = LogSettings.decode(from);
     long logTime = from.getLong();
@@ -86,7 +92,8 @@ public final class ProducerTableCodec {
     if (from.hasRemaining()) {
       throw new MalformedEntryException(from.remaining() + " bytes after the producer table");
     }
-    return ProducerTable.of(settings, logTime, states, new ForgottenProducers(appliedIndex));
+    return ProducerTable.of(
+        settings, hasPrecedence, logTime, states, new ForgottenProducers(appliedIndex));
   }
 
   private static RememberedRun decodeRun(ByteBuffer from) {

@@ -2,6 +2,7 @@ package io.raftlog.internal.producer;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,9 @@ final class UseOrder {
 
   /** All slots before this one are holes. */
   private int first;
+
+  /** No plain id is before this slot. A registered producer never becomes a plain id. */
+  private int firstPlain;
 
   private int count;
 
@@ -37,6 +41,7 @@ final class UseOrder {
     List<ProducerState> states = toList();
     slots.clear();
     first = 0;
+    firstPlain = 0;
     count = 0;
     states.forEach(this::add);
   }
@@ -46,6 +51,25 @@ final class UseOrder {
       first++;
     }
     return first < slots.size() ? slots.get(first) : null;
+  }
+
+  @Nullable ProducerState leastRecentPlain() {
+    for (; firstPlain < slots.size(); firstPlain++) {
+      ProducerState state = slots.get(firstPlain);
+      if (state != null && state.registration == 0) {
+        return state;
+      }
+    }
+    return null;
+  }
+
+  /** Whether a registered producer is among this many of the least recently used ones. */
+  boolean hasRegisteredAmong(int leastRecent) {
+    return leastRecent() != null
+        && slots.subList(first, slots.size()).stream()
+            .filter(Objects::nonNull)
+            .limit(leastRecent)
+            .anyMatch(state -> state.registration != 0);
   }
 
   /** A copy of the slots, with their holes. It touches no producer, so it is quick. */

@@ -132,7 +132,8 @@ public final class Replica {
         new AppendDispatcher(config, core, accumulator, pending, replicator, ports.wakeUp());
     this.forwarded = new ForwardedAppends(replicator);
     ReadIds readIds = new ReadIds();
-    this.leadership = new Leadership(core, tail, applier, readIds, config.maxInFlightBytes());
+    this.leadership =
+        new Leadership(core, tail, applier, levels, readIds, config.maxInFlightBytes());
     this.readRounds = new ReadRounds(config, core, readIds, completions, replicator);
     this.reading =
         new WaitingReads(config, ports, applier, cache, loop, readRounds, completions, failures);

@@ -3,6 +3,7 @@ package io.raftlog.internal.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,16 @@ class EntryGoldenTest {
     ByteBuffer entry = SampleEntries.controlRuns();
 
     GoldenBytes.assertGolden("entry/records_control", SampleEntries.bytes(entry), WHEN_CHANGED);
+  }
+
+  @Test
+  void shouldWriteAndReadTheGoldenBytesOfAPrecedence() {
+    ByteBuffer entry = SampleEntries.controlRuns(List.of(new ControlRun.Precedence()));
+
+    GoldenBytes.assertGolden("entry/records_precedence", SampleEntries.bytes(entry), WHEN_CHANGED);
+    RunCursor run = new RunCursor(ByteBuffer.wrap(GoldenBytes.read("entry/records_precedence")));
+    assertThat(run.nextRun()).isTrue();
+    assertThat(run.control()).isEqualTo(new ControlRun.Precedence());
   }
 
   @ParameterizedTest

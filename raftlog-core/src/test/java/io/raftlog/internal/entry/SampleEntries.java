@@ -84,8 +84,12 @@ final class SampleEntries {
 
   /** One control run of each kind. */
   static ByteBuffer controlRuns() {
+    return controlRuns(CONTROL_RUNS);
+  }
+
+  static ByteBuffer controlRuns(List<ControlRun> runs) {
     EntryDraft draft = new EntryDraft(0);
-    CONTROL_RUNS.forEach(draft::append);
+    runs.forEach(draft::append);
     ByteBuffer entry = draft.finish();
     EntryLayout.putHeader(entry, header(EntryKind.RECORDS, entry, 0));
     return entry;

@@ -15,7 +15,8 @@ import java.util.Map;
 /**
  * A model of producer expiry, to check a committed log. A log forgets a producer that was idle for
  * the expiry time, measured in log time, and the least recently used one when there are too many.
- * Each run of records in the log must be valid by this rule.
+ * After a precedence that is a plain id, unless more than half of the table is registered. Each run
+ * of records in the log must be valid by this rule.
  */
 final class Expiry {
   private static final class Known {
@@ -30,6 +31,7 @@ final class Expiry {
   /** The least recently used producer is the first. */
   private final LinkedHashMap<String, Known> producers = new LinkedHashMap<>();
 
+  private boolean hasPrecedence;
   private long expired;
   private long evicted;
 
@@ -72,6 +74,7 @@ final class Expiry {
 
   private void take(EntryHeader header, RunCursor run) {
     if (run.isControl()) {
+      hasPrecedence |= run.control() instanceof ControlRun.Precedence;
       if (run.control() instanceof ControlRun.Registration registration) {
         Known known = use(registration.producer().toString(), header.logTimeNanos());
         Violation.unless(
@@ -107,7 +110,13 @@ final class Expiry {
     if (known == null) {
       known = new Known();
       while (producers.size() >= maxProducers) {
-        Map.Entry<String, Known> leastRecent = producers.entrySet().iterator().next();
+        long registered = producers.values().stream().filter(one -> one.registration != 0).count();
+        boolean spares = hasPrecedence && 2 * registered <= maxProducers;
+        Map.Entry<String, Known> leastRecent =
+            producers.entrySet().stream()
+                .filter(one -> !spares || one.getValue().registration == 0)
+                .findFirst()
+                .orElseThrow();
         producers.remove(leastRecent.getKey());
         evicted++;
       }
