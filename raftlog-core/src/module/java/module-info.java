@@ -16,4 +16,5 @@ module io.raftlog.core {
   exports io.raftlog;
   exports io.raftlog.memory;
   exports io.raftlog.spi;
+  exports io.raftlog.tls;
 }

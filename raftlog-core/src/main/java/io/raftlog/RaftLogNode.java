@@ -252,6 +252,17 @@ public final class RaftLogNode implements AutoCloseable {
   }
 
   /**
+   * When the certificates expire that the node's transport shows and trusts. Does not block; any
+   * thread.
+   *
+   * @return the one that expires first is the first; empty without TLS, and when the transport has
+   *     contexts of the application instead of {@link io.raftlog.tls.Certificates}
+   */
+  public List<CertificateStatus> certificates() {
+    return node.certificates();
+  }
+
+  /**
    * Whether the node works without a restart of its process: each log works, or waits for something
    * that needs no restart, such as other nodes, a leader or a hanging disk. False only when the
    * replica of a log has stopped for good ({@link LogStatus#failure}) or the node is closed or

@@ -47,6 +47,7 @@ class ArchitectureTest {
   private static final String API = "io.raftlog";
   private static final String SPI = API + ".spi";
   private static final String MEMORY = API + ".memory";
+  private static final String TLS = API + ".tls";
   private static final String INTERNAL = API + ".internal.";
   private static final String APPEND = INTERNAL + "append";
   private static final String BACKUP = INTERNAL + "backup";
@@ -81,6 +82,7 @@ class ArchitectureTest {
           Map.entry(API, Set.of(SPI, NODE, LOOP, BACKUP, PORT + ".LogDroppedException")),
           Map.entry(SPI, Set.of(API)),
           Map.entry(MEMORY, Set.of(API, SPI)),
+          Map.entry(TLS, Set.of(API + ".CertificateStatus")),
           // What an application appends is encoded in one place.
           Map.entry(ENTRY, Set.of(NODE_ID, API + ".Message", API + ".Header", API + ".Retention")),
           Map.entry(MESSAGE, Set.of(NODE_ID, ENTRY)),
@@ -157,7 +159,7 @@ class ArchitectureTest {
                   MACHINE,
                   SUBSCRIPTION)));
 
-  private static final String[] EXPORTED = {API, SPI, MEMORY};
+  private static final String[] EXPORTED = {API, SPI, MEMORY, TLS};
   private static final String[] DETERMINISTIC = {
     CORE,
     CORE_STATE,
@@ -228,7 +230,7 @@ class ArchitectureTest {
   private static boolean isCommon(Set<String> javaBase, JavaClass c) {
     String name = c.getPackageName();
     return c.isPrimitive()
-        || (name.startsWith("java.") && javaBase.contains(name))
+        || (name.matches("javax?\\..*") && javaBase.contains(name))
         || name.equals("org.slf4j")
         || name.equals("org.jspecify.annotations")
         || isOurs(c);

@@ -1,7 +1,9 @@
 package io.raftlog.spi;
 
+import io.raftlog.CertificateStatus;
 import io.raftlog.NodeId;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -106,6 +108,17 @@ public interface Transport extends AutoCloseable {
    */
   default Map<NodeId, PeerConnection> connections() {
     return Map.of();
+  }
+
+  /**
+   * Returns the dates of the certificates that this transport shows and trusts, for the node's
+   * status and metrics. Called from any thread, also before {@link #start} and after {@link
+   * #close}; never blocks. A wrapper around a transport should pass this call on.
+   *
+   * @return the one that expires first is the first; empty, the default, when none is known
+   */
+  default List<CertificateStatus> certificates() {
+    return List.of();
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.raftlog.internal.node;
 
+import io.raftlog.CertificateStatus;
 import io.raftlog.Feed;
 import io.raftlog.LogBackup;
 import io.raftlog.LogOptions;
@@ -31,6 +32,7 @@ import io.raftlog.spi.StorageException;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -281,6 +283,11 @@ public final class Node {
 
   public NodeId id() {
     return config.id();
+  }
+
+  /** See {@link io.raftlog.RaftLogNode#certificates}. */
+  public List<CertificateStatus> certificates() {
+    return config.transport().certificates();
   }
 
   /**

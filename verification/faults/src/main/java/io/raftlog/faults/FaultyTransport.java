@@ -1,5 +1,6 @@
 package io.raftlog.faults;
 
+import io.raftlog.CertificateStatus;
 import io.raftlog.NodeId;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.PeerConnection;
@@ -7,6 +8,7 @@ import io.raftlog.spi.Transport;
 import io.raftlog.spi.TransportContext;
 import io.raftlog.spi.TransportListener;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -41,6 +43,11 @@ public final class FaultyTransport implements Transport {
   @Override
   public Map<NodeId, PeerConnection> connections() {
     return transport.connections();
+  }
+
+  @Override
+  public List<CertificateStatus> certificates() {
+    return transport.certificates();
   }
 
   @Override

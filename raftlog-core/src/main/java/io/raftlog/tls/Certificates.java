@@ -1,0 +1,269 @@
+package io.raftlog.tls;
+
+import io.raftlog.CertificateStatus;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's key, certificate and authorities, which are renewed without a restart. Thread-safe.
+ *
+ * <pre>{@code
+ * Certificates certificates = Certificates.ofPem(chain, key, authorities);
+ * NettyTransport transport = NettyTransport.builder().tls(certificates).build();
+ * }</pre>
+ *
+ * <p>While a transport or an admin endpoint runs with them, a daemon thread looks for a renewal
+ * every 2 seconds. New connections use the renewed keys; open connections stay as they are. The
+ * thread also logs, once a day, each certificate that {@link CertificateStatus#isDue is due}.
+ *
+ * <p>A renewal is refused, with a warning, when it cannot be read, is not valid now, or has a key
+ * that does not fit. It is also refused when it loses what the present certificate has: the trust
+ * of its own authorities as server and client, or the node's host. The present keys stay in use
+ * then, and the renewal is tried again.
+ */
+public final class Certificates {
+  /** Reading three small files costs nothing, and an operator who waits sees the result soon. */
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
+
+  private static final Duration REMINDER_INTERVAL = Duration.ofDays(1);
+  private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
+
+  private final String name;
+  private final Supplier<TlsKeys> source;
+
+  /** Held for a whole check, which reads the source, and guards the fields up to the next one. */
+  private final ReentrantLock checking = new ReentrantLock();
+
+  private @Nullable String refusal;
+  private Instant remindAt = Instant.MIN;
+
+  /** Guards changes of the fields below. A source that hangs does not hold it. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  private final List<Use> uses = new ArrayList<>();
+  private @Nullable ScheduledExecutorService timer;
+  private volatile Inspection current;
+
+  private Certificates(String name, Supplier<TlsKeys> source) {
+    this.name = Objects.requireNonNull(name, "name must not be null");
+    this.source = source;
+    current = new Inspection(source.get());
+    current
+        .fault(Instant.now())
+        .ifPresent(fault -> LOG.error("certificates={} will be refused: {}", name, fault));
+  }
+
+  /**
+   * Reads PEM files, now and whenever they change. An expired certificate is logged and does not
+   * fail this call, so a node starts with it and recovers when it is renewed.
+   *
+   * @param chain the node's certificate, then those between it and the authority
+   * @param key its private key, in PKCS #8 without a password
+   * @param authorities one or more certificates that are trusted
+   * @return certificates for any number of transports and admin endpoints
+   * @throws IllegalArgumentException when a file cannot be read or has another form
+   */
+  public static Certificates ofPem(Path chain, Path key, Path authorities) {
+    return new Certificates(chain.toString(), new PemFiles(chain, key, authorities));
+  }
+
+  /**
+   * Takes the keys from another source, such as a key store or a framework.
+   *
+   * @param name names the source in log lines
+   * @param source is called now and at each check, by one thread at a time. It returns equal keys
+   *     until there is a renewal. It throws when it cannot read them
+   * @return certificates for any number of transports and admin endpoints
+   * @throws IllegalArgumentException when the keys have no private key with a certificate
+   */
+  public static Certificates of(String name, Supplier<TlsKeys> source) {
+    return new Certificates(name, source);
+  }
+
+  /**
+   * The keys in use. Does not block.
+   *
+   * @return the last keys that were accepted
+   */
+  public TlsKeys keys() {
+    return current.keys;
+  }
+
+  /**
+   * The dates of the chain and the authorities in use. Does not block.
+   *
+   * @return at least one status; the certificate that expires first is the first
+   */
+  public List<CertificateStatus> status() {
+    return current.statuses;
+  }
+
+  /**
+   * Looks for a renewal now, and logs the outcome. Blocks while it reads and tries the keys.
+   *
+   * @return why the source's keys are refused; empty when they are in use
+   */
+  public Optional<String> check() {
+    checking.lock();
+    try {
+      Instant now = Instant.now();
+      String before = refusal;
+      refusal = tryRenewal(now).orElse(null);
+      boolean reminds = !now.isBefore(remindAt);
+      if (refusal != null && (reminds || !refusal.equals(before))) {
+        LOG.warn("certificates={} renewal refused, keeping the old ones: {}", name, refusal);
+      }
+      if (reminds) {
+        remind(now);
+      }
+      return Optional.ofNullable(refusal);
+    } finally {
+      checking.unlock();
+    }
+  }
+
+  private Optional<String> tryRenewal(Instant now) {
+    try {
+      TlsKeys found = source.get();
+      if (found.equals(current.keys)) {
+        return Optional.empty();
+      }
+      Inspection next = new Inspection(found);
+      Optional<String> fault = next.fault(now).or(() -> lostTrust(next));
+      return fault.isPresent() ? fault : offer(next);
+    } catch (RuntimeException e) {
+      return Optional.of(Objects.requireNonNullElse(e.getMessage(), e.toString()));
+    }
+  }
+
+  /** A node need not trust itself: its authorities may be the other members' own certificates. */
+  private Optional<String> lostTrust(Inspection next) {
+    return next.distrust
+        .filter(reason -> current.distrust.isEmpty())
+        .map(reason -> "the authorities beside the certificate do not accept it: " + reason);
+  }
+
+  private Optional<String> offer(Inspection next) {
+    lock.lock();
+    try {
+      for (Use use : uses) {
+        if (use.host != null && current.failureWhenTrusted(use.host).isEmpty()) {
+          Optional<String> failure = next.failureWhenTrusted(use.host);
+          if (failure.isPresent()) {
+            return Optional.of("the certificate is not for " + use.host + ": " + failure.get());
+          }
+        }
+      }
+      uses.forEach(use -> use.user.accept(next.keys));
+      current = next;
+    } finally {
+      lock.unlock();
+    }
+    remindAt = Instant.MIN;
+    LOG.info("certificates={} renewed expires={}", name, next.statuses.get(0).expiresAt());
+    return Optional.empty();
+  }
+
+  private void remind(Instant now) {
+    remindAt = now.plus(REMINDER_INTERVAL);
+    for (CertificateStatus status : current.statuses) {
+      Instant end = status.expiresAt();
+      if (now.isAfter(end)) {
+        LOG.error("certificates={} \"{}\" expired at {}; replace it", name, status.subject(), end);
+        continue;
+      }
+      if (status.isDue(now)) {
+        LOG.warn("certificates={} \"{}\" expires at {}; renew it", name, status.subject(), end);
+      }
+      Instant news = status.isDue(now) ? end : status.dueAt();
+      remindAt = news.isBefore(remindAt) ? news : remindAt;
+    }
+  }
+
+  /**
+   * Passes the keys to a transport or a server, now and after each renewal. The checks run while
+   * there is at least one use.
+   *
+   * @param host the name or IP address under which peers dial the user, or null if it is unknown
+   * @param user makes new contexts from the keys, without blocking. If it throws, the renewal
+   *     counts as refused and is offered again
+   * @return the use, which the user closes when it stops
+   */
+  public Use use(@Nullable String host, Consumer<TlsKeys> user) {
+    lock.lock();
+    try {
+      user.accept(current.keys);
+      if (timer == null) {
+        timer = startChecks();
+      }
+      Use use = new Use(host, user);
+      uses.add(use);
+      return use;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private ScheduledExecutorService startChecks() {
+    ScheduledExecutorService started =
+        Executors.newSingleThreadScheduledExecutor(
+            task -> {
+              Thread thread = new Thread(task, "raftlog-certificates");
+              thread.setDaemon(true);
+              return thread;
+            });
+    var unused =
+        started.scheduleWithFixedDelay(
+            this::checkAndGoOn, 0, CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    return started;
+  }
+
+  /** A periodic task that throws is never run again, and nothing would say so. */
+  private void checkAndGoOn() {
+    try {
+      var unused = check();
+    } catch (Error e) {
+      LOG.error("certificates={} could not be checked", name, e);
+    }
+  }
+
+  /** The use of the certificates by one transport or server. Thread-safe. */
+  public final class Use implements AutoCloseable {
+    private final @Nullable String host;
+    private final Consumer<TlsKeys> user;
+
+    private Use(@Nullable String host, Consumer<TlsKeys> user) {
+      this.host = host;
+      this.user = user;
+    }
+
+    /** Ends the calls of the user, and with the last use the thread. May be called again. */
+    @Override
+    public void close() {
+      lock.lock();
+      try {
+        uses.remove(this);
+        if (uses.isEmpty() && timer != null) {
+          timer.shutdown();
+          timer = null;
+        }
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+}

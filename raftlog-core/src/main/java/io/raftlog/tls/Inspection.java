@@ -1,0 +1,150 @@
+package io.raftlog.tls;
+
+import io.raftlog.CertificateStatus;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509KeyManager;
+import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the faults of keys by handshakes of the keys with themselves, in memory. So the rules are
+ * those that the JDK applies to a real connection. Immutable.
+ */
+final class Inspection {
+  private static final List<String> KEY_TYPES = List.of("EC", "RSA", "RSASSA-PSS", "EdDSA", "DSA");
+
+  /** Each round passes at least one TLS record, and a handshake has about ten. */
+  private static final int ROUNDS = 50;
+
+  private static final int BUFFER_BYTES = 128 << 10;
+
+  final TlsKeys keys;
+
+  /** The own chain and the authorities; the one that expires first is the first. */
+  final List<CertificateStatus> statuses;
+
+  /** Why the keys' own authorities refused them when they were read. */
+  final Optional<String> distrust;
+
+  private final List<X509Certificate> own = new ArrayList<>();
+
+  Inspection(TlsKeys keys) {
+    this.keys = keys;
+    List<X509Certificate> all = new ArrayList<>();
+    for (var manager : keys.own().getKeyManagers()) {
+      if (manager instanceof X509KeyManager holder) {
+        KEY_TYPES.stream()
+            .flatMap(type -> Stream.ofNullable(holder.getServerAliases(type, null)))
+            .flatMap(Stream::of)
+            .map(holder::getCertificateChain)
+            .forEach(
+                chain -> {
+                  own.add(chain[0]);
+                  all.addAll(List.of(chain));
+                });
+      }
+    }
+    if (own.isEmpty()) {
+      throw new IllegalArgumentException("there is no private key with a certificate");
+    }
+    TrustManagerFactory trusted = keys.trusted();
+    if (trusted != null) {
+      for (var manager : trusted.getTrustManagers()) {
+        if (manager instanceof X509TrustManager holder) {
+          all.addAll(List.of(holder.getAcceptedIssuers()));
+        }
+      }
+    }
+    statuses =
+        all.stream()
+            .distinct()
+            .map(CertificateStatus::of)
+            .sorted(Comparator.comparing(CertificateStatus::expiresAt))
+            .toList();
+    distrust = trusted == null ? Optional.empty() : handshakeFailure(keys, null, true);
+  }
+
+  /** Why no peer would accept these keys now, whomever it trusts. */
+  Optional<String> fault(Instant now) {
+    // A key store may still hold an old certificate beside the one that is used.
+    if (own.stream().noneMatch(certificate -> isValid(certificate, now))) {
+      X509Certificate first = own.get(0);
+      return Optional.of(
+          "the certificate is valid only from "
+              + first.getNotBefore().toInstant()
+              + " to "
+              + first.getNotAfter().toInstant());
+    }
+    return failureWhenTrusted(null)
+        .map(reason -> "the key does not work with the certificate: " + reason);
+  }
+
+  private static boolean isValid(X509Certificate certificate, Instant now) {
+    return !now.isBefore(certificate.getNotBefore().toInstant())
+        && !now.isAfter(certificate.getNotAfter().toInstant());
+  }
+
+  /** Why a client that trusts the certificate itself, at any date, fails to reach that host. */
+  Optional<String> failureWhenTrusted(@Nullable String host) {
+    try {
+      return handshakeFailure(new TlsKeys(keys.own(), PemFiles.trusting(own)), host, false);
+    } catch (GeneralSecurityException | IOException e) {
+      return Optional.of(e.toString());
+    }
+  }
+
+  private static Optional<String> handshakeFailure(
+      TlsKeys keys, @Nullable String host, boolean mutual) {
+    SSLContext context = keys.newContext();
+    SSLEngine client = context.createSSLEngine(host, -1);
+    client.setUseClientMode(true);
+    if (host != null) {
+      SSLParameters parameters = client.getSSLParameters();
+      parameters.setEndpointIdentificationAlgorithm("HTTPS");
+      client.setSSLParameters(parameters);
+    }
+    SSLEngine server = context.createSSLEngine();
+    server.setUseClientMode(false);
+    server.setNeedClientAuth(mutual);
+    ByteBuffer toServer = ByteBuffer.allocate(BUFFER_BYTES);
+    ByteBuffer toClient = ByteBuffer.allocate(BUFFER_BYTES);
+    ByteBuffer received = ByteBuffer.allocate(BUFFER_BYTES);
+    try {
+      for (int round = 0; round < ROUNDS; round++) {
+        step(client, toClient, toServer, received);
+        step(server, toServer, toClient, received);
+        if (received.position() > 0) {
+          return Optional.empty();
+        }
+      }
+      return Optional.of("the handshake does not end");
+    } catch (SSLException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** The client sends a byte as soon as it can. It arrives only if both ends are content. */
+  private static void step(SSLEngine end, ByteBuffer in, ByteBuffer out, ByteBuffer received)
+      throws SSLException {
+    end.unwrap(in.flip(), received);
+    in.compact();
+    for (Runnable task = end.getDelegatedTask(); task != null; task = end.getDelegatedTask()) {
+      task.run();
+    }
+    end.wrap(ByteBuffer.allocate(end.getUseClientMode() ? 1 : 0), out);
+  }
+}
