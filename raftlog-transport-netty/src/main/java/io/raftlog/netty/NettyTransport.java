@@ -2,6 +2,7 @@ package io.raftlog.netty;
 
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.raftlog.CertificateStatus;
 import io.raftlog.NodeId;
 import io.raftlog.NodeStartException;
 import io.raftlog.netty.address.Address;
@@ -11,6 +12,7 @@ import io.raftlog.spi.PeerConnection;
 import io.raftlog.spi.Transport;
 import io.raftlog.spi.TransportContext;
 import io.raftlog.spi.TransportListener;
+import io.raftlog.tls.Certificates;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -152,6 +155,13 @@ public final class NettyTransport implements Transport {
   public Map<NodeId, PeerConnection> connections() {
     RunningTransport current = running;
     return current == null ? Map.of() : current.connections();
+  }
+
+  /** The dates of the {@link Builder#tls(Certificates) certificates}, or none. */
+  @Override
+  public List<CertificateStatus> certificates() {
+    Tls tls = settings.tls();
+    return tls == null ? List.of() : tls.certificates();
   }
 
   /** Replaces the members, and dials the new ones at once. Always returns true. */
@@ -298,7 +308,36 @@ public final class NettyTransport implements Transport {
     }
 
     /**
-     * Encrypts every connection, in both directions, and demands a certificate of both ends.
+     * Encrypts every connection, and demands a certificate of both ends. New connections use
+     * renewed certificates, and the node reports when they expire. {@link #tls(SslContext,
+     * SslContext)} says what a certificate must contain, and what it proves.
+     *
+     * @param certificates with the authorities that members are trusted by
+     * @return this builder
+     * @throws IllegalArgumentException without authorities, or when Netty cannot use the keys
+     */
+    public Builder tls(Certificates certificates) {
+      return tls(certificates, builder -> {});
+    }
+
+    /**
+     * As {@link #tls(Certificates)}, with options such as protocols, ciphers or the provider.
+     *
+     * @param certificates with the authorities that members are trusted by
+     * @param options is applied to the builders of both contexts, also at each renewal. It must not
+     *     choose {@code OPENSSL_REFCNT}, because replaced contexts are not released
+     * @return this builder
+     * @throws IllegalArgumentException without authorities, or when Netty cannot use the keys
+     */
+    public Builder tls(Certificates certificates, Consumer<SslContextBuilder> options) {
+      tls = new Tls(certificates, options);
+      return this;
+    }
+
+    /**
+     * Encrypts every connection, in both directions, and demands a certificate of both ends. The
+     * transport neither renews these contexts nor knows when their certificates expire; {@link
+     * #tls(Certificates)} does both.
      *
      * <pre>{@code
      * SslContext forDialing =

@@ -29,6 +29,7 @@ import io.raftlog.spi.Frame;
 import io.raftlog.spi.PeerConnection;
 import io.raftlog.spi.TransportContext;
 import io.raftlog.spi.TransportListener;
+import io.raftlog.tls.Certificates;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -134,6 +135,8 @@ final class RunningTransport {
   /** Whether the node listens on loopback without a {@code bindAddress} or a warning about it. */
   private volatile boolean loopbackOnly;
 
+  private volatile Certificates.@Nullable Use renewals;
+
   private RunningTransport(TransportSettings settings, TransportContext context, LocalNode node) {
     String prefix = "raftlog-" + context.self();
     int count = settings.eventLoopThreads();
@@ -187,6 +190,8 @@ final class RunningTransport {
     RunningTransport transport = new RunningTransport(settings, context, node);
     try {
       transport.reserveMemory();
+      Tls tls = settings.tls();
+      transport.renewals = tls == null ? null : tls.followRenewals(own);
       transport.listen(own, addresses);
       transport.dial(context.addresses());
       return transport;
@@ -440,6 +445,10 @@ final class RunningTransport {
     node.delivery().stop();
     peers.stop();
     resolver.close();
+    Certificates.Use use = renewals;
+    if (use != null) {
+      use.close();
+    }
     // The sockets are closed before the event loops end. Otherwise: 1. An event loop is told to end
     // while it runs tasks. 2. It ends after them, without closing its sockets, which it does only
     // when it notices the end between waiting and running tasks. 3. The sockets stay open for ever,

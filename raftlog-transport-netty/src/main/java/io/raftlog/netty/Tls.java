@@ -9,11 +9,16 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
+import io.raftlog.CertificateStatus;
 import io.raftlog.netty.address.Address;
+import io.raftlog.tls.Certificates;
+import io.raftlog.tls.TlsKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -23,11 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Adds TLS to the connections of a transport, and puts its failures into words. Any thread may call
  * it.
- *
- * @param forDialing the context for the connections that this node dials
- * @param forAccepting the context for the connections that it accepts
  */
-record Tls(SslContext forDialing, SslContext forAccepting) {
+final class Tls {
   /** The length of a TLS record's header: type, version and length. */
   private static final int RECORD_HEADER_BYTES = 5;
 
@@ -46,19 +48,67 @@ record Tls(SslContext forDialing, SslContext forAccepting) {
    */
   private static final boolean NETTY_CHECKS_HOSTS = nettyChecksHosts();
 
-  Tls {
-    Objects.requireNonNull(forDialing, "forDialing");
-    Objects.requireNonNull(forAccepting, "forAccepting");
+  /** Null when the contexts are the application's, which never change. */
+  private final @Nullable Certificates certificates;
+
+  private final Consumer<SslContextBuilder> options;
+  private volatile Contexts contexts;
+
+  private record Contexts(SslContext forDialing, SslContext forAccepting) {
+    Contexts {
+      Objects.requireNonNull(forDialing, "forDialing");
+      Objects.requireNonNull(forAccepting, "forAccepting");
+    }
+
+    /** New contexts resume no session, so an authority that was removed admits nobody. */
+    static Contexts of(TlsKeys keys, Consumer<SslContextBuilder> options) {
+      if (keys.trusted() == null) {
+        // Otherwise every holder of a public authority's certificate could be a member.
+        throw new IllegalArgumentException("tls needs the authorities that members are trusted by");
+      }
+      var dialing = SslContextBuilder.forClient().keyManager(keys.own());
+      var accepting = SslContextBuilder.forServer(keys.own());
+      options.accept(dialing.trustManager(keys.trusted()));
+      options.accept(accepting.trustManager(keys.trusted()));
+      try {
+        return new Contexts(dialing.build(), accepting.build());
+      } catch (SSLException e) {
+        throw new IllegalArgumentException("tls: " + reason(e), e);
+      }
+    }
+  }
+
+  Tls(SslContext forDialing, SslContext forAccepting) {
+    certificates = null;
+    options = builder -> {};
+    contexts = new Contexts(forDialing, forAccepting);
+  }
+
+  Tls(Certificates certificates, Consumer<SslContextBuilder> options) {
+    this.certificates = certificates;
+    this.options = options;
+    contexts = Contexts.of(certificates.keys(), options);
+  }
+
+  /** Takes renewed certificates until the result is closed; null when there will be none. */
+  Certificates.@Nullable Use followRenewals(Address own) {
+    return certificates == null
+        ? null
+        : certificates.use(own.host(), keys -> contexts = Contexts.of(keys, options));
+  }
+
+  List<CertificateStatus> certificates() {
+    return certificates == null ? List.of() : certificates.status();
   }
 
   /** The faults of the two contexts; empty when there are none. */
   List<String> faults() {
     List<String> faults = new ArrayList<>();
-    if (!forDialing.isClient()) {
+    if (!contexts.forDialing().isClient()) {
       faults.add(
           "tls forDialing is a server's context, must come from SslContextBuilder.forClient()");
     }
-    if (forAccepting.isClient()) {
+    if (contexts.forAccepting().isClient()) {
       faults.add(
           "tls forAccepting is a client's context, must come from SslContextBuilder.forServer()");
     }
@@ -68,7 +118,8 @@ record Tls(SslContext forDialing, SslContext forAccepting) {
   /** Adds TLS to a connection that is to be dialed, before all other handlers. */
   void dial(Channel channel, Address peer) {
     // Without host and port, the context could not check whose certificate it gets.
-    SslHandler handler = forDialing.newHandler(channel.alloc(), peer.host(), peer.port());
+    SslHandler handler =
+        contexts.forDialing().newHandler(channel.alloc(), peer.host(), peer.port());
     if (!NETTY_CHECKS_HOSTS) {
       checkHost(handler.engine());
     }
@@ -95,7 +146,7 @@ record Tls(SslContext forDialing, SslContext forAccepting) {
 
   /** Adds TLS to a connection that was accepted, before all other handlers. */
   void accept(Channel channel) {
-    SslHandler handler = forAccepting.newHandler(channel.alloc());
+    SslHandler handler = contexts.forAccepting().newHandler(channel.alloc());
     // A client without a certificate must not get as far as its hello, whatever the context says.
     handler.engine().setNeedClientAuth(true);
     add(channel, handler);

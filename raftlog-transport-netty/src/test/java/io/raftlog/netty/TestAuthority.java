@@ -67,6 +67,14 @@ final class TestAuthority {
     return issue(template("expired", LONG_AGO.plusSeconds(3_600)), "127.0.0.1");
   }
 
+  X509Bundle certificateValid(Instant from, Instant until) {
+    return issue(template("dated", until).notBefore(from), "127.0.0.1");
+  }
+
+  String pem() {
+    return root.getCertificatePEM();
+  }
+
   /** One that its owner may not dial with. */
   X509Bundle serverCertificate() {
     return issue(template("server", NEVER).addExtendedKeyUsageServerAuth(), "127.0.0.1");

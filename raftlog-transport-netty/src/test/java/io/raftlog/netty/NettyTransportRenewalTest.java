@@ -1,0 +1,195 @@
+package io.raftlog.netty;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import io.raftlog.CertificateStatus;
+import io.raftlog.NodeId;
+import io.raftlog.tls.Certificates;
+import io.raftlog.tls.TlsKeys;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Transports whose PEM files are replaced while they run. */
+@Tag("jdk")
+final class NettyTransportRenewalTest {
+  private static final TestAuthority OURS = TestAuthority.named("ours");
+  private static final TestAuthority NEXT = TestAuthority.named("next");
+
+  private final Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+
+  @TempDir Path folder;
+
+  @Test
+  void shouldKeepOpenConnectionsAndUseTheRenewalForNewOnes() throws IOException {
+    // given
+    Certificates certificates = read(OURS.certificate());
+    try (TestCluster cluster = TestCluster.of(2, builder -> builder.tls(certificates))) {
+      // when
+      write(NEXT.certificate(), NEXT.pem());
+      assertThat(certificates.check()).isEmpty();
+
+      // then: the connection of the old authority goes on
+      cluster.node("n1").send("n2", Frames.control("still there"));
+      await().until(() -> cluster.node("n2").listener().received().size() == 1);
+      assertThat(cluster.node("n1").listener().disconnected()).isEmpty();
+
+      // and: a new connection needs the new authority, in both directions
+      cluster.stop("n2");
+      cluster.start("n2", OURS.member());
+      await().until(() -> problemOf(cluster, "n1", "n2").contains("PKIX"));
+      await().until(() -> problemOf(cluster, "n2", "n1").contains("PKIX"));
+      cluster.stop("n2");
+      cluster.start("n2", NEXT.member());
+      cluster.awaitConnected();
+    }
+  }
+
+  private static String problemOf(TestCluster cluster, String node, String peer) {
+    return String.valueOf(cluster.node(node).transport().connections().get(new NodeId(peer)));
+  }
+
+  @Test
+  void shouldKeepTheOldCertificateWhenARenewalIsWrong() throws IOException {
+    // given
+    Certificates certificates = read(OURS.certificate());
+    TlsKeys old = certificates.keys();
+    X509Bundle good = OURS.certificate();
+    try (CapturedLog log = new CapturedLog();
+        TestCluster cluster = TestCluster.alone(2, builder -> builder.tls(certificates))) {
+      // when, then
+      write("tls.crt", good.getCertificatePEM());
+      assertRefused(certificates, "the key does not work with the certificate");
+      write("tls.key", "");
+      assertRefused(certificates, "tls.key has no line -----BEGIN PRIVATE KEY-----");
+      write("tls.crt", good.getCertificatePEM().substring(0, 200));
+      assertRefused(certificates, "tls.crt is incomplete");
+      write("ca.crt", OURS.pem() + NEXT.pem().substring(0, 200));
+      write("tls.crt", good.getCertificatePEM());
+      assertRefused(certificates, "ca.crt is incomplete");
+      Files.delete(folder.resolve("ca.crt"));
+      assertRefused(certificates, "cannot read");
+      write(OURS.expiredCertificate(), OURS.pem());
+      assertRefused(certificates, "is valid only from 2000");
+      write(OURS.certificateValid(inDays(1), inDays(9)), OURS.pem());
+      assertRefused(certificates, "is valid only from " + inDays(1));
+      write(NEXT.certificate(), OURS.pem());
+      assertRefused(certificates, "do not accept it");
+      write(OURS.serverCertificate(), OURS.pem());
+      assertRefused(certificates, "client authentication");
+      write(OURS.certificateFor("elsewhere.example.org"), OURS.pem());
+      assertRefused(certificates, "is not for 127.0.0.1");
+      assertRefused(certificates, "is not for 127.0.0.1");
+
+      // and
+      assertThat(log.linesWith("WARN", "keeping the old ones", "is not for")).hasSize(1);
+      assertThat(certificates.keys()).isSameAs(old);
+      cluster.start("n2", OURS.member());
+      cluster.awaitConnected();
+      write(good, OURS.pem());
+      assertThat(certificates.check()).isEmpty();
+      assertThat(certificates.keys()).isNotSameAs(old);
+    }
+  }
+
+  private static void assertRefused(Certificates certificates, String reason) {
+    assertThat(certificates.check().orElse("accepted")).contains(reason);
+  }
+
+  @Test
+  void shouldWarnOnceOfACertificateThatExpiresInWeeks() throws IOException {
+    Certificates certificates = read(OURS.certificateValid(inDays(-345), inDays(20)));
+    try (CapturedLog log = new CapturedLog()) {
+      assertThat(certificates.check()).isEmpty();
+      assertThat(certificates.check()).isEmpty();
+
+      assertThat(log.linesWith("WARN", "\"CN=dated\" expires at " + inDays(20))).hasSize(1);
+      assertThat(NettyTransport.builder().tls(certificates).build().certificates())
+          .extracting(CertificateStatus::subject)
+          .containsExactly("CN=dated", "CN=ours");
+    }
+  }
+
+  @Test
+  void shouldWarnOfAnAuthorityButNotOfAFreshShortLivedCertificate() throws Exception {
+    X509Bundle authority =
+        new CertificateBuilder()
+            .subject("CN=old")
+            .notBefore(inDays(-3_000))
+            .notAfter(inDays(29))
+            .setIsCertificateAuthority(true)
+            .buildSelfSigned();
+    Certificates certificates = read(OURS.certificate());
+
+    write(OURS.certificateValid(inDays(-1), inDays(1)), OURS.pem() + authority.getCertificatePEM());
+
+    assertThat(certificates.check()).isEmpty();
+    assertThat(certificates.status())
+        .filteredOn(status -> status.isDue(now))
+        .containsExactly(new CertificateStatus("CN=old", inDays(29), inDays(-1)));
+  }
+
+  @Test
+  void shouldReadFilesAsWindowsSavesThem() throws IOException {
+    Certificates certificates = read(OURS.certificate());
+
+    write(OURS.certificate(), "\uFEFF" + OURS.pem().replaceAll("\r?\n", "\r\n"));
+
+    assertThat(certificates.check()).isEmpty();
+  }
+
+  @Test
+  void shouldNotTrustThePublicAuthorities() throws IOException {
+    TlsKeys keys = new TlsKeys(read(OURS.certificate()).keys().own(), null);
+
+    assertThatThrownBy(() -> NettyTransport.builder().tls(Certificates.of("own", () -> keys)))
+        .hasMessageContaining("needs the authorities");
+  }
+
+  @Test
+  void shouldEndItsThreadWithTheLastTransport() throws IOException {
+    Certificates certificates = read(OURS.certificate());
+    try (TestCluster cluster = TestCluster.of(2, builder -> builder.tls(certificates))) {
+      cluster.stop("n2");
+      assertThat(isChecking()).isTrue();
+    }
+    await().until(() -> !isChecking());
+  }
+
+  private static boolean isChecking() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .anyMatch(thread -> thread.getName().equals("raftlog-certificates"));
+  }
+
+  private Instant inDays(int days) {
+    return now.plus(Duration.ofDays(days));
+  }
+
+  private Certificates read(X509Bundle own) throws IOException {
+    write(own, OURS.pem());
+    return Certificates.ofPem(
+        folder.resolve("tls.crt"), folder.resolve("tls.key"), folder.resolve("ca.crt"));
+  }
+
+  /** Without a key in between, so that a periodic check finds no mixture that works. */
+  private void write(X509Bundle own, String authorities) throws IOException {
+    write("tls.key", "");
+    write("ca.crt", authorities);
+    write("tls.crt", own.getCertificatePEM());
+    write("tls.key", own.getPrivateKeyPEM());
+  }
+
+  private void write(String file, String text) throws IOException {
+    Files.writeString(folder.resolve(file), text);
+  }
+}
