@@ -251,9 +251,6 @@ final class AdminRequest {
   /** For the node's log. The URI stays encoded, so it has no control characters. */
   @Override
   public String toString() {
-    return "uri="
-        + exchange.getRequestURI().toASCIIString()
-        + " from="
-        + exchange.getRemoteAddress();
+    return "uri=" + exchange.getRequestURI().toASCIIString();
   }
 }

@@ -1,18 +1,22 @@
 package io.raftlog.admin;
 
 import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
 import io.raftlog.RaftLogNode;
 import io.raftlog.admin.internal.Protocol;
+import io.raftlog.tls.Certificates;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,11 +38,19 @@ public final class AdminServer implements AutoCloseable {
 
   private final HttpServer http;
   private final Workers workers;
+  private final @Nullable TlsRelay relay;
+  private final Certificates.@Nullable Use renewals;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  private AdminServer(HttpServer http, Workers workers) {
+  private AdminServer(
+      HttpServer http,
+      Workers workers,
+      @Nullable TlsRelay relay,
+      Certificates.@Nullable Use renewals) {
     this.http = http;
     this.workers = workers;
+    this.relay = relay;
+    this.renewals = renewals;
   }
 
   /**
@@ -51,13 +63,25 @@ public final class AdminServer implements AutoCloseable {
     return new Builder(Objects.requireNonNull(node, "node must not be null"));
   }
 
+  private void serve(RaftLogNode node, String token, boolean readOnly, @Nullable Certificates own) {
+    UnaryOperator<SocketAddress> callers = relay == null ? seen -> seen : relay::callerBehind;
+    http.setExecutor(workers);
+    http.createContext(
+        "/", new Gate(node, token, readOnly, workers, new Operations(node, own), callers));
+    // The server's thread is a daemon only if a daemon starts it.
+    CompletableFuture.runAsync(http::start, workers).join();
+    if (relay != null) {
+      relay.start(http.getAddress());
+    }
+  }
+
   /**
    * The address on which the endpoint listens.
    *
    * @return the address, with the port that the system chose for port 0
    */
   public InetSocketAddress address() {
-    return http.getAddress();
+    return relay == null ? http.getAddress() : relay.address();
   }
 
   /**
@@ -66,8 +90,14 @@ public final class AdminServer implements AutoCloseable {
   @Override
   public void close() {
     if (!closed.getAndSet(true)) {
-      workers.close(); // first: closing a TLS connection waits for a thread that is blocked on it
+      if (renewals != null) {
+        renewals.close();
+      }
+      workers.close();
       http.stop(0);
+      if (relay != null) {
+        relay.close();
+      }
     }
   }
 
@@ -77,6 +107,7 @@ public final class AdminServer implements AutoCloseable {
     private String address = DEFAULT_ADDRESS;
     private @Nullable String token;
     private @Nullable SSLContext tls;
+    private @Nullable Certificates certificates;
     private boolean readOnly;
     private Duration headerTimeout = Duration.ofSeconds(5);
 
@@ -126,13 +157,28 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /**
-     * Serves HTTPS instead of HTTP.
+     * Serves HTTPS instead of HTTP. New connections use renewed certificates, and the status says
+     * when they expire.
+     *
+     * @param renewed have a certificate for the host name that operators use; may be those of the
+     *     node's transport
+     * @return this builder
+     */
+    public Builder tls(Certificates renewed) {
+      tls = renewed.keys().newContext();
+      certificates = renewed;
+      return this;
+    }
+
+    /**
+     * Serves HTTPS instead of HTTP, with a context that the endpoint does not renew.
      *
      * @param context has a key and a certificate for the host name that operators use
      * @return this builder
      */
     public Builder tls(SSLContext context) {
       tls = Objects.requireNonNull(context, "TLS context must not be null");
+      certificates = null;
       return this;
     }
 
@@ -166,19 +212,22 @@ public final class AdminServer implements AutoCloseable {
       if (secret == null) {
         throw new IllegalArgumentException("the admin endpoint needs a token or a token file");
       }
-      HttpServer http = bind(resolve());
-      Workers workers = new Workers(node.id(), headerTimeout);
-      http.setExecutor(workers);
-      http.createContext("/", new Gate(node, secret, readOnly, workers));
-      // The server's thread is a daemon only if a daemon starts it.
-      CompletableFuture.runAsync(http::start, workers).join();
+      InetSocketAddress resolved = resolve();
+      AdminServer server;
+      try {
+        server = tls == null ? plain(resolved) : encrypted(resolved, tls);
+      } catch (IOException e) {
+        throw new UncheckedIOException(
+            "the admin endpoint cannot listen on " + address + ": " + e.getMessage(), e);
+      }
+      server.serve(node, secret, readOnly, certificates);
       LOG.info(
           "node={} admin endpoint listening address={} tls={} readOnly={}",
           node.id(),
-          http.getAddress(),
+          server.address(),
           tls != null,
           readOnly);
-      return new AdminServer(http, workers);
+      return server;
     }
 
     private InetSocketAddress resolve() {
@@ -198,18 +247,30 @@ public final class AdminServer implements AutoCloseable {
       return resolved;
     }
 
-    private HttpServer bind(InetSocketAddress resolved) {
+    private AdminServer plain(InetSocketAddress resolved) throws IOException {
+      HttpServer http = HttpServer.create(resolved, 0);
+      return new AdminServer(http, new Workers(node.id(), headerTimeout), null, null);
+    }
+
+    private AdminServer encrypted(InetSocketAddress resolved, SSLContext first) throws IOException {
+      ServerSocket listener =
+          new ServerSocket(resolved.getPort(), TlsRelay.MAX_CONNECTIONS, resolved.getAddress());
+      HttpServer http;
       try {
-        if (tls == null) {
-          return HttpServer.create(resolved, 0);
-        }
-        HttpsServer https = HttpsServer.create(resolved, 0);
-        https.setHttpsConfigurator(new HttpsConfigurator(tls));
-        return https;
+        http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
       } catch (IOException e) {
-        throw new UncheckedIOException(
-            "the admin endpoint cannot listen on " + address + ": " + e.getMessage(), e);
+        listener.close();
+        throw e;
       }
+      var context = new AtomicReference<>(first);
+      Workers workers = new Workers(node.id(), headerTimeout);
+      return new AdminServer(
+          http,
+          workers,
+          new TlsRelay(node.id(), listener, context::get, workers),
+          certificates == null
+              ? null
+              : certificates.use(null, keys -> context.set(keys.newContext())));
     }
   }
 }

@@ -9,11 +9,11 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.admin.internal.Problem;
 import io.raftlog.admin.internal.ProblemException;
 import java.io.IOException;
+import java.net.SocketAddress;
 import java.security.MessageDigest;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -22,7 +22,6 @@ import org.slf4j.LoggerFactory;
 /** Admits a request, runs its operation, and answers a failure. Thread-safe. */
 final class Gate implements HttpHandler {
   private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
-  private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** The scheme has any case, see RFC 9110, section 11.1. */
   private static final Pattern BEARER = Pattern.compile("(?i)bearer +(\\S+)");
@@ -35,15 +34,23 @@ final class Gate implements HttpHandler {
   private final boolean readOnly;
   private final Workers workers;
   private final Operations operations;
+  private final UnaryOperator<SocketAddress> callers;
   private final Semaphore dataRequests = new Semaphore(MAX_DATA_REQUESTS);
-  private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARNING_NANOS);
+  private final WarningLimit warnings = new WarningLimit();
 
-  Gate(RaftLogNode node, String token, boolean readOnly, Workers workers) {
+  Gate(
+      RaftLogNode node,
+      String token,
+      boolean readOnly,
+      Workers workers,
+      Operations operations,
+      UnaryOperator<SocketAddress> callers) {
     this.node = node.id();
     this.token = token.getBytes(UTF_8);
     this.readOnly = readOnly;
     this.workers = workers;
-    this.operations = new Operations(node);
+    this.operations = operations;
+    this.callers = callers;
   }
 
   /**
@@ -53,7 +60,7 @@ final class Gate implements HttpHandler {
   public void handle(HttpExchange exchange) throws IOException {
     try {
       authenticate(exchange);
-      run(new AdminRequest(exchange, workers));
+      run(new AdminRequest(exchange, workers), callers.apply(exchange.getRemoteAddress()));
     } catch (RuntimeException e) {
       Problem problem = AdminRequest.problemOf(e);
       if (problem.error() == Problem.Kind.INTERNAL) {
@@ -71,19 +78,17 @@ final class Gate implements HttpHandler {
     if (shown.matches() && MessageDigest.isEqual(shown.group(1).getBytes(UTF_8), token)) {
       return;
     }
-    long warned = warnedNanos.get();
-    long now = System.nanoTime();
-    if (now - warned >= WARNING_NANOS && warnedNanos.compareAndSet(warned, now)) {
+    if (warnings.tryAcquire()) {
       LOG.warn(
           "node={} admin request without the right token from={}",
           node,
-          exchange.getRemoteAddress());
+          callers.apply(exchange.getRemoteAddress()));
     }
     exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer");
     throw new ProblemException(Problem.Kind.UNAUTHORIZED, "the token is wrong or missing");
   }
 
-  private void run(AdminRequest request) throws IOException {
+  private void run(AdminRequest request, SocketAddress caller) throws IOException {
     if (readOnly && request.isChange()) {
       request.discardBody();
       throw new ProblemException(
@@ -91,7 +96,7 @@ final class Gate implements HttpHandler {
     }
     boolean isExport = request.route().endsWith("/export");
     if (request.isChange() || isExport) {
-      LOG.info("node={} admin request {}", node, request);
+      LOG.info("node={} admin request {} from={}", node, request, caller);
     }
     int permits = isExport || request.route().endsWith("/records") ? 1 : 0;
     if (!dataRequests.tryAcquire(permits)) {

@@ -1,5 +1,6 @@
 package io.raftlog.admin;
 
+import io.raftlog.CertificateStatus;
 import io.raftlog.Consistency;
 import io.raftlog.LogBackup;
 import io.raftlog.LogOptions;
@@ -17,11 +18,15 @@ import io.raftlog.admin.internal.Problem;
 import io.raftlog.admin.internal.ProblemException;
 import io.raftlog.admin.internal.Protocol;
 import io.raftlog.admin.internal.RecordView;
+import io.raftlog.tls.Certificates;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,10 +35,12 @@ final class Operations {
   private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
 
   private final RaftLogNode node;
+  private final @Nullable Certificates ofEndpoint;
   private final Appender appender;
   private final MemberChanges changes;
 
-  Operations(RaftLogNode node) {
+  Operations(RaftLogNode node, @Nullable Certificates ofEndpoint) {
+    this.ofEndpoint = ofEndpoint;
     this.node = node;
     this.appender = new Appender(node.id());
     this.changes = new MemberChanges(node.members());
@@ -89,7 +96,19 @@ final class Operations {
         node.members().isRemoved(),
         logs.map(log -> NodeView.Log.of(log, node.stateStatus(log.id()).orElse(null), ready))
             .toList(),
-        node.members().unconfigured().stream().map(NodeId::value).toList());
+        node.members().unconfigured().stream().map(NodeId::value).toList(),
+        certificates());
+  }
+
+  private List<NodeView.Certificate> certificates() {
+    Instant now = Instant.now();
+    return Stream.concat(
+            node.certificates().stream(),
+            ofEndpoint == null ? Stream.empty() : ofEndpoint.status().stream())
+        .distinct()
+        .sorted(Comparator.comparing(CertificateStatus::expiresAt))
+        .map(status -> NodeView.Certificate.of(status, now))
+        .toList();
   }
 
   private RecordView.Page read(AdminRequest request) throws IOException {

@@ -32,18 +32,30 @@ final class Workers implements Executor {
 
   Workers(NodeId node, Duration headerTimeout) {
     this.headerTimeout = headerTimeout;
-    ThreadFactory threads =
-        task -> {
-          Thread thread = new Thread(task, "raftlog-" + node + "-admin");
-          thread.setDaemon(true);
-          return thread;
-        };
+    ThreadFactory threads = daemons(node);
     pool =
         new ThreadPoolExecutor(
             THREADS, THREADS, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_QUEUED), threads);
     pool.allowCoreThreadTimeOut(true);
     timer = new ScheduledThreadPoolExecutor(1, threads, new ThreadPoolExecutor.DiscardPolicy());
     timer.setRemoveOnCancelPolicy(true);
+  }
+
+  static ThreadFactory daemons(NodeId node) {
+    return task -> {
+      Thread thread = new Thread(task, "raftlog-" + node + "-admin");
+      thread.setDaemon(true);
+      return thread;
+    };
+  }
+
+  Duration headerTimeout() {
+    return headerTimeout;
+  }
+
+  /** Runs a short task later, unless it is cancelled or these workers are closed. */
+  ScheduledFuture<?> after(Duration time, Runnable task) {
+    return timer.schedule(task, time.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   @Override
@@ -67,8 +79,7 @@ final class Workers implements Executor {
             thread,
             (same, previous) -> {
               cancel(previous);
-              return timer.schedule(
-                  () -> interruptIfLate(thread), time.toNanos(), TimeUnit.NANOSECONDS);
+              return after(time, () -> interruptIfLate(thread));
             });
   }
 

@@ -6,6 +6,7 @@ import io.raftlog.StateStatus;
 import io.raftlog.admin.internal.NodeView;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -49,6 +50,7 @@ final class StatusCommand extends Action {
     Report report = awaitHealth(connection.open(terminal), terminal);
     terminal.data(report);
     printTables(report.nodes(), terminal);
+    printCertificates(report.nodes(), terminal);
     terminal.text("");
     report.problems().forEach(problem -> terminal.text("PROBLEM: " + problem));
     if (!report.healthy()) {
@@ -89,6 +91,18 @@ final class StatusCommand extends Action {
 
   private static void findProblemsForAnUpdate(NodeView node, List<String> found) {
     outdatedList(node).ifPresent(found::add);
+    for (NodeView.Certificate certificate : certificates(node)) {
+      if (certificate.due()) {
+        found.add(
+            "the certificate \""
+                + certificate.subject()
+                + "\" on "
+                + node.node()
+                + (certificate.expired() ? " expired at " : " expires at ")
+                + Instant.ofEpochMilli(certificate.expiresMillis())
+                + "; renew it");
+      }
+    }
     for (NodeView.Log log : node.logs()) {
       NodeView.Machine machine = log.stateMachine();
       if (machine != null && machine.snapshotFailure() != null) {
@@ -258,6 +272,26 @@ final class StatusCommand extends Action {
       terminal.text("");
       terminal.table("LOG SUBSCRIPTION POSITION LAG", subscriptions);
     }
+  }
+
+  /** Of each node, the certificate that expires first. */
+  private static void printCertificates(List<NodeView> nodes, Terminal terminal) {
+    List<List<?>> rows = new ArrayList<>();
+    for (NodeView node : nodes) {
+      if (!certificates(node).isEmpty()) {
+        NodeView.Certificate first = certificates(node).get(0);
+        rows.add(
+            List.of(node.node(), Instant.ofEpochMilli(first.expiresMillis()), first.subject()));
+      }
+    }
+    if (!rows.isEmpty()) {
+      terminal.text("");
+      terminal.table("NODE EXPIRES CERTIFICATE", rows);
+    }
+  }
+
+  private static List<NodeView.Certificate> certificates(NodeView node) {
+    return Objects.requireNonNullElse(node.certificates(), List.of());
   }
 
   private static String describe(NodeView.Peer peer) {

@@ -17,6 +17,8 @@ import io.raftlog.admin.internal.Protocol;
 import io.raftlog.admin.internal.RecordView;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
+import io.raftlog.tls.Certificates;
+import io.raftlog.tls.TlsKeys;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -26,6 +28,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -203,6 +207,28 @@ class RunningClusterTest {
     shell.fails(Exit.UNAVAILABLE, "status --node", "https://" + address);
     shell.environment.put("RAFTLOG_TOKEN", Shell.TOKEN + "0");
     shell.fails(Exit.DENIED, "status --node", address, "--ca", authority);
+  }
+
+  @Test
+  void shouldReportACertificateThatExpiresSoonWithoutHoldingUpAnUpdate() throws Exception {
+    Instant end = Instant.now().plus(Duration.ofDays(20)).truncatedTo(ChronoUnit.SECONDS);
+    X509Bundle own =
+        new CertificateBuilder()
+            .subject("CN=n1")
+            .addSanIpAddress("127.0.0.1")
+            .notBefore(end.minus(Duration.ofDays(365)))
+            .notAfter(end)
+            .setIsCertificateAuthority(true)
+            .buildSelfSigned();
+    TlsKeys keys = new TlsKeys(own.toKeyManagerFactory(), null);
+    String address =
+        serve(AdminServer.builder(nodes.get(0)).tls(Certificates.of("n1", () -> keys)));
+    Path authority = Files.writeString(folder.resolve("ca.crt"), own.getCertificatePEM());
+
+    assertThat(shell.ok("status --wait 30s --node", address, "--ca", authority))
+        .containsPattern("n1 +" + end + " +CN=n1");
+    assertThat(shell.fails(Exit.PROBLEM_FOUND, "status --node", address, "--ca", authority))
+        .contains("the certificate \"CN=n1\" on n1 expires at " + end);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.raftlog.admin.internal;
 
+import io.raftlog.CertificateStatus;
 import io.raftlog.DiskSpace;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
@@ -8,6 +9,7 @@ import io.raftlog.RaftLog;
 import io.raftlog.Retention;
 import io.raftlog.StateStatus;
 import io.raftlog.SubscriptionStatus;
+import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * The status of a node and its logs.
  *
  * @param unconfigured the voters that its list of members lacks; null from an earlier version
+ * @param certificates of its transport and this endpoint, the one that expires first at the head;
+ *     null from an earlier version
  */
 public record NodeView(
     String node,
@@ -23,7 +27,17 @@ public record NodeView(
     boolean ready,
     boolean removed,
     List<Log> logs,
-    @Nullable List<String> unconfigured) {
+    @Nullable List<String> unconfigured,
+    @Nullable List<Certificate> certificates) {
+  /** See {@link CertificateStatus}. The node's clock decides whether it is due or has expired. */
+  public record Certificate(String subject, long expiresMillis, boolean due, boolean expired) {
+    public static Certificate of(CertificateStatus status, Instant now) {
+      Instant end = status.expiresAt();
+      return new Certificate(
+          status.subject(), end.toEpochMilli(), status.isDue(now), now.isAfter(end));
+    }
+  }
+
   /**
    * See {@link LogStatus}.
    *

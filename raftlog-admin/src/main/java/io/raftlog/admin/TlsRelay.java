@@ -1,0 +1,203 @@
+package io.raftlog.admin;
+
+import io.raftlog.NodeId;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Accepts TLS connections, and passes their bytes to and from the HTTP server on loopback.
+ * Thread-safe; each connection has a thread for each direction.
+ *
+ * <p>The JDK's {@code HttpsServer} is not used. Before each handshake it asks the name service for
+ * the caller's name ({@code getHostName()} in the constructor of {@code SSLStreams}), and no
+ * setting turns that off. So the endpoint would fail with the name service, just when an operator
+ * needs it.
+ */
+final class TlsRelay implements AutoCloseable {
+  /** More than the requests that run or wait in {@link Workers}, for idle connections. */
+  static final int MAX_CONNECTIONS = 128;
+
+  /** The longest time that the HTTP server gives a caller to take an answer. */
+  private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(2);
+
+  /** The content of one TLS record. */
+  private static final int BUFFER_BYTES = 16 << 10;
+
+  private static final long ACCEPT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+
+  private final NodeId node;
+  private final ServerSocket listener;
+  private final Supplier<SSLContext> context;
+  private final Workers workers;
+  private final ExecutorService threads;
+  private final Set<Socket> accepted = ConcurrentHashMap.newKeySet();
+  private final WarningLimit warnings = new WarningLimit();
+
+  /** The callers' addresses, by those that the HTTP server sees instead. */
+  private final Map<SocketAddress, SocketAddress> callers = new ConcurrentHashMap<>();
+
+  TlsRelay(NodeId node, ServerSocket listener, Supplier<SSLContext> context, Workers workers) {
+    this.node = node;
+    this.listener = listener;
+    this.context = context;
+    this.workers = workers;
+    threads = Executors.newCachedThreadPool(Workers.daemons(node));
+  }
+
+  void start(InetSocketAddress http) {
+    threads.execute(() -> acceptAll(http));
+  }
+
+  InetSocketAddress address() {
+    return (InetSocketAddress) listener.getLocalSocketAddress();
+  }
+
+  SocketAddress callerBehind(SocketAddress seen) {
+    return callers.getOrDefault(seen, seen);
+  }
+
+  private void acceptAll(InetSocketAddress http) {
+    while (!listener.isClosed()) {
+      try {
+        admit(listener.accept(), http);
+      } catch (IOException | OutOfMemoryError e) { // out of file descriptors or threads
+        warn(address(), e.toString());
+        LockSupport.parkNanos(ACCEPT_PAUSE_NANOS);
+      }
+    }
+  }
+
+  private void admit(Socket tcp, InetSocketAddress http) {
+    if (accepted.size() >= MAX_CONNECTIONS) {
+      warn(tcp.getRemoteSocketAddress(), "there are already " + MAX_CONNECTIONS + " connections");
+      closeQuietly(tcp);
+      return;
+    }
+    accepted.add(tcp);
+    try {
+      threads.execute(() -> serve(tcp, http));
+    } catch (RejectedExecutionException | OutOfMemoryError e) {
+      warn(tcp.getRemoteSocketAddress(), e.toString());
+      accepted.remove(tcp);
+      closeQuietly(tcp);
+    }
+  }
+
+  private void serve(Socket tcp, InetSocketAddress http) {
+    SocketAddress caller = tcp.getRemoteSocketAddress();
+    try (tcp;
+        Socket plain = new Socket()) {
+      tcp.setTcpNoDelay(true);
+      SSLSocket tls = (SSLSocket) context.get().getSocketFactory().createSocket(tcp, null, true);
+      within(workers.headerTimeout(), tcp, tls::startHandshake);
+      plain.setTcpNoDelay(true);
+      plain.connect(http, (int) workers.headerTimeout().toMillis());
+      SocketAddress seen = plain.getLocalSocketAddress();
+      callers.put(seen, caller);
+      try {
+        threads.execute(() -> passRequests(tls, plain));
+        passAnswers(plain, tls, tcp);
+      } finally {
+        callers.remove(seen, caller);
+      }
+    } catch (IOException | RejectedExecutionException e) {
+      warn(caller, e.toString());
+    } finally {
+      accepted.remove(tcp);
+    }
+  }
+
+  /** Leaves the closing to the other direction, on which an answer may still come. */
+  private static void passRequests(SSLSocket tls, Socket plain) {
+    try {
+      tls.getInputStream().transferTo(plain.getOutputStream());
+    } catch (IOException e) {
+      LOG.debug("admin connection ended", e);
+    } finally {
+      closeQuietly(plain::shutdownOutput);
+    }
+  }
+
+  private void passAnswers(Socket plain, SSLSocket tls, Socket tcp) {
+    byte[] buffer = new byte[BUFFER_BYTES];
+    try {
+      InputStream answers = plain.getInputStream();
+      for (int read = answers.read(buffer); read >= 0; read = answers.read(buffer)) {
+        int length = read;
+        within(WRITE_TIMEOUT, tcp, () -> tls.getOutputStream().write(buffer, 0, length));
+      }
+      within(WRITE_TIMEOUT, tcp, tls::shutdownOutput);
+    } catch (IOException e) {
+      LOG.debug("admin connection ended", e);
+    }
+  }
+
+  private interface Step {
+    void run() throws IOException;
+  }
+
+  /** Closes the socket below TLS, because closing TLS waits for a thread that is blocked on it. */
+  private void within(Duration time, Socket tcp, Step step) throws IOException {
+    long startNanos = System.nanoTime();
+    Future<?> deadline = workers.after(time, () -> closeQuietly(tcp));
+    try {
+      step.run();
+    } catch (IOException e) {
+      boolean isLate = System.nanoTime() - startNanos >= time.toNanos();
+      throw isLate ? new IOException("the caller took more than " + time.toMillis() + " ms", e) : e;
+    } finally {
+      deadline.cancel(false);
+    }
+  }
+
+  private void warn(SocketAddress from, String reason) {
+    if (!listener.isClosed() && warnings.tryAcquire()) {
+      String printable = reason.replaceAll("\\p{Cntrl}", "?");
+      LOG.warn("node={} admin TLS connection failed from={} reason={}", node, from, printable);
+    }
+  }
+
+  private static void closeQuietly(Closeable socket) {
+    try {
+      socket.close();
+    } catch (IOException e) {
+      LOG.debug("cannot close an admin socket", e);
+    }
+  }
+
+  /** Call it after the HTTP server has stopped. The port is free when its thread has ended. */
+  @Override
+  public void close() {
+    closeQuietly(listener);
+    threads.shutdown();
+    accepted.forEach(TlsRelay::closeQuietly);
+    try {
+      if (!threads.awaitTermination(1, TimeUnit.SECONDS)) {
+        LOG.debug("node={} admin connections are still ending", node);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,17 @@
+package io.raftlog.admin;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Allows one log line in 10 seconds, of a kind that any caller can cause. Thread-safe. */
+final class WarningLimit {
+  private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - INTERVAL_NANOS);
+
+  boolean tryAcquire() {
+    long warned = warnedNanos.get();
+    long now = System.nanoTime();
+    return now - warned >= INTERVAL_NANOS && warnedNanos.compareAndSet(warned, now);
+  }
+}
