@@ -1,7 +1,5 @@
 package io.raftlog.spring;
 
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.raftlog.LogOptions;
 import io.raftlog.RaftLogNode;
 import io.raftlog.Retention;
@@ -15,11 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
-import javax.net.ssl.SSLException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.boot.ssl.SslOptions;
 import org.springframework.util.Assert;
 import org.springframework.util.unit.DataSize;
 
@@ -30,7 +29,7 @@ final class NodeBuilders {
   static RaftLogNode.Builder from(
       RaftLogProperties properties,
       @Nullable String applicationName,
-      Function<String, SslBundle> bundles) {
+      Supplier<SslBundles> bundles) {
     RaftLogNode.Builder node;
     if (properties.inMemory()) {
       node = RaftLogNode.builder("n1").cluster("in-memory").member("n1", "in-memory");
@@ -80,7 +79,7 @@ final class NodeBuilders {
   }
 
   static AdminServer.Builder admin(
-      RaftLogNode node, RaftLogProperties.Admin admin, Function<String, SslBundle> bundles) {
+      RaftLogNode node, RaftLogProperties.Admin admin, Supplier<SslBundles> bundles) {
     Assert.isTrue(
         (admin.token() == null) != (admin.tokenFile() == null),
         "set either raftlog.admin.token or raftlog.admin.token-file");
@@ -91,7 +90,7 @@ final class NodeBuilders {
     set(admin.address(), builder::address);
     set(admin.token(), builder::token);
     set(admin.tokenFile(), file -> builder.tokenFile(Path.of(file)));
-    set(admin.tlsBundle(), name -> builder.tls(bundles.apply(name).createSslContext()));
+    set(admin.tlsBundle(), name -> builder.tls(BundleCertificates.of(bundles.get(), name)));
     return builder;
   }
 
@@ -150,40 +149,30 @@ final class NodeBuilders {
   }
 
   private static NettyTransport transport(
-      RaftLogProperties properties, Function<String, SslBundle> bundles) {
+      RaftLogProperties properties, Supplier<SslBundles> bundles) {
     NettyTransport.Builder builder = NettyTransport.builder();
     RaftLogProperties.Transport transport = properties.transport();
     set(transport.bindAddress(), builder::bindAddress);
     set(transport.eventLoopThreads(), builder::eventLoopThreads);
     set(transport.connectTimeout(), builder::connectTimeout);
     setBytes(transport.maxOutboundBytesPerPeer(), builder::maxOutboundBytesPerPeer);
-    set(properties.tls().bundle(), name -> encrypt(builder, name, bundles.apply(name)));
+    set(properties.tls().bundle(), name -> encrypt(builder, name, bundles.get()));
     return builder.build();
   }
 
-  private static void encrypt(NettyTransport.Builder transport, String name, SslBundle bundle) {
+  private static void encrypt(NettyTransport.Builder transport, String name, SslBundles bundles) {
+    SslBundle bundle = bundles.getBundle(name);
     // Without a trust store, every holder of a public authority's certificate could be a member.
     Assert.isTrue(
         bundle.getStores().getKeyStore() != null && bundle.getStores().getTrustStore() != null,
         "raftlog.tls.bundle \"" + name + "\" needs a keystore and a truststore");
-    var keys = bundle.getManagers().getKeyManagerFactory();
-    try {
-      transport.tls(
-          context(SslContextBuilder.forClient().keyManager(keys), bundle),
-          context(SslContextBuilder.forServer(keys), bundle));
-    } catch (SSLException e) {
-      throw new IllegalArgumentException(
-          "raftlog.tls.bundle \"" + name + "\": " + e.getMessage(), e);
-    }
-  }
-
-  private static SslContext context(SslContextBuilder builder, SslBundle bundle)
-      throws SSLException {
-    set(bundle.getOptions().getCiphers(), ciphers -> builder.ciphers(List.of(ciphers)));
-    return builder
-        .protocols(bundle.getOptions().getEnabledProtocols())
-        .trustManager(bundle.getManagers().getTrustManagerFactory())
-        .build();
+    SslOptions options = bundle.getOptions();
+    transport.tls(
+        BundleCertificates.of(bundles, name),
+        context -> {
+          set(options.getCiphers(), ciphers -> context.ciphers(List.of(ciphers)));
+          context.protocols(options.getEnabledProtocols());
+        });
   }
 
   private static RocksDbStorage storage(Path data, RaftLogProperties.Storage storage) {

@@ -57,7 +57,7 @@ public final class RaftLogAutoConfiguration {
                 NodeBuilders.from(
                     properties,
                     environment.getProperty("spring.application.name"),
-                    name -> bundles.getObject().getBundle(name)));
+                    bundles::getObject));
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     return StartFailure.ofProperties(builder::start);
   }
@@ -116,9 +116,6 @@ public final class RaftLogAutoConfiguration {
   AdminServer raftLogAdminServer(
       RaftLogNode node, RaftLogProperties properties, ObjectProvider<SslBundles> bundles) {
     return StartFailure.ofProperties(
-        () ->
-            NodeBuilders.admin(
-                    node, properties.admin(), name -> bundles.getObject().getBundle(name))
-                .start());
+        () -> NodeBuilders.admin(node, properties.admin(), bundles::getObject).start());
   }
 }

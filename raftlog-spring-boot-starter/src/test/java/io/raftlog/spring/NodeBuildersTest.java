@@ -10,13 +10,15 @@ import io.raftlog.junit.TestCluster;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslStoreBundle;
 
 @Tag("long")
 class NodeBuildersTest {
-  private static SslBundle emptyBundle(String name) {
-    return SslBundle.of(SslStoreBundle.NONE);
+  private static SslBundles emptyBundle() {
+    return new DefaultSslBundleRegistry("b", SslBundle.of(SslStoreBundle.NONE));
   }
 
   private static RaftLogNode.Builder builder(String... settings) {
