@@ -15,6 +15,18 @@ groups:
         annotations:
           summary: A replica on {{ $labels.member }} has stopped
           description: Remove the cause that the node's ERROR line names, then restart the node.
+      - alert: RaftLogStateMachineStopped
+        expr: raftlog_state_stopped == 1
+        labels: {severity: critical}
+        annotations:
+          summary: The state machine of {{ $labels.log }} on {{ $labels.member }} has stopped
+          description: Remove the cause that `raftlog status` names, then restart the node.
+      - alert: RaftLogCertificateExpired
+        expr: raftlog_certificate_expiry_seconds < time()
+        labels: {severity: critical}
+        annotations:
+          summary: A certificate or authority on {{ $labels.member }} has expired
+          description: Replace the files on all nodes. Restart no node before that.
       - alert: RaftLogDiskFull
         expr: raftlog_disk_level >= 2
         labels: {severity: critical}
@@ -49,6 +61,13 @@ groups:
         annotations:
           summary: Node {{ $labels.member }} is not ready
           description: Read its status and its log lines. Stop no other node meanwhile.
+      - alert: RaftLogCertificateDue
+        expr: raftlog_certificate_expiry_seconds and raftlog_certificate_due == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A certificate or authority on {{ $labels.member }} expires at {{ $value | humanizeTimestamp }}
+          description: Renew it. If you have, the node's log says why it refuses the renewal.
       - alert: RaftLogDiskLow
         expr: raftlog_disk_level == 1
         for: 5m

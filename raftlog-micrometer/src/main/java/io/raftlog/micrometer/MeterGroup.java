@@ -84,8 +84,12 @@ final class MeterGroup {
   }
 
   void duration(String name, String description, Supplier<Duration> value) {
+    seconds(name, description, () -> value.get().toNanos() / 1e9);
+  }
+
+  void seconds(String name, String description, Supplier<Number> value) {
     add(
-        TimeGauge.builder(name, () -> value.get().toNanos(), TimeUnit.NANOSECONDS)
+        TimeGauge.builder(name, value, TimeUnit.SECONDS)
             .description(description)
             .tags(tags)
             .register(registry));

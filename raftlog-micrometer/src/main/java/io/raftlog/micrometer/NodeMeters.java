@@ -6,6 +6,7 @@ import io.raftlog.DiskSpace;
 import io.raftlog.RaftLogNode;
 import io.raftlog.ReadOptions;
 import io.raftlog.spi.AppendTiming;
+import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,16 @@ final class NodeMeters {
         () -> ofDisk(known -> known.totalBytes() - known.freeBytes()));
     meters.gauge(
         "raftlog.disk.level", "0 ok, 1 low, 2 full, 3 exhausted", () -> ofDisk(NodeMeters::level));
+    if (!node.certificates().isEmpty()) {
+      meters.seconds(
+          "raftlog.certificate.expiry",
+          "When the first certificate or authority expires, since 1970",
+          () -> node.certificates().get(0).expiresAt().getEpochSecond());
+      meters.flag(
+          "raftlog.certificate.due",
+          "1 if a certificate or authority expires soon, or has expired",
+          () -> node.certificates().stream().anyMatch(status -> status.isDue(Instant.now())));
+    }
   }
 
   private static Timer phase(MeterGroup meters, String phase) {

@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.raftlog.CertificateStatus;
 import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.LogStatus;
@@ -19,11 +20,15 @@ import io.raftlog.StateMachine;
 import io.raftlog.Subscription;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
+import io.raftlog.spi.Transport;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +44,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class RaftLogMetricsTest {
+  private static final Instant EXPIRY = Instant.ofEpochSecond(4_000_000_000L);
   private static final LogOptions OPTIONS =
       LogOptions.builder()
           .heartbeatInterval(Duration.ofMillis(30))
@@ -49,6 +55,7 @@ class RaftLogMetricsTest {
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT).throwExceptionOnRegistrationFailure();
   private final MemoryNetwork network = new MemoryNetwork();
   private final List<RaftLogNode> nodes = new ArrayList<>();
+  private volatile CertificateStatus certificate = new CertificateStatus("CN=n1", EXPIRY, EXPIRY);
 
   @AfterEach
   void close() {
@@ -125,6 +132,17 @@ class RaftLogMetricsTest {
     subscription.remove().get();
 
     until(() -> !registry.scrape().contains("subscription="));
+  }
+
+  @Test
+  void shouldShowWhenTheCertificateExpires() throws Exception {
+    observed(1);
+
+    assertThat(registry.scrape())
+        .contains("raftlog_certificate_expiry_seconds{member=\"n1\"} 4.0E9")
+        .contains("raftlog_certificate_due{member=\"n1\"} 0.0");
+    certificate = new CertificateStatus("CN=n1", EXPIRY, Instant.EPOCH);
+    assertThat(gauge("raftlog.certificate.due")).isEqualTo(1);
   }
 
   @Test
@@ -206,7 +224,9 @@ class RaftLogMetricsTest {
 
   @Test
   void shouldAgreeWithDocsDashboardAndAlerts() throws Exception {
-    observed(2).log("orders").subscription("s").get();
+    RaftLogNode leader = observed(2);
+    leader.log("orders").subscription("s").get();
+    var unused = leader.replicated("orders", Broken::new); // closed with the node
     Path folder = Path.of("../examples/deploy/monitoring");
     String queries =
         Files.readString(folder.resolve("dashboard.json"))
@@ -248,8 +268,19 @@ class RaftLogMetricsTest {
     for (String id : ids) {
       RaftLogNode.Builder builder = RaftLogNode.builder(id).cluster("test").log("orders", OPTIONS);
       ids.forEach(member -> builder.member(member, member));
-      nodes.add(builder.transport(network.transport()).storage(new MemoryStorage()).start());
+      nodes.add(builder.transport(transportWithCertificate()).storage(new MemoryStorage()).start());
     }
+  }
+
+  private Transport transportWithCertificate() {
+    Transport memory = network.transport();
+    InvocationHandler calls =
+        (proxy, method, arguments) ->
+            method.getName().equals("certificates")
+                ? List.of(certificate)
+                : method.invoke(memory, arguments);
+    Class<?>[] types = {Transport.class};
+    return (Transport) Proxy.newProxyInstance(Transport.class.getClassLoader(), types, calls);
   }
 
   private static void until(Callable<Boolean> condition) {
