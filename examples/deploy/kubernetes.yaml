@@ -1,6 +1,8 @@
 # Before applying it:
 #   ./secrets.sh secrets '*.orders-nodes'
 #   kubectl create secret generic orders --from-file=secrets/node
+# After applying a change:
+#   ./update.sh NAMESPACE
 #
 # The names under which the nodes find each other. Also before they are ready: they become ready together.
 apiVersion: v1
@@ -38,6 +40,10 @@ spec:
   replicas: 3
   # The first start needs all members. With OrderedReady the first pod would wait for the others, which are never started.
   podManagementPolicy: Parallel
+  # With Parallel, a RollingUpdate may delete a pod while another one is down, and it ignores the PodDisruptionBudget.
+  # So a change here restarts no pod: run update.sh.
+  updateStrategy:
+    type: OnDelete
   selector:
     matchLabels:
       app: orders
@@ -110,7 +116,7 @@ spec:
             - name: data
               mountPath: /data
             - name: secrets
-              mountPath: /secrets
+              mountPath: /secrets # without subPath, which would get no renewed certificate
               readOnly: true
       volumes:
         - name: secrets
@@ -125,7 +131,7 @@ spec:
           requests:
             storage: 20Gi
 ---
-# Draining machines takes one pod at a time.
+# update.sh, and draining machines, stop a pod only while all others are ready.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

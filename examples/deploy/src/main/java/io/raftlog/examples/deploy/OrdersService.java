@@ -4,10 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.netty.handler.ssl.JdkSslContext;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
 import io.raftlog.AppendResult;
 import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
@@ -18,21 +14,22 @@ import io.raftlog.ReadResult;
 import io.raftlog.admin.AdminServer;
 import io.raftlog.netty.NettyTransport;
 import io.raftlog.rocksdb.RocksDbStorage;
-import java.io.File;
+import io.raftlog.tls.Certificates;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executors;
-import javax.net.ssl.SSLException;
 
 /**
  * A web service with one node of a cluster inside. {@code PUT /orders/PRODUCER/SEQUENCE} appends,
  * {@code GET /orders/OFFSET} reads from there on, {@code /alive} and {@code /ready} answer probes.
  *
  * <p>It is configured by its environment: {@code NODE_ID}, {@code MEMBERS} (such as {@code
- * n1=host1:7400,n2=host2:7400,n3=host3:7400}), {@code DATA_DIR} and {@code HTTP_PORT} (0: any).
- * {@code TLS_DIR}, {@code RAFTLOG_TOKEN_FILE} and {@code ADMIN_ADDRESS} are optional: see
- * docs/deploy.md.
+ * n1=host1:7400,n2=host2:7400,n3=host3:7400}), {@code DATA_DIR} and {@code HTTP_PORT} (0: any). It
+ * needs either {@code TLS_DIR} or {@code PLAIN_TCP=true}. {@code RAFTLOG_TOKEN_FILE} and {@code
+ * ADMIN_ADDRESS} are optional: see docs/deploy.md.
  */
 public final class OrdersService {
   private final RaftLog log;
@@ -48,10 +45,11 @@ public final class OrdersService {
    * @throws IOException when the web server's port is taken
    */
   public static void main(String[] args) throws IOException {
-    RaftLogNode node = startNode();
+    Optional<Certificates> certificates = certificates(System.getenv());
+    RaftLogNode node = startNode(certificates);
     // SIGTERM: hands leadership over, so that appends elsewhere go on at once.
     Runtime.getRuntime().addShutdownHook(new Thread(node::close));
-    startAdmin(node);
+    startAdmin(node, certificates);
     OrdersService service = new OrdersService(node.log("orders"));
     int port = Integer.parseInt(setting("HTTP_PORT"));
     HttpServer http = HttpServer.create(new InetSocketAddress(port), 0);
@@ -63,18 +61,28 @@ public final class OrdersService {
     System.out.println("node " + node.id() + " serves HTTP at port " + http.getAddress().getPort());
   }
 
-  private static RaftLogNode startNode() throws SSLException {
+  /** A setting that was lost on the way must not turn TLS off. */
+  static Optional<Certificates> certificates(Map<String, String> environment) {
+    String folder = environment.getOrDefault("TLS_DIR", "");
+    boolean plain = "true".equals(environment.get("PLAIN_TCP"));
+    if (folder.isBlank() != plain) {
+      throw new IllegalArgumentException(
+          "set either TLS_DIR, to the folder with tls.crt, tls.key and ca.crt (secrets.sh makes"
+              + " them), or PLAIN_TCP=true, which lets every host that reaches the node read and"
+              + " change the log");
+    }
+    return plain
+        ? Optional.empty()
+        : Optional.of(
+            Certificates.ofPem(
+                Path.of(folder, "tls.crt"), Path.of(folder, "tls.key"), Path.of(folder, "ca.crt")));
+  }
+
+  private static RaftLogNode startNode(Optional<Certificates> certificates) {
     String nodeId = setting("NODE_ID");
     RaftLogNode.Builder builder = RaftLogNode.builder(nodeId).cluster("orders").log("orders");
     NettyTransport.Builder transport = NettyTransport.builder();
-    if (isSet("TLS_DIR")) {
-      SslContext forDialing =
-          SslContextBuilder.forClient()
-              .keyManager(pem("tls.crt"), pem("tls.key"))
-              .trustManager(pem("ca.crt"))
-              .build();
-      transport.tls(forDialing, forAccepting());
-    }
+    certificates.ifPresent(transport::tls);
     for (String member : setting("MEMBERS").split(",", -1)) {
       String[] idAndAddress = member.split("=", 2);
       builder.member(idAndAddress[0], idAndAddress[1]);
@@ -90,7 +98,7 @@ public final class OrdersService {
   }
 
   /** Serves the command line until the process ends. */
-  private static void startAdmin(RaftLogNode node) throws SSLException {
+  private static void startAdmin(RaftLogNode node, Optional<Certificates> certificates) {
     if (!isSet("RAFTLOG_TOKEN_FILE")) {
       return;
     }
@@ -98,23 +106,9 @@ public final class OrdersService {
         AdminServer.builder(node).tokenFile(Path.of(setting("RAFTLOG_TOKEN_FILE")));
     if (isSet("ADMIN_ADDRESS")) {
       admin.address(setting("ADMIN_ADDRESS"));
-      if (isSet("TLS_DIR")) {
-        admin.tls(forAccepting().context());
-      }
+      certificates.ifPresent(admin::tls);
     }
     admin.start();
-  }
-
-  private static JdkSslContext forAccepting() throws SSLException {
-    return (JdkSslContext)
-        SslContextBuilder.forServer(pem("tls.crt"), pem("tls.key"))
-            .trustManager(pem("ca.crt"))
-            .sslProvider(SslProvider.JDK)
-            .build();
-  }
-
-  private static File pem(String name) {
-    return new File(setting("TLS_DIR"), name);
   }
 
   private static boolean isSet(String name) {

@@ -1,6 +1,7 @@
 package io.raftlog.examples.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,6 +73,38 @@ class DeploymentFilesTest {
     assertThat(map(container, "startupProbe", "httpGet")).containsEntry("path", "/alive");
     assertThat(map(container, "livenessProbe", "httpGet")).containsEntry("path", "/alive");
     assertThat(map(container, "readinessProbe", "httpGet")).containsEntry("path", "/ready");
+  }
+
+  @Test
+  void shouldStopAPodOnlyWithinTheDisruptionBudget() throws IOException {
+    List<Object> objects = yaml(KUBERNETES);
+    Object set = kind(objects, "StatefulSet").get(0);
+    assertThat(map(set, "spec", "updateStrategy")).containsEntry("type", "OnDelete");
+    assertThat(map(kind(objects, "PodDisruptionBudget").get(0), "spec"))
+        .containsEntry("maxUnavailable", 1)
+        .containsEntry("selector", map(set, "spec", "selector"));
+  }
+
+  /** systemd ignores a line with a specifier that it does not know, such as %d before 251. */
+  @Test
+  void shouldTurnTlsOnInEverySystemd() throws IOException {
+    assertThat(Files.readString(SYSTEMD)).contains("TLS_DIR=/").doesNotContain("%");
+  }
+
+  @Test
+  void shouldUsePlainTcpOnlyWhenAskedFor() {
+    assertThat(OrdersService.certificates(Map.of("PLAIN_TCP", "true"))).isEmpty();
+    for (Map<String, String> unclear :
+        List.of(
+            Map.<String, String>of(),
+            Map.of("TLS_DIR", ""),
+            Map.of("PLAIN_TCP", "false"),
+            Map.of("PLAIN_TCP", "true", "TLS_DIR", "/secrets"))) {
+      assertThatThrownBy(() -> OrdersService.certificates(unclear))
+          .hasMessageContainingAll("TLS_DIR", "PLAIN_TCP=true");
+    }
+    assertThatThrownBy(() -> OrdersService.certificates(Map.of("TLS_DIR", "absent")))
+        .hasMessageContainingAll("cannot read", "tls.crt");
   }
 
   @Test

@@ -74,6 +74,7 @@ class OrdersServiceTest {
     builder.environment().put("MEMBERS", "n1=127.0.0.1:" + freePort());
     builder.environment().put("DATA_DIR", directory.resolve("n1").toString());
     builder.environment().put("HTTP_PORT", "0");
+    builder.environment().put("PLAIN_TCP", "true");
     return builder.start();
   }
 

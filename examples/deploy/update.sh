@@ -1,0 +1,48 @@
+#!/bin/sh
+# Replaces the outdated pods of kubernetes.yaml, after `kubectl apply` or `kubectl rollout restart`.
+# It evicts pods and deletes none: the PodDisruptionBudget refuses an eviction while another pod is not ready.
+# It may be interrupted and run again.
+set -eu
+if [ $# -lt 1 ] || [ $# -gt 2 ]; then
+  echo "usage: $0 NAMESPACE [SECONDS]" >&2
+  exit 2
+fi
+namespace=$1
+deadline=$(($(date +%s) + ${2:-1800}))
+get() { kubectl --namespace "$namespace" get "$@"; }
+field() { get statefulset orders -o "jsonpath={$1}"; }
+pause() {
+  if [ "$(date +%s)" -ge "$deadline" ]; then
+    echo "$0: the time is over, and $1; ask \`raftlog status\`" >&2
+    exit 1
+  fi
+  echo "waiting: $1"
+  sleep "${PAUSE_SECONDS:-5}"
+}
+
+# Without the budget every eviction would be granted.
+get poddisruptionbudget orders >/dev/null
+generation=$(field .metadata.generation)
+until [ "$(field .status.observedGeneration)" -ge "$generation" ]; do
+  pause "Kubernetes has not seen the change"
+done
+
+while :; do
+  revision=$(field .status.updateRevision)
+  outdated=$(get pods -l "app=orders,controller-revision-hash!=$revision" -o 'jsonpath={.items[*].metadata.name}')
+  [ -n "$outdated" ] || break
+  # All are tried: the one that may go can be any, such as a pod that a bad version keeps from being ready.
+  for pod in $outdated; do
+    eviction='{"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":"'$pod'"}}'
+    if echo "$eviction" | kubectl create --raw "/api/v1/namespaces/$namespace/pods/$pod/eviction" -f - >/dev/null; then
+      break
+    fi
+  done
+  pause "these pods are outdated: $outdated"
+done
+
+replicas=$(field .spec.replicas)
+until [ "$(field '.status.updatedReplicas} {.status.readyReplicas')" = "$replicas $replicas" ]; do
+  pause "not all pods are ready"
+done
+echo "all $replicas pods are up to date and ready"
