@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -262,15 +261,10 @@ public final class AdminServer implements AutoCloseable {
         listener.close();
         throw e;
       }
-      var context = new AtomicReference<>(first);
       Workers workers = new Workers(node.id(), headerTimeout);
+      TlsRelay relay = new TlsRelay(node.id(), listener, first, workers);
       return new AdminServer(
-          http,
-          workers,
-          new TlsRelay(node.id(), listener, context::get, workers),
-          certificates == null
-              ? null
-              : certificates.use(null, keys -> context.set(keys.newContext())));
+          http, workers, relay, certificates == null ? null : certificates.use(null, relay::renew));
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.raftlog.admin;
 
 import io.raftlog.NodeId;
+import io.raftlog.tls.TlsKeys;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +19,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
@@ -48,7 +48,6 @@ final class TlsRelay implements AutoCloseable {
 
   private final NodeId node;
   private final ServerSocket listener;
-  private final Supplier<SSLContext> context;
   private final Workers workers;
   private final ExecutorService threads;
   private final Set<Socket> accepted = ConcurrentHashMap.newKeySet();
@@ -57,7 +56,9 @@ final class TlsRelay implements AutoCloseable {
   /** The callers' addresses, by those that the HTTP server sees instead. */
   private final Map<SocketAddress, SocketAddress> callers = new ConcurrentHashMap<>();
 
-  TlsRelay(NodeId node, ServerSocket listener, Supplier<SSLContext> context, Workers workers) {
+  private volatile SSLContext context;
+
+  TlsRelay(NodeId node, ServerSocket listener, SSLContext context, Workers workers) {
     this.node = node;
     this.listener = listener;
     this.context = context;
@@ -67,6 +68,11 @@ final class TlsRelay implements AutoCloseable {
 
   void start(InetSocketAddress http) {
     threads.execute(() -> acceptAll(http));
+  }
+
+  /** Only new connections use these keys. */
+  void renew(TlsKeys keys) {
+    context = keys.newContext();
   }
 
   InetSocketAddress address() {
@@ -109,7 +115,7 @@ final class TlsRelay implements AutoCloseable {
     try (tcp;
         Socket plain = new Socket()) {
       tcp.setTcpNoDelay(true);
-      SSLSocket tls = (SSLSocket) context.get().getSocketFactory().createSocket(tcp, null, true);
+      SSLSocket tls = (SSLSocket) context.getSocketFactory().createSocket(tcp, null, true);
       within(workers.headerTimeout(), tcp, tls::startHandshake);
       plain.setTcpNoDelay(true);
       plain.connect(http, (int) workers.headerTimeout().toMillis());
