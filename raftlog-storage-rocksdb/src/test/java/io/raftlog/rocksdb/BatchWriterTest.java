@@ -149,7 +149,7 @@ class BatchWriterTest {
 
   @BeforeEach
   void start() {
-    writer = new BatchWriter("n1", Path.of("data/n1"), disk, () -> reports.add("ended"));
+    writer = new BatchWriter("n1", Path.of("data-n1"), disk, () -> reports.add("ended"));
     thread = writer.newThread();
     thread.start();
   }
@@ -230,7 +230,7 @@ class BatchWriterTest {
     assertThat(disk.commits).isEmpty();
     assertThat(causes).allSatisfy(cause -> assertThat(cause).isInstanceOf(StorageException.class));
     assertThat(causes.get(0))
-        .hasMessageContainingAll("data/n1", "input/output error", "check the disk");
+        .hasMessageContainingAll("data-n1", "input/output error", "check the disk");
   }
 
   /** Regression: the file alone was told, as that is all that the exception's message is. */
@@ -263,7 +263,7 @@ class BatchWriterTest {
     awaitReports(1);
 
     assertThat(causes.get(0))
-        .hasMessageContainingAll("data/n1", "the disk is full", "make room and restart");
+        .hasMessageContainingAll("data-n1", "the disk is full", "make room and restart");
   }
 
   @Test
@@ -278,7 +278,7 @@ class BatchWriterTest {
     awaitReports(2);
 
     assertThat(causes.get(0))
-        .hasMessageContainingAll("data/n1", "direct buffer memory", "more memory");
+        .hasMessageContainingAll("data-n1", "direct buffer memory", "more memory");
     assertThat(causes.get(0).getMessage()).doesNotContain("disk");
   }
 

@@ -36,7 +36,11 @@ public final class CrashImage {
         Files.createDirectories(target.resolve("rocksdb"));
         Files.createDirectories(target.resolve("wal"));
         for (String file : before.keySet()) {
-          Files.copy(live.resolve(file), target.resolve(file));
+          if (file.endsWith("LOCK")) {
+            Files.createFile(target.resolve(file)); // empty, and unreadable on Windows while held
+          } else {
+            Files.copy(live.resolve(file), target.resolve(file));
+          }
         }
         if (sizes(live).equals(before)) {
           return new CrashImage(target);

@@ -80,7 +80,7 @@ class RocksDbStorageContractTest extends StorageContract {
     Files.copy(rocks.resolve(manifest), image.resolve(manifest));
     try (DirectoryStream<Path> tables = Files.newDirectoryStream(rocks, "*.sst")) {
       for (Path table : tables) {
-        Files.createLink(image.resolve(table.getFileName()), table);
+        Files.copy(table, image.resolve(table.getFileName()));
       }
     }
     return Files.size(rocks.resolve(manifest)) == Files.size(image.resolve(manifest));
