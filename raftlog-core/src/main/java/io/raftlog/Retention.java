@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * What a log keeps. A record stays as long as {@code age}, {@code minBytes} or {@code heldBytes}
+ * What a log keeps. A record stays as long as {@code age}, {@link #minBytes} or {@code heldBytes}
  * keeps it, unless the log would exceed {@code maxBytes}. Records are trimmed from the beginning
  * on, at the same offset on every node. Reading them then fails with {@link
  * OffsetTrimmedException}.
@@ -15,7 +15,7 @@ import java.util.Objects;
  * week.withMinBytes(1L << 30);  // 7 days, and the newest GiB however old it is
  * }</pre>
  *
- * <p>A log keeps up to a sixteenth more than {@code age} and {@code minBytes} ask for, and up to a
+ * <p>A log keeps up to a sixteenth more than {@code age} and {@link #minBytes} ask for, and up to a
  * sixteenth less than {@code maxBytes} allows. Bytes count as they are stored: with headers,
  * registrations of producers and commits of positions. No retention trims a state machine's newest
  * snapshot or the commands after it, even if they exceed {@code maxBytes}.
@@ -28,7 +28,7 @@ import java.util.Objects;
  *     their age. At most {@code maxBytes}, or {@link Long#MAX_VALUE} for all that {@code maxBytes}
  *     allows
  * @param heldBytes records that a durable subscription has not committed stay, up to this many
- *     bytes beyond what {@code age} and {@code minBytes} keep. So a forgotten subscription cannot
+ *     bytes beyond what {@code age} and {@link #minBytes} keep. So a forgotten subscription cannot
  *     fill the disks
  * @param maxBytes a ceiling: older bytes are trimmed, however young they are, and even if a durable
  *     subscription has not committed them. {@link Long#MAX_VALUE} for none; the constructor also
