@@ -9,6 +9,7 @@ import io.raftlog.memory.MemoryStorage;
 import io.raftlog.netty.NettyTransport;
 import io.raftlog.rocksdb.RocksDbStorage;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -16,6 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslOptions;
@@ -24,6 +27,8 @@ import org.springframework.util.unit.DataSize;
 
 /** Translates the properties into the builders of a node and its admin endpoint. */
 final class NodeBuilders {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeBuilders.class);
+
   private NodeBuilders() {}
 
   static RaftLogNode.Builder from(
@@ -105,6 +110,11 @@ final class NodeBuilders {
         kept = own.retention() == null ? kept : own.retention().withDefaults(kept);
       }
       set(kept, given -> options.retention(retention(given)));
+      if (kept != null && Duration.ZERO.equals(kept.age()) && kept.minBytes() == null) {
+        LOG.warn(
+            "log={} has a retention with an age of 0, so it keeps only what durable subscriptions need. Set retention=forever for no limit, or retention=needed if that is meant",
+            log);
+      }
       return options.build();
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(

@@ -120,13 +120,19 @@ final class PropertySources {
             .ifPresentOrElse(
                 name ->
                     translated.put(
-                        name, OriginTrackedValue.of(variable.getValue(), variable.getOrigin())),
+                        name,
+                        OriginTrackedValue.of(withoutLineEnd(variable), variable.getOrigin())),
                 () -> ignore(variable));
       }
     }
     return Objects.requireNonNull(
         ConfigurationPropertySource.from(
             new OriginTrackedMapPropertySource("variables", translated)));
+  }
+
+  /** A file of variables that was saved on Windows leaves a carriage return in each value. */
+  private static String withoutLineEnd(ConfigurationProperty variable) {
+    return variable.getValue().toString().replaceFirst("[\r\n]+$", "");
   }
 
   private void findIgnoredIn(ConfigurationPropertySource source, VariableNames names) {

@@ -48,7 +48,7 @@ class PropertiesBindingTest {
     String[] all =
         Stream.concat(Stream.of("in-memory=true", "logs=a"), Stream.of(settings))
             .toArray(String[]::new);
-    try (RaftLogNode node = NodeBuilders.from(bind(all), null, name -> null).start()) {
+    try (RaftLogNode node = NodeBuilders.from(bind(all), null, () -> null).start()) {
       return node.log("a").retention();
     }
   }
@@ -63,6 +63,12 @@ class PropertiesBindingTest {
       assertThat(context.getBean(RaftLogNode.class).log("order-events").retention())
           .isEqualTo(Retention.ofAge(WEEK));
     }
+  }
+
+  @Test
+  void shouldTakeVariablesWithALineEndOrAFinalComma() {
+    assertThat(retention("RAFTLOG_OPTIONS_A_RETENTION_AGE=7d\r")).isEqualTo(Retention.ofAge(WEEK));
+    assertThat(bind("RAFTLOG_MEMBERS=a=h:1,").members()).containsOnlyKeys("a");
   }
 
   @Test
@@ -244,7 +250,7 @@ class PropertiesBindingTest {
   void shouldPassOnThatANodeLeadsOnlyIfItMust() {
     RaftLogNode.Builder builder =
         NodeBuilders.from(
-            bind("in-memory=true", "RAFTLOG_LEADS_ONLY_IF_IT_MUST=true"), null, name -> null);
+            bind("in-memory=true", "RAFTLOG_LEADS_ONLY_IF_IT_MUST=true"), null, () -> null);
 
     assertThat(builder).hasFieldOrPropertyWithValue("leadsOnlyIfItMust", true);
   }
