@@ -51,10 +51,7 @@ final class PropertyValues {
   /** Parses {@code a=host:port,b=host:port}. */
   static Map<String, String> members(String text) {
     Map<String, String> members = new LinkedHashMap<>();
-    for (String entry : text.split(",", -1)) {
-      if (entry.isBlank()) {
-        continue;
-      }
+    for (String entry : text.isBlank() ? new String[0] : text.split(",", -1)) {
       String[] parts = entry.split("=", 2);
       Assert.isTrue(
           parts.length == 2 && !parts[0].isBlank() && !parts[1].isBlank(),

@@ -66,9 +66,8 @@ class PropertiesBindingTest {
   }
 
   @Test
-  void shouldTakeVariablesWithALineEndOrAFinalComma() {
+  void shouldTakeVariablesWithALineEnd() {
     assertThat(retention("RAFTLOG_OPTIONS_A_RETENTION_AGE=7d\r")).isEqualTo(Retention.ofAge(WEEK));
-    assertThat(bind("RAFTLOG_MEMBERS=a=h:1,").members()).containsOnlyKeys("a");
   }
 
   @Test
