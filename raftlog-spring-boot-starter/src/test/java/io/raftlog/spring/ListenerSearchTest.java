@@ -2,6 +2,7 @@ package io.raftlog.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
@@ -38,7 +39,7 @@ class ListenerSearchTest {
     @Bean
     @Lazy
     Runnable unrelated() {
-      throw new AssertionError("must stay lazy");
+      return fail("must stay lazy");
     }
   }
 

@@ -84,7 +84,7 @@ class StartTest {
   @Test
   @Tag("long")
   void shouldExplainARefusalOfTheNode(@TempDir Path data) throws Exception {
-    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String address = "127.0.0.1:" + taken.getLocalPort();
 
       FailureAnalysis analysis =
