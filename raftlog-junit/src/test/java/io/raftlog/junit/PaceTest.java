@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Measures how long a hundred tests take; docs/testing.md has the command. */
+/** Measures how long a hundred tests take; docs/use/testing.md has the command. */
 @EnabledIfSystemProperty(named = "pace", matches = "true")
 class PaceTest {
   @RepeatedTest(100)

@@ -244,7 +244,7 @@ class RaftLogMetricsTest {
   }
 
   private void checkThatMetersAreDocumented() throws Exception {
-    String page = Files.readString(Path.of("../docs/metrics.md"));
+    String page = Files.readString(Path.of("../docs/operate/metrics.md"));
     registry.forEachMeter(meter -> assertThat(page).contains("`" + meter.getId().getName() + "`"));
   }
 

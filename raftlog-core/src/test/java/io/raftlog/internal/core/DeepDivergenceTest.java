@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** testing.md, numbers to reproduce: a deeply diverged log is repaired in a round trip per term. */
+/** A deeply diverged log is repaired in a round trip per term. */
 final class DeepDivergenceTest {
   private static final int ENTRIES = 100_000;
   private static final int TERMS = 300;

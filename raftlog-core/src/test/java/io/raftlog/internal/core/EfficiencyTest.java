@@ -7,7 +7,7 @@ import io.raftlog.internal.message.AppendRequest;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** testing.md, numbers to reproduce: how many messages three nodes exchange (MIT 6.5840). */
+/** How many messages three nodes exchange (MIT 6.5840). */
 final class EfficiencyTest {
   private static CoreCluster settled() {
     CoreCluster cluster = CoreCluster.of(3).start();

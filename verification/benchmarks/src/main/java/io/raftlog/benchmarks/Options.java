@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  *     no}; default: yes
  * @param data {@code --data}: the directory for the replicas' data, which must be on a real disk;
  *     default: {@code target/benchmarks/data}
- * @param report {@code --report}: the folder for benchmarks.md and its plots; default: {@code docs}
- *     if there are no arguments, otherwise {@code target/benchmarks}
+ * @param report {@code --report}: the folder for benchmarks.md and its plots; default: {@code
+ *     docs/evidence} if there are no arguments, otherwise {@code target/benchmarks}
  * @param from {@code --from}: the results file of an earlier run, to write only the report; nothing
  *     is measured then
  * @param adds {@code --add}: whether to keep the results of the last run, and add to them
@@ -149,7 +149,8 @@ record Options(
    * @throws IllegalArgumentException if an option or a value is invalid
    */
   static Options parse(List<String> arguments, Path sources, Path target) {
-    Given given = new Given(arguments.isEmpty() ? sources.resolve("docs") : target, target);
+    Given given =
+        new Given(arguments.isEmpty() ? sources.resolve("docs/evidence") : target, target);
     for (int i = 0; i < arguments.size(); i += 2) {
       String option = arguments.get(i);
       require(i + 1 < arguments.size(), option + " needs a value");

@@ -25,7 +25,7 @@ class OptionsTest {
     assertThat(options.inFlight()).containsExactly(1, 64, 1024, 4096);
     assertThat(options.sustained()).isEqualTo(Duration.ofMinutes(10));
     assertThat(options.perSecond()).isEqualTo(20_000);
-    assertThat(options.report()).isEqualTo(SOURCES.resolve("docs"));
+    assertThat(options.report()).isEqualTo(SOURCES.resolve("docs/evidence"));
   }
 
   @Test

@@ -34,7 +34,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What docs/guide.md shows of consuming and operating; {@link DocumentedCodeTest} compares. */
+/**
+ * What docs/use/producing.md shows of consuming and operating; {@link DocumentedCodeTest} compares.
+ */
 class ConsumingGuideTest {
   private static final int RECORDS = 30;
 

@@ -76,13 +76,13 @@ class DocumentLinksTest {
     Map<String, String> sources = sourcesByType();
     List<String> missing = new ArrayList<>();
     for (String page : ABOUT_CODE) {
-      Matcher name = NAME.matcher(Files.readString(PROJECT.resolve("docs").resolve(page)));
+      Matcher name = NAME.matcher(Files.readString(PROJECT.resolve("docs/design").resolve(page)));
       while (name.find()) {
         String source = sources.getOrDefault(name.group(1), "");
         boolean isThere =
             name.group(2) == null ? !source.isEmpty() : source.contains(name.group(2));
         if (!isThere && !FOREIGN.contains(name.group(1))) {
-          missing.add("docs/" + page + ": " + name.group());
+          missing.add("docs/design/" + page + ": " + name.group());
         }
       }
     }

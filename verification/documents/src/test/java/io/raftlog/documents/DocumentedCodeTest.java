@@ -36,16 +36,17 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The blocks of docs/api.md, docs/guide.md and docs/keeping-state.md in their order, run as they
- * stand there. Those of the guide are also code of this module, between {@code // snippet NAME} and
- * {@code // end}, where tests look at what they do; only white space may differ.
+ * The blocks of docs/use/api.md, docs/use/producing.md and docs/use/state-machines.md in their
+ * order, run as they stand there. Those of the guide are also code of this module, between {@code
+ * // snippet NAME} and {@code // end}, where tests look at what they do; only white space may
+ * differ.
  */
 class DocumentedCodeTest {
   private static final Path PROJECT = Path.of("..", "..");
 
-  private static final Path GUIDE = PROJECT.resolve("docs").resolve("guide.md");
-  private static final Path TOUR = PROJECT.resolve("docs").resolve("api.md");
-  private static final Path STATE = PROJECT.resolve("docs").resolve("keeping-state.md");
+  private static final Path GUIDE = PROJECT.resolve("docs/use/producing.md");
+  private static final Path TOUR = PROJECT.resolve("docs/use/api.md");
+  private static final Path STATE = PROJECT.resolve("docs/use/state-machines.md");
   private static final Path SOURCES = Path.of("src");
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```java\\n(.*?)^```$");
   private static final Pattern SNIPPET =
@@ -146,7 +147,7 @@ class DocumentedCodeTest {
                       method.getName().startsWith("with")
                           || Modifier.isStatic(method.getModifiers())));
     }
-    assertThat(missing).as("methods of the API that docs/api.md does not show").isEmpty();
+    assertThat(missing).as("methods of the API that docs/use/api.md does not show").isEmpty();
   }
 
   private static void addMissing(Set<String> missing, String shown, Stream<Method> methods) {

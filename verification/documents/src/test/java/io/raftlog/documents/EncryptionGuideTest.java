@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What docs/guide.md shows of encryption; {@link DocumentedCodeTest} compares. */
+/** What docs/use/producing.md shows of encryption; {@link DocumentedCodeTest} compares. */
 class EncryptionGuideTest {
   // snippet tls
   /** From PEM files: the certificate and those between it and the authority, its key (PKCS #8). */
@@ -43,7 +43,7 @@ class EncryptionGuideTest {
     nodes.forEach(RaftLogNode::close);
   }
 
-  /** The procedure of docs/deploy.md: replace the files, and restart nothing. */
+  /** The procedure of docs/operate/deploy.md: replace the files, and restart nothing. */
   @Test
   void shouldAppendWhenExpiredCertificatesAreReplaced(@TempDir Path directory) throws Exception {
     // given

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What docs/guide.md shows of producing; {@link DocumentedCodeTest} compares. */
+/** What docs/use/producing.md shows of producing; {@link DocumentedCodeTest} compares. */
 class ProducingGuideTest {
   private final byte[] payload = "order 1".getBytes(UTF_8);
   private RaftLogNode node;

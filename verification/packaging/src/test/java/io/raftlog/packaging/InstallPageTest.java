@@ -10,9 +10,9 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** docs/install.md names the versions that the jars bring. */
+/** docs/use/install.md names the versions that the jars bring. */
 class InstallPageTest {
-  private static final Path PAGE = Path.of("..", "..", "docs", "install.md");
+  private static final Path PAGE = Path.of("..", "..", "docs", "use", "install.md");
 
   @ParameterizedTest
   @CsvSource({"netty-handler, Netty", "slf4j-api, slf4j-api", "rocksdbjni, rocksdbjni"})

@@ -42,7 +42,8 @@ class ModulePathIT {
             temp,
             Stream.of(
                 "java",
-                // The options that docs/install.md names are enough where nothing else is allowed.
+                // The options that docs/use/install.md names are enough where nothing else is
+                // allowed.
                 "-XX:+IgnoreUnrecognizedVMOptions",
                 "--illegal-native-access=deny",
                 "--enable-native-access=io.netty.common,rocksdbjni",

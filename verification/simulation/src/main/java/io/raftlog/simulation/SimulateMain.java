@@ -45,7 +45,7 @@ public final class SimulateMain {
    */
   public static void main(String[] args) throws InterruptedException, IOException {
     if (System.getProperty("elections") != null) {
-      ElectionReport.write(Path.of("docs"));
+      ElectionReport.write(Path.of("docs", "evidence"));
       return;
     }
     SimulateMain main = new SimulateMain();

@@ -29,7 +29,7 @@ import java.util.concurrent.Executors;
  * <p>It is configured by its environment: {@code NODE_ID}, {@code MEMBERS} (such as {@code
  * n1=host1:7400,n2=host2:7400,n3=host3:7400}), {@code DATA_DIR} and {@code HTTP_PORT} (0: any). It
  * needs either {@code TLS_DIR} or {@code PLAIN_TCP=true}. {@code RAFTLOG_TOKEN_FILE} and {@code
- * ADMIN_ADDRESS} are optional: see docs/deploy.md.
+ * ADMIN_ADDRESS} are optional: see docs/operate/deploy.md.
  */
 public final class OrdersService {
   private final RaftLog log;

@@ -27,7 +27,7 @@ final class SummarySection {
 
   List<String> lines() {
     lines.add(
-        "raftlog beside other replicated logs, with three replicas on one machine. [Speed](speed.md) explains the figures.");
+        "raftlog beside other replicated logs, with three replicas on one machine. [Speed](performance.md) explains the figures.");
     headline();
     exceptions();
     clients();

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Repairs and updates the machines by the steps of docs/keeping-state.md. Owned by the run's
+ * Repairs and updates the machines by the steps of docs/use/state-machines.md. Owned by the run's
  * thread.
  */
 final class Operator {

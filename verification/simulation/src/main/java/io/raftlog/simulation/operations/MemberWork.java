@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The operator's changes of members, as docs/members.md describes them. */
+/** The operator's changes of members, as docs/operate/logs-and-members.md describes them. */
 final class MemberWork {
   private final Site site;
   private final Script script;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /**
  * The simulator kills every mutant. Every build checks that all mutants fit the sources, and CI
  * runs a share of the quick ones. {@code -Dmutants=true} runs all of them, and writes
- * docs/mutants.md.
+ * docs/evidence/mutants.md.
  */
 @Tag("mutants")
 class MutantsTest {
@@ -193,7 +193,7 @@ class MutantsTest {
 
             *seeds* is how many runs of %d virtual seconds it took, beginning with seed 1, until a check
             failed; the last column names that check. `mvn verify` checks that every mutant fits the sources,
-            and CI runs a [share](../CONTRIBUTING.md#long-runs) of them. This page is written by a run of all:
+            and CI runs a [share](../../CONTRIBUTING.md#long-runs) of them. This page is written by a run of all:
 
                 mvn -pl verification/simulation -am verify -Deffort=full -Dmutants=true -Dtest=MutantsTest -Dsurefire.failIfNoSpecifiedTests=false
 
@@ -202,6 +202,6 @@ class MutantsTest {
             """
                 .formatted(SECONDS));
     killed.forEach(one -> text.append(row(one)));
-    Files.writeString(Path.of("../../docs/mutants.md"), text);
+    Files.writeString(Path.of("../../docs/evidence/mutants.md"), text);
   }
 }
