@@ -1,6 +1,6 @@
 package io.raftlog;
 
-import io.raftlog.internal.loop.NonBlockingThread;
+import io.raftlog.internal.support.NonBlockingThread;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

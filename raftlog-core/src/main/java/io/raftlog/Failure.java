@@ -1,6 +1,6 @@
 package io.raftlog;
 
-import io.raftlog.internal.port.LogDroppedException;
+import io.raftlog.internal.replica.port.LogDroppedException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;

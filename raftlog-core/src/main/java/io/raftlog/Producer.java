@@ -1,6 +1,6 @@
 package io.raftlog;
 
-import io.raftlog.internal.node.Room;
+import io.raftlog.internal.client.Room;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package io.raftlog;
 
-import io.raftlog.internal.node.RecordFeed;
-import io.raftlog.internal.node.Room;
+import io.raftlog.internal.client.RecordFeed;
+import io.raftlog.internal.client.Room;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import io.raftlog.AppendResult.Outcome;
-import io.raftlog.internal.producer.ProducerTable;
+import io.raftlog.internal.replica.tables.ProducerTable;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

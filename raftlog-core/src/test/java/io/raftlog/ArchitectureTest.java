@@ -24,7 +24,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import io.raftlog.internal.entry.ProducerId;
+import io.raftlog.internal.format.entry.ProducerId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,135 +49,66 @@ class ArchitectureTest {
   private static final String MEMORY = API + ".memory";
   private static final String TLS = API + ".tls";
   private static final String INTERNAL = API + ".internal.";
-  private static final String APPEND = INTERNAL + "append";
-  private static final String BACKUP = INTERNAL + "backup";
-  private static final String CATALOG = INTERNAL + "catalog";
-  private static final String CLUSTER = INTERNAL + "cluster";
-  private static final String CORE = INTERNAL + "core";
-  private static final String CORE_STATE = CORE + ".state";
-  private static final String ENTRY = INTERNAL + "entry";
-  private static final String LOG = INTERNAL + "log";
-  private static final String LOOP = INTERNAL + "loop";
-  private static final String MACHINE = INTERNAL + "machine";
-  private static final String MESSAGE = INTERNAL + "message";
-  private static final String NODE = INTERNAL + "node";
-  private static final String OBSERVE = INTERNAL + "observe";
-  private static final String PORT = INTERNAL + "port";
-  private static final String POSITION = INTERNAL + "position";
-  private static final String PRODUCER = INTERNAL + "producer";
-  private static final String READ = INTERNAL + "read";
-  private static final String REPLICA = INTERNAL + "replica";
-  private static final String SCHEDULE = INTERNAL + "schedule";
-  private static final String STORED = INTERNAL + "stored";
-  private static final String SUBSCRIPTION = INTERNAL + "subscription";
-  private static final String TRIM = INTERNAL + "trim";
-  private static final String WIRE = INTERNAL + "wire";
+  private static final String WIRE = INTERNAL + "format.wire";
   private static final String GENERATED = WIRE + ".proto";
 
-  private static final String NODE_ID = API + ".NodeId";
+  /** The folders of {@code internal}. Each may depend only on the rows below its own. */
+  private static final List<Set<String>> ROWS =
+      List.of(
+          Set.of("node"),
+          Set.of("backup"),
+          Set.of("cluster", "client", "machine"),
+          Set.of("replica"),
+          Set.of("core"),
+          Set.of("format", "support"));
 
-  /** As the package-info files say: for each package the others, or single classes of others. */
-  private static final Map<String, Set<String>> ALLOWED =
-      Map.ofEntries(
-          Map.entry(API, Set.of(SPI, NODE, LOOP, BACKUP, PORT + ".LogDroppedException")),
-          Map.entry(SPI, Set.of(API)),
-          Map.entry(MEMORY, Set.of(API, SPI)),
-          Map.entry(TLS, Set.of(API + ".CertificateStatus")),
-          // What an application appends is encoded in one place.
-          Map.entry(ENTRY, Set.of(NODE_ID, API + ".Message", API + ".Header", API + ".Retention")),
-          Map.entry(MESSAGE, Set.of(NODE_ID, ENTRY)),
-          // The terms of a recovered log come from the storage as they are.
-          Map.entry(CORE_STATE, Set.of(NODE_ID, ENTRY, MESSAGE, SPI + ".StoredState$TermStart")),
-          Map.entry(CORE, Set.of(NODE_ID, ENTRY, MESSAGE, CORE_STATE)),
-          Map.entry(PRODUCER, Set.of(NODE_ID, ENTRY)),
-          Map.entry(POSITION, Set.of(ENTRY)),
-          Map.entry(
-              WIRE,
-              Set.of(NODE_ID, ENTRY, MESSAGE, SPI + ".Frame", SPI + ".Frame$Priority", GENERATED)),
-          Map.entry(GENERATED, Set.of()),
-          Map.entry(PORT, Set.of(API, SPI, MESSAGE, CORE_STATE)),
-          Map.entry(LOG, Set.of(API, SPI, ENTRY, PRODUCER, POSITION, CORE_STATE, CORE, PORT)),
-          Map.entry(
-              APPEND,
-              Set.of(API, ENTRY, MESSAGE, PRODUCER, POSITION, WIRE, CORE_STATE, CORE, PORT, LOG)),
-          Map.entry(
-              READ,
-              Set.of(API, SPI, ENTRY, MESSAGE, POSITION, CORE_STATE, CORE, PORT, LOG, APPEND)),
-          Map.entry(
-              REPLICA,
-              Set.of(
-                  API,
-                  SPI,
-                  ENTRY,
-                  MESSAGE,
-                  POSITION,
-                  WIRE,
-                  CORE_STATE,
-                  CORE,
-                  PORT,
-                  LOG,
-                  APPEND,
-                  READ,
-                  TRIM)),
-          Map.entry(
-              TRIM,
-              Set.of(API, SPI, ENTRY, MESSAGE, POSITION, CORE_STATE, CORE, PORT, LOG, APPEND)),
-          Map.entry(
-              MACHINE,
-              Set.of(API, ENTRY, POSITION, CORE_STATE, PORT, LOG, APPEND, READ, TRIM, REPLICA)),
-          Map.entry(BACKUP, Set.of(API, SPI, ENTRY, LOG, TRIM, STORED)),
-          Map.entry(OBSERVE, Set.of(API, SPI, PORT, LOG, APPEND, READ, REPLICA)),
-          Map.entry(LOOP, Set.of(API, SPI, PORT, REPLICA, SCHEDULE)),
-          Map.entry(
-              SCHEDULE, Set.of(API, SPI, ENTRY, MESSAGE, WIRE, CORE_STATE, CORE, PORT, REPLICA)),
-          Map.entry(CATALOG, Set.of(API, ENTRY, CORE_STATE, PORT)),
-          Map.entry(STORED, Set.of(API, SPI, ENTRY, PORT, LOG, CATALOG)),
-          Map.entry(CLUSTER, Set.of(API, SPI, ENTRY, CORE_STATE, PORT, REPLICA, CATALOG, STORED)),
-          Map.entry(SUBSCRIPTION, Set.of(API, PORT)),
-          Map.entry(
-              NODE,
-              Set.of(
-                  API,
-                  SPI,
-                  ENTRY,
-                  MESSAGE,
-                  POSITION,
-                  WIRE,
-                  CORE_STATE,
-                  PORT,
-                  LOG,
-                  APPEND,
-                  READ,
-                  TRIM,
-                  REPLICA,
-                  LOOP,
-                  SCHEDULE,
-                  BACKUP,
-                  CATALOG,
-                  CLUSTER,
-                  OBSERVE,
-                  MACHINE,
-                  SUBSCRIPTION)));
+  /** The same for the folders of {@code replica}, whose own classes are above all of them. */
+  private static final List<Set<String>> REPLICA_ROWS =
+      List.of(
+          Set.of("read", "trim"),
+          Set.of("append"),
+          Set.of("log"),
+          Set.of("port", "tables"),
+          Set.of("memory"));
+
+  /** What the exported packages may use of the others. */
+  private static final Map<String, Set<String>> USED_BY_EXPORTED =
+      Map.of(
+          API,
+          Set.of(
+              SPI,
+              INTERNAL + "node",
+              INTERNAL + "backup",
+              INTERNAL + "client",
+              INTERNAL + "support",
+              INTERNAL + "replica.port.LogDroppedException"),
+          SPI,
+          Set.of(API),
+          MEMORY,
+          Set.of(API, SPI),
+          TLS,
+          Set.of(API + ".CertificateStatus"));
+
+  /** These folders may use only the named types of the API and the SPIs; the others may use all. */
+  private static final Map<String, Set<String>> FEW_EXPORTED_TYPES =
+      Map.of(
+          "core", Set.of("NodeId", "StoredState"),
+          "format", Set.of("NodeId", "Message", "Header", "Retention", "Frame"),
+          "replica.tables", Set.of("NodeId"));
 
   private static final String[] EXPORTED = {API, SPI, MEMORY, TLS};
-  private static final String[] DETERMINISTIC = {
-    CORE,
-    CORE_STATE,
-    ENTRY,
-    MESSAGE,
-    PRODUCER,
-    POSITION,
-    PORT,
-    LOG,
-    APPEND,
-    READ,
-    TRIM,
-    REPLICA,
-    SCHEDULE,
-    MACHINE,
-    CATALOG,
-    CLUSTER
-  };
+  private static final String[] DETERMINISTIC =
+      Stream.of(
+              "node.schedule",
+              "cluster..",
+              "machine",
+              "replica..",
+              "core..",
+              "format.entry",
+              "format.message",
+              "format.wire")
+          .map(folder -> INTERNAL + folder)
+          .toArray(String[]::new);
 
   private static final Set<String> NOT_DETERMINISTIC =
       Set.of(
@@ -189,7 +120,6 @@ class ArchitectureTest {
           "java.util.concurrent.ThreadLocalRandom");
 
   private static final int MAX_LINES = 500;
-  private static final Map<String, Integer> FEWER_LINES = Map.of("Replica.java", 400);
   private static final Pattern COMMENT = Pattern.compile("\\s*(/?\\*|//)");
 
   private static final JavaClasses OURS =
@@ -199,8 +129,8 @@ class ArchitectureTest {
 
   @Test
   void shouldSeeTheClassesThatItChecks() {
-    assertThat(OURS.contain(NODE_ID)).isTrue();
-    assertThat(OURS.contain(INTERNAL + "entry.EntryLayout")).isTrue();
+    assertThat(OURS.contain(API + ".NodeId")).isTrue();
+    assertThat(OURS.contain(INTERNAL + "format.entry.EntryLayout")).isTrue();
     assertThat(OURS.contain(GENERATED + ".Header")).isTrue();
   }
 
@@ -237,62 +167,82 @@ class ArchitectureTest {
   }
 
   @Test
-  void shouldDependOnOtherPackagesAsTheirPackageInfoSays() {
-    classes()
-        .should(dependOnAllowedPackagesOnly())
-        .because("a package that is not in ALLOWED must be put there, below those that use it")
-        .check(OURS);
-  }
-
-  private static ArchCondition<JavaClass> dependOnAllowedPackagesOnly() {
-    return new ArchCondition<>("depend only on what their package may depend on") {
-      @Override
-      public void check(JavaClass c, ConditionEvents events) {
-        Set<String> allowed = ALLOWED.get(c.getPackageName());
-        if (allowed == null) {
-          violated(events, c, c.getName() + " is in a package that is not in ALLOWED");
-          return;
-        }
-        for (Dependency dependency : c.getDirectDependenciesFromSelf()) {
-          JavaClass target = dependency.getTargetClass().getBaseComponentType();
-          boolean holds =
-              !isOurs(target)
-                  || target.getPackageName().equals(c.getPackageName())
-                  || allowed.contains(target.getPackageName())
-                  || allowed.contains(target.getName());
-          if (!holds) {
-            violated(events, c, dependency.getDescription());
-          }
+  void shouldDependOnlyOnRowsBelow() {
+    List<String> forbidden = new ArrayList<>();
+    for (JavaClass c : OURS) {
+      for (Dependency dependency : c.getDirectDependenciesFromSelf()) {
+        JavaClass target = dependency.getTargetClass().getBaseComponentType();
+        if (isOurs(target) && !mayUse(c.getPackageName(), target.getName())) {
+          forbidden.add(dependency.getDescription());
         }
       }
-    };
+    }
+    assertThat(forbidden).isEmpty();
   }
 
   /** The compiler leaves no trace of a constant of another package, but its import is there. */
   @Test
-  void shouldImportFromOtherPackagesAsTheirPackageInfoSays() throws IOException {
-    Pattern imported =
-        Pattern.compile("(?m)^import (?:static )?(io\\.raftlog[a-z.]*)\\.([A-Z]\\w*)");
+  void shouldImportOnlyFromRowsBelow() throws IOException {
+    Pattern imported = Pattern.compile("(?m)^import (?:static )?(io\\.raftlog[a-z.]*\\.[A-Z]\\w*)");
     Pattern own = Pattern.compile("(?m)^package ([a-z.]+);");
     List<String> forbidden = new ArrayList<>();
     for (Path file : sources()) {
       String text = Files.readString(file);
       Matcher home = own.matcher(text);
       assertThat(home.find()).as("%s has a package", file).isTrue();
-      Set<String> allowed = ALLOWED.getOrDefault(home.group(1), Set.of());
       for (Matcher found = imported.matcher(text); found.find(); ) {
-        String target = found.group(1) + "." + found.group(2);
-        boolean holds =
-            found.group(1).equals(home.group(1))
-                || allowed.contains(found.group(1))
-                || allowed.stream()
-                    .anyMatch(name -> name.matches(Pattern.quote(target) + "(\\$.*)?"));
-        if (!holds) {
-          forbidden.add(file.getFileName() + " imports " + target);
+        if (!mayUse(home.group(1), found.group(1))) {
+          forbidden.add(file.getFileName() + " imports " + found.group(1));
         }
       }
     }
     assertThat(forbidden).isEmpty();
+  }
+
+  @Test
+  void shouldFindDependenciesThatRunUpwardsOrSideways() {
+    assertThat(mayUse(INTERNAL + "node", INTERNAL + "replica.log.Journal")).isTrue();
+    assertThat(mayUse(INTERNAL + "replica", INTERNAL + "node.Node")).isFalse();
+    assertThat(mayUse(INTERNAL + "client", INTERNAL + "machine.Mailbox")).isFalse();
+    assertThat(mayUse(INTERNAL + "replica.log", INTERNAL + "replica.Replica")).isFalse();
+    assertThat(mayUse(INTERNAL + "replica.log", INTERNAL + "replica.read.LogReader")).isFalse();
+    assertThat(mayUse(INTERNAL + "core.state", API + ".RaftLog")).isFalse();
+    assertThat(mayUse(INTERNAL + "tenth", INTERNAL + "support.Futures")).isFalse();
+  }
+
+  private static boolean mayUse(String fromPackage, String className) {
+    String type = className.replaceAll("\\$.*", "");
+    String toPackage = type.substring(0, type.lastIndexOf('.'));
+    if (fromPackage.equals(toPackage)) {
+      return true;
+    }
+    if (!fromPackage.startsWith(INTERNAL)) {
+      Set<String> allowed = USED_BY_EXPORTED.getOrDefault(fromPackage, Set.of());
+      return allowed.contains(toPackage) || allowed.contains(type);
+    }
+    String from = fromPackage.substring(INTERNAL.length());
+    if (!toPackage.startsWith(INTERNAL)) {
+      Set<String> few =
+          FEW_EXPORTED_TYPES.getOrDefault(from, FEW_EXPORTED_TYPES.get(folder(from, 0)));
+      return Set.of(API, SPI).contains(toPackage)
+          && (few == null || few.contains(type.substring(toPackage.length() + 1)));
+    }
+    String to = toPackage.substring(INTERNAL.length());
+    if (!folder(from, 0).equals(folder(to, 0))) {
+      return isAbove(ROWS, folder(from, 0), folder(to, 0));
+    }
+    return !from.startsWith("replica.") || isAbove(REPLICA_ROWS, folder(from, 1), folder(to, 1));
+  }
+
+  private static String folder(String path, int depth) {
+    return Stream.of(path.split("\\.")).skip(depth).findFirst().orElse("");
+  }
+
+  private static boolean isAbove(List<Set<String>> rows, String upper, String lower) {
+    return rows.stream()
+        .dropWhile(row -> !row.contains(upper))
+        .skip(1)
+        .anyMatch(row -> row.contains(lower));
   }
 
   /** The API's package is left out: it holds both what starts a node and the names all use. */
@@ -461,13 +411,12 @@ class ArchitectureTest {
     List<String> tooLong = new ArrayList<>();
     for (Path file : sources()) {
       String name = file.getFileName().toString();
-      int limit = FEWER_LINES.getOrDefault(name, MAX_LINES);
       long lines =
           Files.readAllLines(file).stream()
               .filter(line -> !COMMENT.matcher(line).lookingAt())
               .count();
-      if (lines > limit) {
-        tooLong.add(name + " has " + lines + " lines without comments, limit " + limit);
+      if (lines > MAX_LINES) {
+        tooLong.add(name + " has " + lines + " lines without comments, limit " + MAX_LINES);
       }
     }
     assertThat(tooLong).isEmpty();

@@ -5,7 +5,7 @@ import static io.raftlog.TrimmedCluster.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.raftlog.internal.log.Checkpoint;
+import io.raftlog.internal.replica.log.Checkpoint;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

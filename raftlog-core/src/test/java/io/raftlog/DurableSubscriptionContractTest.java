@@ -10,11 +10,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.raftlog.internal.entry.ControlRun;
-import io.raftlog.internal.entry.EntryKind;
-import io.raftlog.internal.entry.EntryLayout;
-import io.raftlog.internal.entry.RunCursor;
-import io.raftlog.internal.position.PositionTable;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.entry.RunCursor;
+import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.spi.StoredEntry;
 import java.time.Duration;
 import java.util.ArrayList;

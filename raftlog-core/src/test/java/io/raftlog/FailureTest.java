@@ -10,7 +10,7 @@ import static io.raftlog.RaftLogException.Fate.NOT_APPENDED;
 import static io.raftlog.RaftLogException.Fate.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlog.internal.port.LogDroppedException;
+import io.raftlog.internal.replica.port.LogDroppedException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CancellationException;

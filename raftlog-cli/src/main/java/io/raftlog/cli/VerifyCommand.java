@@ -2,7 +2,7 @@ package io.raftlog.cli;
 
 import io.raftlog.LogBackup;
 import io.raftlog.NodeStartException;
-import io.raftlog.internal.entry.MalformedEntryException;
+import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.spi.StorageException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;

@@ -1,8 +1,8 @@
 package io.raftlog.internal.backup;
 
 import io.raftlog.LogBackup;
-import io.raftlog.internal.entry.MalformedEntryException;
-import io.raftlog.internal.log.LogEntry;
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.spi.StorageWrite;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;

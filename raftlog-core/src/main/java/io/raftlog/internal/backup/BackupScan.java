@@ -1,9 +1,8 @@
 package io.raftlog.internal.backup;
 
 import io.raftlog.LogBackup;
-import io.raftlog.internal.log.Checkpoint;
-import io.raftlog.internal.log.LogEntry;
-import io.raftlog.internal.log.LogReplay;
+import io.raftlog.internal.replica.log.Checkpoint;
+import io.raftlog.internal.replica.log.LogEntry;
 import java.io.InterruptedIOException;
 import java.time.Instant;
 import java.util.HexFormat;

@@ -1,14 +1,14 @@
 package io.raftlog.internal.backup;
 
 import io.raftlog.LogBackup;
-import io.raftlog.internal.entry.MalformedEntryException;
-import io.raftlog.internal.log.ImportState;
-import io.raftlog.internal.log.LogEntry;
-import io.raftlog.internal.log.ShiftedStorage;
-import io.raftlog.internal.stored.StoredCatalog;
-import io.raftlog.internal.stored.WriteWaiter;
-import io.raftlog.internal.trim.HeldLog;
-import io.raftlog.internal.trim.Holds;
+import io.raftlog.internal.cluster.catalog.StoredCatalog;
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.replica.log.ImportState;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.log.ShiftedStorage;
+import io.raftlog.internal.replica.trim.HeldLog;
+import io.raftlog.internal.replica.trim.Holds;
+import io.raftlog.internal.support.WriteWaiter;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageException;

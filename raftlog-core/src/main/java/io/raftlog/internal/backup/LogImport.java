@@ -1,15 +1,15 @@
 package io.raftlog.internal.backup;
 
 import io.raftlog.LogBackup;
-import io.raftlog.internal.entry.EntryHeader;
-import io.raftlog.internal.entry.EntryKind;
-import io.raftlog.internal.entry.EntryLayout;
-import io.raftlog.internal.log.Checkpoint;
-import io.raftlog.internal.log.ImportState;
-import io.raftlog.internal.log.LogEntry;
-import io.raftlog.internal.log.ShiftedStorage;
-import io.raftlog.internal.stored.StoredCatalog;
-import io.raftlog.internal.stored.WriteWaiter;
+import io.raftlog.internal.cluster.catalog.StoredCatalog;
+import io.raftlog.internal.format.entry.EntryHeader;
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.replica.log.Checkpoint;
+import io.raftlog.internal.replica.log.ImportState;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.log.ShiftedStorage;
+import io.raftlog.internal.support.WriteWaiter;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageException;

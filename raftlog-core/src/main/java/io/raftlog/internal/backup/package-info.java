@@ -1,8 +1,6 @@
 /**
  * A log as a file: {@code LogExport} writes it and {@code LogImport} stores it for a new cluster.
  * {@code BackupWriter} describes the format. Everything here blocks the caller's thread.
- *
- * <p>Depends on stored, trim, log, entry and the storage SPI; node and the API depend on it.
  */
 @NullMarked
 package io.raftlog.internal.backup;

@@ -6,7 +6,7 @@ import io.raftlog.NoLeaderException;
 import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLogException;
-import io.raftlog.internal.catalog.Decision;
+import io.raftlog.internal.cluster.catalog.Decision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

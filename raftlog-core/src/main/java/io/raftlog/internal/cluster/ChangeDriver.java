@@ -1,13 +1,13 @@
 package io.raftlog.internal.cluster;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.catalog.Catalog;
-import io.raftlog.internal.catalog.CatalogCommands;
-import io.raftlog.internal.catalog.MemberRole;
-import io.raftlog.internal.catalog.Roster;
-import io.raftlog.internal.catalog.Seat;
-import io.raftlog.internal.entry.Member;
-import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.cluster.catalog.Catalog;
+import io.raftlog.internal.cluster.catalog.CatalogCommands;
+import io.raftlog.internal.cluster.catalog.MemberRole;
+import io.raftlog.internal.cluster.catalog.Roster;
+import io.raftlog.internal.cluster.catalog.Seat;
+import io.raftlog.internal.format.entry.Member;
+import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.replica.Replica;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.raftlog.internal.cluster;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.replica.Replica;
 import java.util.List;
 import java.util.Queue;

@@ -1,8 +1,8 @@
 package io.raftlog.internal.cluster;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.catalog.Roster;
-import io.raftlog.internal.catalog.Seat;
+import io.raftlog.internal.cluster.catalog.Roster;
+import io.raftlog.internal.cluster.catalog.Seat;
 import io.raftlog.internal.core.state.HardState;
 import io.raftlog.spi.Frame;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.raftlog.internal.cluster;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.catalog.CatalogState;
-import io.raftlog.internal.catalog.Roster;
+import io.raftlog.internal.cluster.catalog.CatalogState;
+import io.raftlog.internal.cluster.catalog.Roster;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

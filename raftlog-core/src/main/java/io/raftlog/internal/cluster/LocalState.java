@@ -1,10 +1,10 @@
 package io.raftlog.internal.cluster;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.catalog.CatalogState;
-import io.raftlog.internal.catalog.Roster;
+import io.raftlog.internal.cluster.catalog.CatalogState;
+import io.raftlog.internal.cluster.catalog.Roster;
 import io.raftlog.internal.core.state.MemberPlan;
-import io.raftlog.internal.entry.Member;
+import io.raftlog.internal.format.entry.Member;
 import java.util.List;
 
 /**

@@ -1,9 +1,9 @@
 package io.raftlog.internal.cluster;
 
 import io.raftlog.LogStatus;
-import io.raftlog.internal.catalog.MemberRole;
-import io.raftlog.internal.catalog.Roster;
-import io.raftlog.internal.catalog.Seat;
+import io.raftlog.internal.cluster.catalog.MemberRole;
+import io.raftlog.internal.cluster.catalog.Roster;
+import io.raftlog.internal.cluster.catalog.Seat;
 import io.raftlog.internal.replica.Replica;
 import org.jspecify.annotations.Nullable;
 

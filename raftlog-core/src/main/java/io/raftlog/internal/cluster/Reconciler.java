@@ -1,12 +1,12 @@
 package io.raftlog.internal.cluster;
 
 import io.raftlog.NodeStartException;
-import io.raftlog.internal.catalog.CatalogState;
-import io.raftlog.internal.catalog.CreatedLog;
-import io.raftlog.internal.catalog.Roster;
+import io.raftlog.internal.cluster.catalog.CatalogState;
+import io.raftlog.internal.cluster.catalog.CreatedLog;
+import io.raftlog.internal.cluster.catalog.Roster;
+import io.raftlog.internal.cluster.catalog.StoredCatalog;
 import io.raftlog.internal.core.state.MemberPlan;
-import io.raftlog.internal.port.ReplicaConfig;
-import io.raftlog.internal.stored.StoredCatalog;
+import io.raftlog.internal.replica.port.ReplicaConfig;
 import io.raftlog.spi.NodeStorage;
 import java.io.IOException;
 import java.util.List;

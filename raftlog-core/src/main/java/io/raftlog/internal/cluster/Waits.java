@@ -2,9 +2,9 @@ package io.raftlog.internal.cluster;
 
 import io.raftlog.BackpressureException;
 import io.raftlog.RaftLogException;
-import io.raftlog.internal.catalog.Catalog;
-import io.raftlog.internal.port.Callbacks;
-import io.raftlog.internal.port.Futures;
+import io.raftlog.internal.cluster.catalog.Catalog;
+import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.Futures;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;

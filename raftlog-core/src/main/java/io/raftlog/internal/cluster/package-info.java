@@ -9,8 +9,7 @@
  *       {@code Gossip}.
  * </ul>
  *
- * <p>Reads no clock and starts no thread, so the simulator runs it. Depends on catalog, stored and
- * replica; node depends on it.
+ * <p>Reads no clock and starts no thread, so the simulator runs it.
  */
 @NullMarked
 package io.raftlog.internal.cluster;

@@ -2,12 +2,12 @@ package io.raftlog.internal.core;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.Effects.Notice;
-import io.raftlog.internal.message.Envelope;
-import io.raftlog.internal.message.PreVoteRequest;
-import io.raftlog.internal.message.PreVoteResponse;
-import io.raftlog.internal.message.TimeoutNow;
-import io.raftlog.internal.message.VoteRequest;
-import io.raftlog.internal.message.VoteResponse;
+import io.raftlog.internal.format.message.Envelope;
+import io.raftlog.internal.format.message.PreVoteRequest;
+import io.raftlog.internal.format.message.PreVoteResponse;
+import io.raftlog.internal.format.message.TimeoutNow;
+import io.raftlog.internal.format.message.VoteRequest;
+import io.raftlog.internal.format.message.VoteResponse;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

@@ -4,11 +4,11 @@ import io.raftlog.NodeId;
 import io.raftlog.internal.core.state.EntryLog;
 import io.raftlog.internal.core.state.Invariants;
 import io.raftlog.internal.core.state.MembersDifferException;
-import io.raftlog.internal.entry.Extent;
-import io.raftlog.internal.entry.Membership;
-import io.raftlog.internal.message.AppendRequest;
-import io.raftlog.internal.message.AppendResponse;
-import io.raftlog.internal.message.Envelope;
+import io.raftlog.internal.format.entry.Extent;
+import io.raftlog.internal.format.entry.Membership;
+import io.raftlog.internal.format.message.AppendRequest;
+import io.raftlog.internal.format.message.AppendResponse;
+import io.raftlog.internal.format.message.Envelope;
 
 /** Handles append requests as a follower (§5.3). Owned by the loop thread. */
 final class FollowerLogic {

@@ -2,7 +2,7 @@ package io.raftlog.internal.core;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.state.CoreConfig;
-import io.raftlog.internal.entry.Member;
+import io.raftlog.internal.format.entry.Member;
 import java.util.ArrayDeque;
 import java.util.UUID;
 

@@ -2,8 +2,8 @@ package io.raftlog.internal.core;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.state.MemberPlan;
-import io.raftlog.internal.entry.Member;
-import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.format.entry.Member;
+import io.raftlog.internal.format.entry.Membership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

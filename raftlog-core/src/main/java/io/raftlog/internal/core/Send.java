@@ -1,6 +1,6 @@
 package io.raftlog.internal.core;
 
-import io.raftlog.internal.message.Envelope;
+import io.raftlog.internal.format.message.Envelope;
 
 /**
  * A message to send at once; for an append request, also which entries to attach.

@@ -1,8 +1,8 @@
 package io.raftlog.internal.core;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.entry.Member;
-import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.format.entry.Member;
+import io.raftlog.internal.format.entry.Membership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

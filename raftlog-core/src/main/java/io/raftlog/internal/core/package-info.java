@@ -1,7 +1,6 @@
 /**
  * The Raft algorithm, without I/O, clock, threads or payload bytes. Start with {@link
- * io.raftlog.internal.core.RaftCore}. Depends on core.state, entry and message; append, log, read
- * and replica depend on it.
+ * io.raftlog.internal.core.RaftCore}.
  */
 @NullMarked
 package io.raftlog.internal.core;

@@ -1,8 +1,8 @@
 package io.raftlog.internal.machine;
 
-import io.raftlog.internal.entry.ControlRun;
-import io.raftlog.internal.entry.SubscriptionId;
-import io.raftlog.internal.position.Subscribed;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.replica.tables.Subscribed;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -1,10 +1,10 @@
 package io.raftlog.internal.machine;
 
-import io.raftlog.internal.entry.ControlRun;
-import io.raftlog.internal.entry.SubscriptionId;
-import io.raftlog.internal.port.Futures;
-import io.raftlog.internal.position.Subscribed;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.tables.Subscribed;
+import io.raftlog.internal.support.Futures;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -3,7 +3,7 @@ package io.raftlog.internal.machine;
 import io.raftlog.Answer;
 import io.raftlog.LogRecord;
 import io.raftlog.StateMachine;
-import io.raftlog.internal.entry.EntryHeader;
+import io.raftlog.internal.format.entry.EntryHeader;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.raftlog.internal.machine;
 
 import io.raftlog.BackpressureException;
 import io.raftlog.RaftLogException;
-import io.raftlog.internal.port.Completions;
+import io.raftlog.internal.support.Completions;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

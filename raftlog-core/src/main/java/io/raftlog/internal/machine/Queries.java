@@ -1,6 +1,6 @@
 package io.raftlog.internal.machine;
 
-import io.raftlog.internal.port.Completions;
+import io.raftlog.internal.support.Completions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,9 +1,9 @@
 package io.raftlog.internal.machine;
 
 import io.raftlog.PeerStatus;
-import io.raftlog.internal.log.LogEntry;
-import io.raftlog.internal.port.Completions;
-import io.raftlog.internal.port.Futures;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.support.Completions;
+import io.raftlog.internal.support.Futures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

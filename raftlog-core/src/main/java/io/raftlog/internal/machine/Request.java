@@ -3,7 +3,7 @@ package io.raftlog.internal.machine;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.StateOptions;
-import io.raftlog.internal.entry.RecordBodies;
+import io.raftlog.internal.format.entry.RecordBodies;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.raftlog.internal.machine;
 
 import io.raftlog.LogRecord;
-import io.raftlog.internal.entry.RecordBodies;
+import io.raftlog.internal.format.entry.RecordBodies;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

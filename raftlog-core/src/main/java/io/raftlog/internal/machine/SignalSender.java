@@ -1,6 +1,6 @@
 package io.raftlog.internal.machine;
 
-import io.raftlog.internal.entry.ProducerId;
+import io.raftlog.internal.format.entry.ProducerId;
 import java.util.concurrent.CompletableFuture;
 
 /**

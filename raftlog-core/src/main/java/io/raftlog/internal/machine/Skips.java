@@ -2,8 +2,8 @@ package io.raftlog.internal.machine;
 
 import io.raftlog.AppendResult;
 import io.raftlog.ProducerFencedException;
-import io.raftlog.internal.port.Completions;
-import io.raftlog.internal.port.Futures;
+import io.raftlog.internal.support.Completions;
+import io.raftlog.internal.support.Futures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

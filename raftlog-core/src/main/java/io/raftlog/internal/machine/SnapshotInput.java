@@ -1,7 +1,7 @@
 package io.raftlog.internal.machine;
 
 import io.raftlog.ReadOptions;
-import io.raftlog.internal.log.LogEntry;
+import io.raftlog.internal.replica.log.LogEntry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -2,11 +2,11 @@ package io.raftlog.internal.machine;
 
 import io.raftlog.AppendResult;
 import io.raftlog.ProducerFencedException;
-import io.raftlog.internal.entry.ControlRun;
-import io.raftlog.internal.entry.ProducerId;
-import io.raftlog.internal.entry.RecordBodies;
-import io.raftlog.internal.entry.SubscriptionId;
-import io.raftlog.internal.log.ControlOutcome;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.replica.log.ControlOutcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 

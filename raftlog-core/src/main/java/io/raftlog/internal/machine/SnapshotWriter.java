@@ -1,8 +1,8 @@
 package io.raftlog.internal.machine;
 
 import io.raftlog.ProducerFencedException;
-import io.raftlog.internal.port.Completions;
-import io.raftlog.internal.port.Futures;
+import io.raftlog.internal.support.Completions;
+import io.raftlog.internal.support.Futures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

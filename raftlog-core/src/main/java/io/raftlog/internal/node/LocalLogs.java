@@ -8,24 +8,29 @@ import io.raftlog.RaftLogException;
 import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
+import io.raftlog.internal.client.NodeLog;
+import io.raftlog.internal.client.Room;
+import io.raftlog.internal.client.subscription.Subscriptions;
 import io.raftlog.internal.cluster.LogHost;
 import io.raftlog.internal.core.state.CoreConfig;
 import io.raftlog.internal.core.state.MemberPlan;
-import io.raftlog.internal.entry.LogSettings;
-import io.raftlog.internal.log.ErasableLog;
-import io.raftlog.internal.log.Journal;
-import io.raftlog.internal.loop.LogLineLimiter;
-import io.raftlog.internal.loop.NodeLoop;
+import io.raftlog.internal.format.entry.LogSettings;
+import io.raftlog.internal.format.wire.WireCodec;
 import io.raftlog.internal.machine.ReplicatedMachine;
-import io.raftlog.internal.observe.Observers;
-import io.raftlog.internal.port.Callbacks;
-import io.raftlog.internal.port.LogDroppedException;
-import io.raftlog.internal.port.ReplicaConfig;
-import io.raftlog.internal.port.ReplicaPorts;
+import io.raftlog.internal.node.observe.Observers;
+import io.raftlog.internal.node.schedule.Slot;
 import io.raftlog.internal.replica.Replica;
-import io.raftlog.internal.schedule.Slot;
-import io.raftlog.internal.subscription.Subscriptions;
-import io.raftlog.internal.wire.WireCodec;
+import io.raftlog.internal.replica.log.ErasableLog;
+import io.raftlog.internal.replica.log.Journal;
+import io.raftlog.internal.replica.memory.HeapShares;
+import io.raftlog.internal.replica.port.LogDroppedException;
+import io.raftlog.internal.replica.port.ReadPauses;
+import io.raftlog.internal.replica.port.ReplicaConfig;
+import io.raftlog.internal.replica.port.ReplicaPorts;
+import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.LogLineLimiter;
+import io.raftlog.internal.support.threads.NodeThreads;
+import io.raftlog.internal.support.threads.NodeTimer;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.HashSet;
@@ -39,6 +44,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -222,7 +228,7 @@ final class LocalLogs implements LogHost {
             slot::wakeUp,
             config.transport()::connections,
             heap.budget(),
-            NodeThreads.pauses(blockingReads));
+            pauses(blockingReads));
     Replica replica = new Replica(settings, codec, ports, journal, System.nanoTime());
     NodeLog api =
         new NodeLog(
@@ -359,5 +365,22 @@ final class LocalLogs implements LogHost {
     blockingReads.shutdown();
     NodeThreads.awaitEnd(catchUpReads);
     NodeThreads.awaitEnd(blockingReads); // they use the storage, and complete futures
+  }
+
+  /** Pauses a thread of a pool, unless tasks wait for it: many readers would never catch up. */
+  private static ReadPauses pauses(ThreadPoolExecutor reads) {
+    return new ReadPauses() {
+      @Override
+      public long nowNanos() {
+        return System.nanoTime();
+      }
+
+      @Override
+      public void pause(long nanos) {
+        if (reads.getQueue().isEmpty()) {
+          LockSupport.parkNanos(nanos);
+        }
+      }
+    };
   }
 }

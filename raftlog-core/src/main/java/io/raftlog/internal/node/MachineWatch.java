@@ -2,7 +2,8 @@ package io.raftlog.internal.node;
 
 import io.raftlog.internal.machine.ReplicatedMachine;
 import io.raftlog.internal.machine.RequestHeap;
-import io.raftlog.internal.port.Callbacks;
+import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.threads.NodeTimer;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;

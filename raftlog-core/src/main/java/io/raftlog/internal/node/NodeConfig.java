@@ -2,7 +2,7 @@ package io.raftlog.internal.node;
 
 import io.raftlog.LogOptions;
 import io.raftlog.NodeId;
-import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.Transport;
 import java.util.Map;

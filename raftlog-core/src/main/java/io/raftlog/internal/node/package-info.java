@@ -1,7 +1,7 @@
 /**
- * One node: its threads, and its logs' replicas. Start with {@link io.raftlog.internal.node.Node}.
- * Depends on every other internal package but producer, and on the SPIs; only the API package
- * depends on it.
+ * One node: {@code Node} starts and closes it, {@code LocalLogs} has one replica for each log,
+ * {@code NodeLoop} runs the replicas, and {@code FrameRouter} hands them what the transport
+ * receives.
  */
 @NullMarked
 package io.raftlog.internal.node;

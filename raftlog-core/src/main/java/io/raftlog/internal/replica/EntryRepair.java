@@ -1,17 +1,17 @@
 package io.raftlog.internal.replica;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.append.AppendFailures;
 import io.raftlog.internal.core.RaftCore;
-import io.raftlog.internal.entry.MalformedEntryException;
-import io.raftlog.internal.log.CommittedRange;
-import io.raftlog.internal.log.DamagedEntries;
-import io.raftlog.internal.log.LogEntry;
-import io.raftlog.internal.log.ReplicaParts;
-import io.raftlog.internal.message.RepairRequest;
-import io.raftlog.internal.message.RepairResponse;
-import io.raftlog.internal.port.FailedRead;
-import io.raftlog.internal.port.FeatureLevels;
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.format.message.RepairRequest;
+import io.raftlog.internal.format.message.RepairResponse;
+import io.raftlog.internal.replica.append.AppendFailures;
+import io.raftlog.internal.replica.log.CommittedRange;
+import io.raftlog.internal.replica.log.DamagedEntries;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.log.ReplicaParts;
+import io.raftlog.internal.replica.port.FailedRead;
+import io.raftlog.internal.replica.port.FeatureLevels;
 import io.raftlog.spi.StorageException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

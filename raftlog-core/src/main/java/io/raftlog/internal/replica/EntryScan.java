@@ -1,10 +1,10 @@
 package io.raftlog.internal.replica;
 
-import io.raftlog.internal.append.AppendFailures;
 import io.raftlog.internal.core.RaftCore;
-import io.raftlog.internal.log.BackgroundRead;
-import io.raftlog.internal.log.LogEntry;
-import io.raftlog.internal.log.ReplicaParts;
+import io.raftlog.internal.replica.append.AppendFailures;
+import io.raftlog.internal.replica.log.BackgroundRead;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.log.ReplicaParts;
 import java.util.concurrent.Executor;
 
 /**

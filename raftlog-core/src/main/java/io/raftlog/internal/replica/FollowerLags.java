@@ -2,10 +2,10 @@ package io.raftlog.internal.replica;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
-import io.raftlog.internal.log.DamagedEntries;
-import io.raftlog.internal.log.EntryTail;
-import io.raftlog.internal.log.LogApplier;
-import io.raftlog.internal.log.LogEntry;
+import io.raftlog.internal.replica.log.DamagedEntries;
+import io.raftlog.internal.replica.log.EntryTail;
+import io.raftlog.internal.replica.log.LogApplier;
+import io.raftlog.internal.replica.log.LogEntry;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;

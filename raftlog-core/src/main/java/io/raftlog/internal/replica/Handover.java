@@ -1,9 +1,9 @@
 package io.raftlog.internal.replica;
 
-import io.raftlog.internal.append.AppendAccumulator;
-import io.raftlog.internal.append.PendingAppends;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.Role;
+import io.raftlog.internal.replica.append.AppendAccumulator;
+import io.raftlog.internal.replica.append.PendingAppends;
 
 /**
  * Prepares a replica for its close: waits until the appends in flight have their outcomes, then

@@ -1,11 +1,11 @@
 package io.raftlog.internal.replica;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.entry.MalformedEntryException;
-import io.raftlog.internal.message.Envelope;
-import io.raftlog.internal.message.ForwardResponse;
-import io.raftlog.internal.message.RaftMessage;
-import io.raftlog.internal.port.ReplicaConfig;
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.format.message.Envelope;
+import io.raftlog.internal.format.message.ForwardResponse;
+import io.raftlog.internal.format.message.RaftMessage;
+import io.raftlog.internal.replica.port.ReplicaConfig;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Queue;

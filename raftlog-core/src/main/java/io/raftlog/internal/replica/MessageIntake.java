@@ -1,22 +1,22 @@
 package io.raftlog.internal.replica;
 
-import io.raftlog.internal.append.AppendDispatcher;
-import io.raftlog.internal.append.ForwardedAppends;
-import io.raftlog.internal.append.Leadership;
-import io.raftlog.internal.append.PendingAppends;
 import io.raftlog.internal.core.RaftCore;
-import io.raftlog.internal.log.EntryTail;
-import io.raftlog.internal.log.LogEntry;
-import io.raftlog.internal.log.ReplicaParts;
-import io.raftlog.internal.message.AppendRequest;
-import io.raftlog.internal.message.Envelope;
-import io.raftlog.internal.message.ForwardRequest;
-import io.raftlog.internal.message.ForwardResponse;
-import io.raftlog.internal.message.ReadIndexRequest;
-import io.raftlog.internal.message.ReadIndexResponse;
-import io.raftlog.internal.port.FeatureLevels;
-import io.raftlog.internal.read.ReadRounds;
-import io.raftlog.internal.trim.Trimming;
+import io.raftlog.internal.format.message.AppendRequest;
+import io.raftlog.internal.format.message.Envelope;
+import io.raftlog.internal.format.message.ForwardRequest;
+import io.raftlog.internal.format.message.ForwardResponse;
+import io.raftlog.internal.format.message.ReadIndexRequest;
+import io.raftlog.internal.format.message.ReadIndexResponse;
+import io.raftlog.internal.replica.append.AppendDispatcher;
+import io.raftlog.internal.replica.append.ForwardedAppends;
+import io.raftlog.internal.replica.append.Leadership;
+import io.raftlog.internal.replica.append.PendingAppends;
+import io.raftlog.internal.replica.log.EntryTail;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.log.ReplicaParts;
+import io.raftlog.internal.replica.port.FeatureLevels;
+import io.raftlog.internal.replica.read.ReadRounds;
+import io.raftlog.internal.replica.trim.Trimming;
 import java.util.List;
 
 /** Passes each received message to the class that handles it. Owned by the loop thread. */

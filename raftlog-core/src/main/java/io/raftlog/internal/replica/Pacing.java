@@ -1,15 +1,15 @@
 package io.raftlog.internal.replica;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.append.AppendDispatcher;
 import io.raftlog.internal.core.Quiescence;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.Role;
-import io.raftlog.internal.log.ReplicaParts;
-import io.raftlog.internal.port.CacheRoom;
-import io.raftlog.internal.port.FeatureLevels;
-import io.raftlog.internal.read.WaitingReads;
-import io.raftlog.internal.trim.Trimming;
+import io.raftlog.internal.replica.append.AppendDispatcher;
+import io.raftlog.internal.replica.log.ReplicaParts;
+import io.raftlog.internal.replica.memory.CacheRoom;
+import io.raftlog.internal.replica.port.FeatureLevels;
+import io.raftlog.internal.replica.read.WaitingReads;
+import io.raftlog.internal.replica.trim.Trimming;
 
 /** Tells the loop when a replica has to run, and whether it may sleep. Owned by the loop thread. */
 public final class Pacing {

@@ -1,14 +1,14 @@
 package io.raftlog.internal.replica;
 
-import io.raftlog.internal.entry.EntryHeader;
-import io.raftlog.internal.entry.Extent;
-import io.raftlog.internal.entry.MalformedEntryException;
-import io.raftlog.internal.entry.RunCursor;
-import io.raftlog.internal.log.LogEntry;
-import io.raftlog.internal.message.AppendRequest;
-import io.raftlog.internal.message.Envelope;
-import io.raftlog.internal.message.RaftMessage;
-import io.raftlog.internal.message.RepairResponse;
+import io.raftlog.internal.format.entry.EntryHeader;
+import io.raftlog.internal.format.entry.Extent;
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.format.entry.RunCursor;
+import io.raftlog.internal.format.message.AppendRequest;
+import io.raftlog.internal.format.message.Envelope;
+import io.raftlog.internal.format.message.RaftMessage;
+import io.raftlog.internal.format.message.RepairResponse;
+import io.raftlog.internal.replica.log.LogEntry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,42 +3,42 @@ package io.raftlog.internal.replica;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLogException;
-import io.raftlog.internal.append.Admission;
-import io.raftlog.internal.append.AppendAccumulator;
-import io.raftlog.internal.append.AppendDispatcher;
-import io.raftlog.internal.append.AppendFailures;
-import io.raftlog.internal.append.ForwardedAppends;
-import io.raftlog.internal.append.Leadership;
-import io.raftlog.internal.append.PendingAppends;
 import io.raftlog.internal.core.Effects;
 import io.raftlog.internal.core.RaftCore;
-import io.raftlog.internal.entry.ProducerId;
-import io.raftlog.internal.log.Checkpoint;
-import io.raftlog.internal.log.DamagedEntries;
-import io.raftlog.internal.log.EntryTail;
-import io.raftlog.internal.log.Journal;
-import io.raftlog.internal.log.LogApplier;
-import io.raftlog.internal.log.Recovery;
-import io.raftlog.internal.log.ReplicaLogger;
-import io.raftlog.internal.log.ReplicaParts;
-import io.raftlog.internal.log.ShiftedStorage;
-import io.raftlog.internal.log.TailCache;
-import io.raftlog.internal.message.Envelope;
-import io.raftlog.internal.port.Completions;
-import io.raftlog.internal.port.FailedRead;
-import io.raftlog.internal.port.FeatureLevels;
-import io.raftlog.internal.port.LoopTasks;
-import io.raftlog.internal.port.MachineLink;
-import io.raftlog.internal.port.ReadIds;
-import io.raftlog.internal.port.ReplicaConfig;
-import io.raftlog.internal.port.ReplicaPorts;
-import io.raftlog.internal.position.PositionTable;
-import io.raftlog.internal.read.LogReader;
-import io.raftlog.internal.read.ReadRounds;
-import io.raftlog.internal.read.WaitingReads;
-import io.raftlog.internal.trim.TrimCalls;
-import io.raftlog.internal.trim.Trimming;
-import io.raftlog.internal.wire.WireCodec;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.message.Envelope;
+import io.raftlog.internal.format.wire.WireCodec;
+import io.raftlog.internal.replica.append.Admission;
+import io.raftlog.internal.replica.append.AppendAccumulator;
+import io.raftlog.internal.replica.append.AppendDispatcher;
+import io.raftlog.internal.replica.append.AppendFailures;
+import io.raftlog.internal.replica.append.ForwardedAppends;
+import io.raftlog.internal.replica.append.Leadership;
+import io.raftlog.internal.replica.append.PendingAppends;
+import io.raftlog.internal.replica.log.Checkpoint;
+import io.raftlog.internal.replica.log.DamagedEntries;
+import io.raftlog.internal.replica.log.EntryTail;
+import io.raftlog.internal.replica.log.Journal;
+import io.raftlog.internal.replica.log.LogApplier;
+import io.raftlog.internal.replica.log.Recovery;
+import io.raftlog.internal.replica.log.ReplicaLogger;
+import io.raftlog.internal.replica.log.ReplicaParts;
+import io.raftlog.internal.replica.log.ShiftedStorage;
+import io.raftlog.internal.replica.log.TailCache;
+import io.raftlog.internal.replica.port.FailedRead;
+import io.raftlog.internal.replica.port.FeatureLevels;
+import io.raftlog.internal.replica.port.LoopTasks;
+import io.raftlog.internal.replica.port.MachineLink;
+import io.raftlog.internal.replica.port.ReadIds;
+import io.raftlog.internal.replica.port.ReplicaConfig;
+import io.raftlog.internal.replica.port.ReplicaPorts;
+import io.raftlog.internal.replica.read.LogReader;
+import io.raftlog.internal.replica.read.ReadRounds;
+import io.raftlog.internal.replica.read.WaitingReads;
+import io.raftlog.internal.replica.tables.PositionTable;
+import io.raftlog.internal.replica.trim.TrimCalls;
+import io.raftlog.internal.replica.trim.Trimming;
+import io.raftlog.internal.support.Completions;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -211,7 +211,7 @@ public final class Replica {
   /**
    * Queues a received message for the loop; any thread.
    *
-   * @throws io.raftlog.internal.entry.MalformedEntryException when the body is malformed
+   * @throws io.raftlog.internal.format.entry.MalformedEntryException when the body is malformed
    */
   public void receive(Envelope envelope, List<ByteBuffer> body) {
     inbox.receive(
@@ -224,7 +224,7 @@ public final class Replica {
   }
 
   /** Queues a transfer of leadership for the loop; any thread. */
-  void transferLeadership(List<NodeId> candidates, boolean areNamed) {
+  public void transferLeadership(List<NodeId> candidates, boolean areNamed) {
     loop.execute(() -> core.yieldLeadership(candidates::contains, areNamed, roundNanos));
   }
 

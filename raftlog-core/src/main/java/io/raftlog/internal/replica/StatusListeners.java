@@ -1,7 +1,7 @@
 package io.raftlog.internal.replica;
 
 import io.raftlog.LogStatus;
-import io.raftlog.internal.port.Callbacks;
+import io.raftlog.internal.support.Callbacks;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 

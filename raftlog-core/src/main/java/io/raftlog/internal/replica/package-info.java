@@ -3,8 +3,6 @@
  * out its decisions. Start with {@link io.raftlog.internal.replica.Replica#doWork}. {@code Inbox}
  * queues the events, {@code MessageIntake} distributes messages, {@code Replicator} sends them,
  * {@code StatusBoard} publishes the status.
- *
- * <p>Depends on log, append, read, port and what these depend on; only node depends on it.
  */
 @NullMarked
 package io.raftlog.internal.replica;

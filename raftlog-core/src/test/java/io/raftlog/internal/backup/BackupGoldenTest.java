@@ -12,7 +12,7 @@ import io.raftlog.LogRecord;
 import io.raftlog.RaftLogNode;
 import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
-import io.raftlog.internal.entry.GoldenBytes;
+import io.raftlog.internal.format.entry.GoldenBytes;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import java.io.ByteArrayOutputStream;

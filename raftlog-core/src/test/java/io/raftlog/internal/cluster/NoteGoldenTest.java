@@ -3,9 +3,9 @@ package io.raftlog.internal.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.catalog.Roster;
-import io.raftlog.internal.catalog.SampleCatalog;
-import io.raftlog.internal.entry.GoldenBytes;
+import io.raftlog.internal.cluster.catalog.Roster;
+import io.raftlog.internal.cluster.catalog.SampleCatalog;
+import io.raftlog.internal.format.entry.GoldenBytes;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.raftlog.internal.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.internal.core.state.CoreConfig;
-import io.raftlog.internal.entry.Member;
+import io.raftlog.internal.format.entry.Member;
 import io.raftlog.internal.replica.Configs;
 import java.util.List;
 import java.util.UUID;

@@ -2,8 +2,8 @@ package io.raftlog.internal.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlog.internal.message.AppendRequest;
-import io.raftlog.internal.message.AppendResponse;
+import io.raftlog.internal.format.message.AppendRequest;
+import io.raftlog.internal.format.message.AppendResponse;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

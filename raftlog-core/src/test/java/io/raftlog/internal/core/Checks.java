@@ -2,12 +2,12 @@ package io.raftlog.internal.core;
 
 import io.raftlog.internal.core.Disk.Entry;
 import io.raftlog.internal.core.state.HardState;
-import io.raftlog.internal.entry.Member;
-import io.raftlog.internal.entry.Membership;
-import io.raftlog.internal.message.AppendResponse;
-import io.raftlog.internal.message.Envelope;
-import io.raftlog.internal.message.VoteRequest;
-import io.raftlog.internal.message.VoteResponse;
+import io.raftlog.internal.format.entry.Member;
+import io.raftlog.internal.format.entry.Membership;
+import io.raftlog.internal.format.message.AppendResponse;
+import io.raftlog.internal.format.message.Envelope;
+import io.raftlog.internal.format.message.VoteRequest;
+import io.raftlog.internal.format.message.VoteResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.state.HardState;
-import io.raftlog.internal.entry.Extent;
-import io.raftlog.internal.message.AppendRequest;
-import io.raftlog.internal.message.Envelope;
+import io.raftlog.internal.format.entry.Extent;
+import io.raftlog.internal.format.message.AppendRequest;
+import io.raftlog.internal.format.message.Envelope;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;

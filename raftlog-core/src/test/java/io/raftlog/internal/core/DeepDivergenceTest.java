@@ -3,9 +3,9 @@ package io.raftlog.internal.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.internal.core.state.HardState;
-import io.raftlog.internal.entry.Extent;
-import io.raftlog.internal.message.AppendRequest;
-import io.raftlog.internal.message.AppendResponse;
+import io.raftlog.internal.format.entry.Extent;
+import io.raftlog.internal.format.message.AppendRequest;
+import io.raftlog.internal.format.message.AppendResponse;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package io.raftlog.internal.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlog.internal.entry.Extent;
-import io.raftlog.internal.message.AppendRequest;
+import io.raftlog.internal.format.entry.Extent;
+import io.raftlog.internal.format.message.AppendRequest;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 

@@ -2,8 +2,8 @@ package io.raftlog.internal.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlog.internal.entry.Membership;
-import io.raftlog.internal.message.AppendRequest;
+import io.raftlog.internal.format.entry.Membership;
+import io.raftlog.internal.format.message.AppendRequest;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;

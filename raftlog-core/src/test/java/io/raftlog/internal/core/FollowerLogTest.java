@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.internal.core.state.InvariantViolation;
-import io.raftlog.internal.message.AppendResponse;
-import io.raftlog.internal.message.Envelope;
+import io.raftlog.internal.format.message.AppendResponse;
+import io.raftlog.internal.format.message.Envelope;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlog.internal.message.AppendRequest;
-import io.raftlog.internal.message.AppendResponse;
+import io.raftlog.internal.format.message.AppendRequest;
+import io.raftlog.internal.format.message.AppendResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

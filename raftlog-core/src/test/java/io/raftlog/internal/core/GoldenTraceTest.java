@@ -2,7 +2,7 @@ package io.raftlog.internal.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlog.internal.message.AppendResponse;
+import io.raftlog.internal.format.message.AppendResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

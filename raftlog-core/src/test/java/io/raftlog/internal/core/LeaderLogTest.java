@@ -2,11 +2,11 @@ package io.raftlog.internal.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlog.internal.entry.Extent;
-import io.raftlog.internal.message.AppendRequest;
-import io.raftlog.internal.message.AppendResponse;
-import io.raftlog.internal.message.Envelope;
-import io.raftlog.internal.message.VoteResponse;
+import io.raftlog.internal.format.entry.Extent;
+import io.raftlog.internal.format.message.AppendRequest;
+import io.raftlog.internal.format.message.AppendResponse;
+import io.raftlog.internal.format.message.Envelope;
+import io.raftlog.internal.format.message.VoteResponse;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

@@ -1,14 +1,14 @@
 package io.raftlog.internal.core;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.message.AppendRequest;
-import io.raftlog.internal.message.AppendResponse;
-import io.raftlog.internal.message.Envelope;
-import io.raftlog.internal.message.PreVoteRequest;
-import io.raftlog.internal.message.PreVoteResponse;
-import io.raftlog.internal.message.RaftMessage;
-import io.raftlog.internal.message.VoteRequest;
-import io.raftlog.internal.message.VoteResponse;
+import io.raftlog.internal.format.message.AppendRequest;
+import io.raftlog.internal.format.message.AppendResponse;
+import io.raftlog.internal.format.message.Envelope;
+import io.raftlog.internal.format.message.PreVoteRequest;
+import io.raftlog.internal.format.message.PreVoteResponse;
+import io.raftlog.internal.format.message.RaftMessage;
+import io.raftlog.internal.format.message.VoteRequest;
+import io.raftlog.internal.format.message.VoteResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

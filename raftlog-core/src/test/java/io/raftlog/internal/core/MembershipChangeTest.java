@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.state.MemberPlan;
-import io.raftlog.internal.entry.Membership;
-import io.raftlog.internal.message.RaftMessage;
+import io.raftlog.internal.format.entry.Membership;
+import io.raftlog.internal.format.message.RaftMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package io.raftlog.internal.core;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.message.Envelope;
-import io.raftlog.internal.message.RaftMessage;
+import io.raftlog.internal.format.message.Envelope;
+import io.raftlog.internal.format.message.RaftMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.state.InvariantViolation;
-import io.raftlog.internal.message.Envelope;
-import io.raftlog.internal.message.VoteResponse;
+import io.raftlog.internal.format.message.Envelope;
+import io.raftlog.internal.format.message.VoteResponse;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.state.HardState;
-import io.raftlog.internal.message.PreVoteRequest;
-import io.raftlog.internal.message.PreVoteResponse;
-import io.raftlog.internal.message.RaftMessage;
-import io.raftlog.internal.message.VoteRequest;
-import io.raftlog.internal.message.VoteResponse;
+import io.raftlog.internal.format.message.PreVoteRequest;
+import io.raftlog.internal.format.message.PreVoteResponse;
+import io.raftlog.internal.format.message.RaftMessage;
+import io.raftlog.internal.format.message.VoteRequest;
+import io.raftlog.internal.format.message.VoteResponse;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

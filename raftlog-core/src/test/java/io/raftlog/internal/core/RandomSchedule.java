@@ -2,9 +2,9 @@ package io.raftlog.internal.core;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.Disk.Entry;
-import io.raftlog.internal.entry.Member;
-import io.raftlog.internal.entry.Membership;
-import io.raftlog.internal.message.RaftMessage;
+import io.raftlog.internal.format.entry.Member;
+import io.raftlog.internal.format.entry.Membership;
+import io.raftlog.internal.format.message.RaftMessage;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.raftlog.internal.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlog.internal.message.RaftMessage;
-import io.raftlog.internal.message.TimeoutNow;
-import io.raftlog.internal.message.VoteRequest;
+import io.raftlog.internal.format.message.RaftMessage;
+import io.raftlog.internal.format.message.TimeoutNow;
+import io.raftlog.internal.format.message.VoteRequest;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 

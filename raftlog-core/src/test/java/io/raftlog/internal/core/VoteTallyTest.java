@@ -3,9 +3,9 @@ package io.raftlog.internal.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.entry.LogSettings;
-import io.raftlog.internal.entry.Member;
-import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.format.entry.LogSettings;
+import io.raftlog.internal.format.entry.Member;
+import io.raftlog.internal.format.entry.Membership;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.DisplayName;

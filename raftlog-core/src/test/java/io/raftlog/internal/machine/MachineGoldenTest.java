@@ -8,7 +8,7 @@ import io.raftlog.Header;
 import io.raftlog.LogRecord;
 import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
-import io.raftlog.internal.entry.StoredBodies;
+import io.raftlog.internal.format.entry.StoredBodies;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -2,10 +2,10 @@ package io.raftlog.internal.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlog.internal.entry.ProducerId;
-import io.raftlog.internal.entry.RecordBodies;
-import io.raftlog.internal.message.AppendRequest;
-import io.raftlog.internal.message.Envelope;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.format.message.AppendRequest;
+import io.raftlog.internal.format.message.Envelope;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.TreeMap;

@@ -3,10 +3,10 @@ package io.raftlog.internal.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.AppendResult;
-import io.raftlog.internal.entry.ControlRun;
-import io.raftlog.internal.entry.LogSettings;
-import io.raftlog.internal.entry.ProducerId;
-import io.raftlog.internal.entry.RecordBodies;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.LogSettings;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;

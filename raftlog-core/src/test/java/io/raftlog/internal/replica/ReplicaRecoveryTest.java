@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlog.AppendResult;
 import io.raftlog.ChaosLog;
-import io.raftlog.internal.entry.EntryHeader;
-import io.raftlog.internal.entry.ProducerId;
-import io.raftlog.internal.entry.RecordBodies;
-import io.raftlog.internal.log.LogEntry;
-import io.raftlog.internal.port.ReplicaConfig;
+import io.raftlog.internal.format.entry.EntryHeader;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.port.ReplicaConfig;
 import io.raftlog.spi.StorageException;
 import io.raftlog.spi.StorageWrite;
 import io.raftlog.spi.StoredEntry;

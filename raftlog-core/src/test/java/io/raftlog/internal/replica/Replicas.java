@@ -1,12 +1,12 @@
 package io.raftlog.internal.replica;
 
-import io.raftlog.internal.log.Journal;
-import io.raftlog.internal.port.Callbacks;
-import io.raftlog.internal.port.MemoryBudget;
-import io.raftlog.internal.port.ReadPauses;
-import io.raftlog.internal.port.ReplicaConfig;
-import io.raftlog.internal.port.ReplicaPorts;
-import io.raftlog.internal.wire.WireCodec;
+import io.raftlog.internal.format.wire.WireCodec;
+import io.raftlog.internal.replica.log.Journal;
+import io.raftlog.internal.replica.memory.MemoryBudget;
+import io.raftlog.internal.replica.port.ReadPauses;
+import io.raftlog.internal.replica.port.ReplicaConfig;
+import io.raftlog.internal.replica.port.ReplicaPorts;
+import io.raftlog.internal.support.Callbacks;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.StorageListener;

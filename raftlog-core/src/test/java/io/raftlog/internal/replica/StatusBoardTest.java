@@ -3,8 +3,8 @@ package io.raftlog.internal.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.LogStatus;
-import io.raftlog.internal.entry.ProducerId;
-import io.raftlog.internal.entry.RecordBodies;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.StorageListener;

@@ -3,11 +3,11 @@ package io.raftlog.internal.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.AppendResult;
-import io.raftlog.internal.entry.LogSettings;
-import io.raftlog.internal.entry.ProducerId;
-import io.raftlog.internal.entry.RecordBodies;
-import io.raftlog.internal.port.Callbacks;
-import io.raftlog.internal.port.ReplicaConfig;
+import io.raftlog.internal.format.entry.LogSettings;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.replica.port.ReplicaConfig;
+import io.raftlog.internal.support.Callbacks;
 import io.raftlog.memory.MemoryStorage;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,10 +1,10 @@
 package io.raftlog.simulation;
 
-import io.raftlog.internal.entry.ControlRun;
-import io.raftlog.internal.entry.EntryHeader;
-import io.raftlog.internal.entry.EntryKind;
-import io.raftlog.internal.entry.EntryLayout;
-import io.raftlog.internal.entry.RunCursor;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.EntryHeader;
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.entry.RunCursor;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.invariants.CommittedLog;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.raftlog.simulation;
 
-import io.raftlog.internal.entry.LogSettings;
+import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.simulation.clients.LogClients;
 import io.raftlog.simulation.clients.SporadicProducer;
 import io.raftlog.simulation.cluster.Cluster;

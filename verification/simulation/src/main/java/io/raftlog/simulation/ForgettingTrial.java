@@ -1,9 +1,9 @@
 package io.raftlog.simulation;
 
-import io.raftlog.internal.entry.EntryKind;
-import io.raftlog.internal.entry.EntryLayout;
-import io.raftlog.internal.entry.LogSettings;
-import io.raftlog.internal.entry.RunCursor;
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.entry.LogSettings;
+import io.raftlog.internal.format.entry.RunCursor;
 import io.raftlog.simulation.checkers.RecordKey;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.clients.LogClients;

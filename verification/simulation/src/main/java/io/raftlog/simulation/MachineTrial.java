@@ -1,7 +1,7 @@
 package io.raftlog.simulation;
 
 import io.raftlog.Retention;
-import io.raftlog.internal.entry.LogSettings;
+import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.Cluster;
 import io.raftlog.simulation.cluster.Faults;

@@ -1,8 +1,8 @@
 package io.raftlog.internal.core.state;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.entry.LogSettings;
-import io.raftlog.internal.message.RaftMessage;
+import io.raftlog.internal.format.entry.LogSettings;
+import io.raftlog.internal.format.message.RaftMessage;
 import java.util.List;
 import java.util.UUID;
 

@@ -1,7 +1,7 @@
 package io.raftlog.internal.core.state;
 
-import io.raftlog.internal.entry.Extent;
-import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.format.entry.Extent;
+import io.raftlog.internal.format.entry.Membership;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;

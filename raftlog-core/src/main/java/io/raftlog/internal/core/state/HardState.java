@@ -1,7 +1,7 @@
 package io.raftlog.internal.core.state;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.message.Envelope;
+import io.raftlog.internal.format.message.Envelope;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 

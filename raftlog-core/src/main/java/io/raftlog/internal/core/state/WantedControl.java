@@ -1,6 +1,6 @@
 package io.raftlog.internal.core.state;
 
-import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.format.entry.Membership;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,11 +1,11 @@
 package io.raftlog.benchmarks.kernels;
 
-import io.raftlog.internal.entry.EntryDraft;
-import io.raftlog.internal.entry.EntryHeader;
-import io.raftlog.internal.entry.EntryKind;
-import io.raftlog.internal.entry.EntryLayout;
-import io.raftlog.internal.entry.ProducerId;
-import io.raftlog.internal.entry.RecordBodies;
+import io.raftlog.internal.format.entry.EntryDraft;
+import io.raftlog.internal.format.entry.EntryHeader;
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

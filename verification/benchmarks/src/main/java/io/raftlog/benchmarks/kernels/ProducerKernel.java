@@ -1,10 +1,10 @@
 package io.raftlog.benchmarks.kernels;
 
 import io.raftlog.LogOptions;
-import io.raftlog.internal.entry.LogSettings;
-import io.raftlog.internal.entry.ProducerId;
-import io.raftlog.internal.producer.Check;
-import io.raftlog.internal.producer.ProducerTable;
+import io.raftlog.internal.format.entry.LogSettings;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.replica.tables.Check;
+import io.raftlog.internal.replica.tables.ProducerTable;
 import java.util.Random;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;

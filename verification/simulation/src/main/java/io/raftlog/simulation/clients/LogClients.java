@@ -2,11 +2,11 @@ package io.raftlog.simulation.clients;
 
 import io.raftlog.LogRecord;
 import io.raftlog.OffsetTrimmedException;
-import io.raftlog.internal.entry.ControlRun;
-import io.raftlog.internal.entry.EntryKind;
-import io.raftlog.internal.entry.EntryLayout;
-import io.raftlog.internal.entry.RunCursor;
-import io.raftlog.internal.log.ControlOutcome;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.entry.RunCursor;
+import io.raftlog.internal.replica.log.ControlOutcome;
 import io.raftlog.simulation.checkers.Append;
 import io.raftlog.simulation.checkers.History;
 import io.raftlog.simulation.checkers.HistoryChecker;

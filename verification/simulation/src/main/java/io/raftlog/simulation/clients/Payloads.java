@@ -1,8 +1,8 @@
 package io.raftlog.simulation.clients;
 
 import io.raftlog.LogRecord;
-import io.raftlog.internal.entry.ControlRun;
-import io.raftlog.internal.entry.RecordBodies;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.simulation.checkers.RecordKey;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.SeededRandom;

@@ -2,11 +2,11 @@ package io.raftlog.simulation.clients;
 
 import io.raftlog.LogFailedException;
 import io.raftlog.RaftLogException;
-import io.raftlog.internal.entry.ControlRun;
-import io.raftlog.internal.entry.SubscriptionId;
-import io.raftlog.internal.log.ControlOutcome;
-import io.raftlog.internal.position.Subscribed;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.log.ControlOutcome;
+import io.raftlog.internal.replica.tables.Subscribed;
 import io.raftlog.simulation.checkers.Append;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.Life;

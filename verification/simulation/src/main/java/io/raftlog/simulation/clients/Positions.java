@@ -1,7 +1,7 @@
 package io.raftlog.simulation.clients;
 
-import io.raftlog.internal.entry.ControlRun;
-import io.raftlog.internal.log.ControlOutcome;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.replica.log.ControlOutcome;
 import io.raftlog.simulation.checkers.RecordKey;
 import io.raftlog.simulation.checkers.Violation;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.raftlog.simulation.clients;
 
 import io.raftlog.RaftLogException;
-import io.raftlog.internal.entry.ProducerId;
+import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.simulation.checkers.Append;
 import io.raftlog.simulation.checkers.RecordKey;
 import io.raftlog.simulation.checkers.Violation;

@@ -1,7 +1,7 @@
 package io.raftlog.simulation.clients;
 
-import io.raftlog.internal.entry.ControlRun;
-import io.raftlog.internal.entry.RunCursor;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.RunCursor;
 import io.raftlog.simulation.checkers.Violation;
 import java.util.HashMap;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.raftlog.simulation.clients;
 import io.raftlog.AppendResult;
 import io.raftlog.RaftLogException;
 import io.raftlog.UnknownProducerException;
-import io.raftlog.internal.entry.ProducerId;
+import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.simulation.checkers.RecordKey;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.Life;

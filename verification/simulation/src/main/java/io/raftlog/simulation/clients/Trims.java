@@ -1,13 +1,13 @@
 package io.raftlog.simulation.clients;
 
 import io.raftlog.Retention;
-import io.raftlog.internal.entry.ControlRun;
-import io.raftlog.internal.entry.EntryHeader;
-import io.raftlog.internal.entry.EntryKind;
-import io.raftlog.internal.entry.EntryLayout;
-import io.raftlog.internal.entry.RunCursor;
-import io.raftlog.internal.entry.TrimState;
-import io.raftlog.internal.log.Mark;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.EntryHeader;
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.entry.RunCursor;
+import io.raftlog.internal.format.entry.TrimState;
+import io.raftlog.internal.replica.log.Mark;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.Counters;
 import io.raftlog.simulation.invariants.CommittedLog;

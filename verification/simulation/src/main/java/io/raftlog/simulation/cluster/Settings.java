@@ -1,6 +1,6 @@
 package io.raftlog.simulation.cluster;
 
-import io.raftlog.internal.entry.LogSettings;
+import io.raftlog.internal.format.entry.LogSettings;
 
 /**
  * The settings of one run. Each run draws its own (swarm testing): some have large buffers and a

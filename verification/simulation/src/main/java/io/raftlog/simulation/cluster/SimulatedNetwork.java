@@ -1,11 +1,11 @@
 package io.raftlog.simulation.cluster;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.entry.MalformedEntryException;
-import io.raftlog.internal.message.Envelope;
-import io.raftlog.internal.wire.Addressed;
-import io.raftlog.internal.wire.MalformedFrameException;
-import io.raftlog.internal.wire.WireCodec;
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.format.message.Envelope;
+import io.raftlog.internal.format.wire.Addressed;
+import io.raftlog.internal.format.wire.MalformedFrameException;
+import io.raftlog.internal.format.wire.WireCodec;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.spi.Frame;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.raftlog.simulation.cluster;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.message.Envelope;
+import io.raftlog.internal.format.message.Envelope;
 
 /** Makes nodes fall behind the beginning of a log, and disturbs the snapshots that they get. */
 final class SnapshotFaults {

@@ -1,7 +1,7 @@
 package io.raftlog.simulation.cluster;
 
-import io.raftlog.internal.entry.Membership;
-import io.raftlog.internal.message.Envelope;
+import io.raftlog.internal.format.entry.Membership;
+import io.raftlog.internal.format.message.Envelope;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.simulation.checkers.Violation;
 import java.util.function.BiConsumer;

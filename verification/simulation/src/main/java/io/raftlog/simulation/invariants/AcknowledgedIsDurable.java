@@ -1,8 +1,8 @@
 package io.raftlog.simulation.invariants;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.message.AppendResponse;
-import io.raftlog.internal.message.Envelope;
+import io.raftlog.internal.format.message.AppendResponse;
+import io.raftlog.internal.format.message.Envelope;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.spi.StorageWrite;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.raftlog.simulation.invariants;
 
-import io.raftlog.internal.log.LogApplier;
+import io.raftlog.internal.replica.log.LogApplier;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.spi.StorageWrite;
 

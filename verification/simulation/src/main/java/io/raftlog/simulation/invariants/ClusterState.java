@@ -1,6 +1,6 @@
 package io.raftlog.simulation.invariants;
 
-import io.raftlog.internal.entry.Member;
+import io.raftlog.internal.format.entry.Member;
 
 /** Gives access to the disks of all nodes, running or not. */
 @FunctionalInterface

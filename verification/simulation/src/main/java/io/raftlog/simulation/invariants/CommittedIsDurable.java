@@ -1,8 +1,8 @@
 package io.raftlog.simulation.invariants;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.entry.Member;
-import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.format.entry.Member;
+import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.simulation.checkers.Violation;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.raftlog.simulation.invariants;
 
 import io.raftlog.Retention;
-import io.raftlog.internal.entry.EntryKind;
-import io.raftlog.internal.entry.EntryLayout;
-import io.raftlog.internal.entry.Membership;
-import io.raftlog.internal.entry.TrimState;
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.entry.Membership;
+import io.raftlog.internal.format.entry.TrimState;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.spi.StoredEntry;
 import java.nio.ByteBuffer;

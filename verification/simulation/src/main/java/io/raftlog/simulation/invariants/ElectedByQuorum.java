@@ -1,10 +1,10 @@
 package io.raftlog.simulation.invariants;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.entry.Member;
-import io.raftlog.internal.entry.Membership;
-import io.raftlog.internal.message.Envelope;
-import io.raftlog.internal.message.VoteResponse;
+import io.raftlog.internal.format.entry.Member;
+import io.raftlog.internal.format.entry.Membership;
+import io.raftlog.internal.format.message.Envelope;
+import io.raftlog.internal.format.message.VoteResponse;
 import io.raftlog.simulation.checkers.Violation;
 import java.util.HashSet;
 import java.util.Set;

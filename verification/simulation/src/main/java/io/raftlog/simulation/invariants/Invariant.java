@@ -1,6 +1,6 @@
 package io.raftlog.simulation.invariants;
 
-import io.raftlog.internal.message.Envelope;
+import io.raftlog.internal.format.message.Envelope;
 import io.raftlog.spi.StorageWrite;
 
 /** Checks a rule that the replicas of one log must keep at all times. */

@@ -1,7 +1,7 @@
 package io.raftlog.simulation.invariants;
 
-import io.raftlog.internal.entry.EntryKind;
-import io.raftlog.internal.entry.EntryLayout;
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.format.entry.EntryLayout;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.spi.StorageWrite;
 import io.raftlog.spi.StoredEntry;

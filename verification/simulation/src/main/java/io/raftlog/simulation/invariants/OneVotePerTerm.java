@@ -1,9 +1,9 @@
 package io.raftlog.simulation.invariants;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.message.Envelope;
-import io.raftlog.internal.message.VoteRequest;
-import io.raftlog.internal.message.VoteResponse;
+import io.raftlog.internal.format.message.Envelope;
+import io.raftlog.internal.format.message.VoteRequest;
+import io.raftlog.internal.format.message.VoteResponse;
 import io.raftlog.simulation.checkers.Violation;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.raftlog.simulation.invariants;
 
-import io.raftlog.internal.entry.Member;
-import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.format.entry.Member;
+import io.raftlog.internal.format.entry.Membership;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package io.raftlog.simulation.invariants;
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.Role;
-import io.raftlog.internal.log.LogApplier;
+import io.raftlog.internal.replica.log.LogApplier;
 import io.raftlog.spi.StoredEntry;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.raftlog.simulation.invariants;
 
-import io.raftlog.internal.message.Envelope;
-import io.raftlog.internal.message.RaftMessage;
+import io.raftlog.internal.format.message.Envelope;
+import io.raftlog.internal.format.message.RaftMessage;
 import io.raftlog.simulation.checkers.Violation;
 import java.util.HashMap;
 import java.util.Map;

@@ -12,7 +12,7 @@ import io.raftlog.ReadResult;
 import io.raftlog.SequenceReusedException;
 import io.raftlog.StateMachineStoppedException;
 import io.raftlog.StateStatus;
-import io.raftlog.internal.read.LogReader;
+import io.raftlog.internal.replica.read.LogReader;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.Settings;

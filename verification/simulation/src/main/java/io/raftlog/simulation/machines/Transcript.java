@@ -2,11 +2,11 @@ package io.raftlog.simulation.machines;
 
 import io.raftlog.LogRecord;
 import io.raftlog.StateOptions;
-import io.raftlog.internal.entry.ControlRun;
-import io.raftlog.internal.entry.EntryKind;
-import io.raftlog.internal.entry.RunCursor;
-import io.raftlog.internal.entry.SubscriptionId;
-import io.raftlog.internal.log.LogEntry;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.format.entry.RunCursor;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.Counters;
 import io.raftlog.simulation.invariants.CommittedLog;

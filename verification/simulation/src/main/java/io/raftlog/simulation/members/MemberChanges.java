@@ -2,8 +2,8 @@ package io.raftlog.simulation.members;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.state.MemberPlan;
-import io.raftlog.internal.entry.Member;
-import io.raftlog.internal.entry.Membership;
+import io.raftlog.internal.format.entry.Member;
+import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.Cluster;
 import io.raftlog.simulation.cluster.Faults;

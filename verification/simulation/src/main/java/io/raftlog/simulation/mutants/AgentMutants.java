@@ -41,7 +41,7 @@ public final class AgentMutants {
               Mutant.of(
                       "a repeated question drops the answer of a far leader",
                       "linearizable reads never ended",
-                      "read/ReadRounds.java",
+                      "replica/read/ReadRounds.java",
                       "if (round.refused || hasOtherLeader(round) ||",
                       "if (round.id > 0 ||")
                   .andIsSlow())

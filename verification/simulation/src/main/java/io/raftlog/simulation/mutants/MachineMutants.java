@@ -50,7 +50,7 @@ public final class MachineMutants {
               Mutant.of(
                   "the log is trimmed beyond the state's snapshot",
                   "a compaction removed entries that no snapshot had",
-                  "trim/TrimProposer.java",
+                  "replica/trim/TrimProposer.java",
                   "Math.min(kept, tables.positions().trimLimit())",
                   "kept"),
               Mutant.of(
@@ -136,7 +136,7 @@ public final class MachineMutants {
               Mutant.of(
                   "readers see internal records",
                   "control records reached consumers",
-                  "log/LogEntry.java",
+                  "replica/log/LogEntry.java",
                   " && !isInternal(offset); offset++",
                   "; offset++"),
               Mutant.of(

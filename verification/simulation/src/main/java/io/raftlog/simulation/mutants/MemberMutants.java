@@ -17,7 +17,7 @@ public final class MemberMutants {
               Mutant.of(
                   "a joint membership needs only the new voters",
                   "the old and the new majority decided apart",
-                  "entry/Membership.java",
+                  "format/entry/Membership.java",
                   "Math.min(incoming, majority(outgoing, match))",
                   "incoming"),
               Mutant.of(

@@ -23,14 +23,14 @@ public final class Mutants {
           Mutant.of(
                   "a restart loses the vote",
                   "metadata short or zeroed: the vote is gone after a restart",
-                  "log/HardStateCodec.java",
+                  "replica/log/HardStateCodec.java",
                   "vote.length == 0 ?",
                   "vote.length >= 0 ?")
               .andIsSlow(),
           Mutant.of(
               "a restart resumes an old term",
               "a restarted leader resumed its old term",
-              "log/HardStateCodec.java",
+              "replica/log/HardStateCodec.java",
               "long term = from.getLong();",
               "long term = Math.max(0, from.getLong() - 1);"),
           Mutant.of(
@@ -205,28 +205,28 @@ public final class Mutants {
           Mutant.of(
               "a read is served before its index is applied",
               "a single-node group answered reads with index 0 after a restart",
-              "read/ReadRounds.java",
+              "replica/read/ReadRounds.java",
               "first.readIndex() > appliedIndex",
               "first.readIndex() < 0"),
           // Recovery
           Mutant.of(
                   "an entry's checksum is not checked",
                   "a bit flip below the durable mark went unnoticed",
-                  "entry/EntryLayout.java",
+                  "format/entry/EntryLayout.java",
                   "if (expected != actual) {",
                   "if (length < 0) {")
               .andIsSlow(),
           Mutant.of(
                   "the hard state's checksum is not checked",
                   "metadata short or zeroed gave term 0",
-                  "log/HardStateCodec.java",
+                  "replica/log/HardStateCodec.java",
                   "if (from.getInt() != crc(from.duplicate().position(0))) {",
                   "if (from.getInt() == 0 && crc(from.duplicate().position(0)) != 0) {")
               .andIsSlow(),
           Mutant.of(
                   "the checkpoint's checksum is not checked",
                   "a damaged snapshot was loaded",
-                  "log/Checkpoint.java",
+                  "replica/log/Checkpoint.java",
                   "if (from.getInt() != crc(from.duplicate().position(0))) {",
                   "if (from.getInt() == 0 && crc(from.duplicate().position(0)) != 0) {")
               .andIsSlow(),
@@ -240,107 +240,107 @@ public final class Mutants {
           Mutant.of(
               "a failed write is ignored",
               "a failed fsync was ignored, or tried again",
-              "log/Journal.java",
+              "replica/log/Journal.java",
               "failure.compareAndSet(null, known);",
               "failure.get();"),
           // Deduplication
           Mutant.of(
               "the producer table is lost in a restart",
               "the dedup table was lost on restart",
-              "log/Checkpoint.java",
+              "replica/log/Checkpoint.java",
               "new ReplicatedTables(ProducerTableCodec.decode(from, appliedIndex), positions)",
               "new ReplicatedTables(new ProducerTable(ProducerTableCodec.decode(from, appliedIndex) == null ? UNKNOWN_SETTINGS : new LogSettings(10_000, Long.MAX_VALUE)), positions)"),
           Mutant.of(
               "the positions of durable subscriptions are lost in a restart",
               "a consumer's committed offset was lost on restart",
-              "log/Checkpoint.java",
+              "replica/log/Checkpoint.java",
               "new ReplicatedTables(ProducerTableCodec.decode(from, appliedIndex), positions)",
               "new ReplicatedTables(ProducerTableCodec.decode(from, appliedIndex), positions == null ? positions : new PositionTable())"),
           Mutant.of(
               "a former owner moves a durable subscription's position",
               "a zombie consumer committed an offset",
-              "position/PositionTable.java",
+              "replica/tables/PositionTable.java",
               "known == null || known.generation() != moved.generation()",
               "known == null"),
           Mutant.of(
               "a position is acknowledged that is not in the log",
               "an offset commit was acknowledged and lost",
-              "position/PositionTable.java",
+              "replica/tables/PositionTable.java",
               "return moved.position() <= known.position() ? Answer.DONE : Answer.NEXT;",
               "return Answer.DONE;"),
           Mutant.of(
               "a commit loses its results when it is sent again",
               "an offset was committed without its output",
-              "append/PendingAppend.java",
+              "replica/append/PendingAppend.java",
               "draft.append(run);",
               "draft.append(run instanceof ControlRun.Position p ? p.with(java.util.List.of()) : run);"),
           Mutant.of(
               "a former owner appends results",
               "a zombie processor wrote its output",
-              "position/PositionTable.java",
+              "replica/tables/PositionTable.java",
               "known.generation() != moved.generation()",
               "(moved.count() == 0 && known.generation() != moved.generation())"),
           Mutant.of(
               "a new leader does not know the producers of its uncommitted entries",
               "an overtaken append became a second record after a leader change",
-              "log/LogApplier.java",
+              "replica/log/LogApplier.java",
               "index <= tail.cache().toIndex()",
               "index <= appliedIndex"),
           Mutant.of(
               "the checkpoint and the producer table are of different indexes",
               "a snapshot was taken at a different point than the producer table",
-              "log/LogApplier.java",
+              "replica/log/LogApplier.java",
               "return new Checkpoint(\n        appliedIndex,",
               "return new Checkpoint(\n        appliedIndex - 1,"),
           Mutant.of(
                   "a gap is accepted",
                   "the first sequence seen won, so an overtaken append was lost",
-                  "producer/ProducerTable.java",
+                  "replica/tables/ProducerTable.java",
                   "if (firstSequence == last + 1) {",
                   "if (firstSequence > last) {")
               .and(
-                  "producer/ProducerTable.java",
+                  "replica/tables/ProducerTable.java",
                   "if (firstSequence != last + 1) {",
                   "if (firstSequence <= last) {"),
           Mutant.of(
                   "an unknown producer is accepted at any sequence",
                   "an unknown producer was accepted at any sequence",
-                  "producer/ProducerTable.java",
+                  "replica/tables/ProducerTable.java",
                   "return first ? Check.NEXT : Check.UNKNOWN_PRODUCER;",
                   "return Check.NEXT;")
               .and(
-                  "producer/ProducerTable.java",
+                  "replica/tables/ProducerTable.java",
                   "if (firstSequence != last + 1) {",
                   "if (firstSequence <= last) {")
               .andIsSlow(),
           Mutant.of(
                   "duplicates are not recognised",
                   "no deduplication of a retried append",
-                  "producer/ProducerTable.java",
+                  "replica/tables/ProducerTable.java",
                   "if (firstSequence == last + 1) {",
                   "if (firstSequence <= last + 1) {")
               .and(
-                  "producer/ProducerTable.java",
+                  "replica/tables/ProducerTable.java",
                   "if (firstSequence != last + 1) {",
                   "if (firstSequence > last + 1) {"),
           Mutant.of(
                   "an append is refused without confirming that this node still leads",
                   "a deposed leader's gap was fatal to the producer",
-                  "append/Admission.java",
+                  "replica/append/Admission.java",
                   "decide(draft, origin, new ArrayList<>(), false);",
                   "decide(draft, origin, new ArrayList<>(), true);")
               .andIsSlow(),
           Mutant.of(
                   "a repeated append of an evicted producer is taken for a new one",
                   "eviction by number turned a retried append into a new one",
-                  "append/AdmissionBatch.java",
+                  "replica/append/AdmissionBatch.java",
                   "return run.registration() == 0 && wasForgottenSinceSent(run.producer());",
                   "return run.registration() == 0 && run.count() < 0;")
               .andForgets(),
           Mutant.of(
                   "a repeated append is taken for a new one after its producer began again at 0",
                   "eviction by number turned a retried append into a new one",
-                  "append/AdmissionBatch.java",
+                  "replica/append/AdmissionBatch.java",
                   "return run.registration() == 0 && wasForgottenSinceSent(run.producer());",
                   "return !tables.producers().knows(run.producer())\n        && wasForgottenSinceSent(run.producer());")
               .andForgets()
@@ -348,14 +348,14 @@ public final class Mutants {
           Mutant.of(
                   "a new leader does not know which producers were evicted",
                   "a new leader lacked the state for deduplication",
-                  "producer/ForgottenProducers.java",
+                  "replica/tables/ForgottenProducers.java",
                   "copy.indexes.putAll(indexes);\n    copy.newestIndex = newestIndex;",
                   "copy.newestIndex = othersIndex;")
               .andForgets(),
           Mutant.of(
                   "a restart loses which producers were evicted",
                   "the state for deduplication was not in the snapshot",
-                  "producer/ProducerTableCodec.java",
+                  "replica/tables/ProducerTableCodec.java",
                   "new ForgottenProducers(appliedIndex)",
                   "new ForgottenProducers(0)")
               .andForgets()
@@ -363,7 +363,7 @@ public final class Mutants {
           Mutant.of(
                   "a gap is reported before the caller's node has caught up",
                   "a retried append was refused for good, and was in the log",
-                  "append/PendingAppends.java",
+                  "replica/append/PendingAppends.java",
                   "return matters && appliedIndex < refusal.committedIndex();",
                   "return matters && appliedIndex < 0;")
               .andForgets()
@@ -371,103 +371,103 @@ public final class Mutants {
           Mutant.of(
                   "the leader acts on delayed forward requests",
                   "a delayed request was acted on after a newer one",
-                  "append/ForwardedAppends.java",
+                  "replica/append/ForwardedAppends.java",
                   "|| (request.session() == session && request.forwardId() > requestId);",
                   "|| request.session() == session;")
               .andIsSlow(),
           Mutant.of(
                   "a duplicate of an uncommitted append is acknowledged early",
                   "a duplicate was acknowledged before the original was committed",
-                  "append/PendingAppend.java",
+                  "replica/append/PendingAppend.java",
                   "case DUPLICATE, REUSED, FENCED ->",
                   "case DUPLICATE, REUSED, FENCED, NEXT ->")
               .and(
-                  "append/PendingAppend.java",
+                  "replica/append/PendingAppend.java",
                   "case NEXT, GAP, UNKNOWN_PRODUCER -> {}",
                   "case GAP, UNKNOWN_PRODUCER -> {}"),
           Mutant.of(
               "offsets are counted in another number space",
               "an offset was remembered in the wrong number space",
-              "producer/ProducerTable.java",
+              "replica/tables/ProducerTable.java",
               "long offset = first.firstOffset() + firstSequence - first.firstSequence();",
               "long offset = first.firstOffset() + firstSequence;"),
           // Lifecycle
           Mutant.of(
                   "appends of a deposed leader wait for ever",
                   "pending futures of a deposed leader never completed",
-                  "append/Route.java",
+                  "replica/append/Route.java",
                   "pending.rewind();",
                   "pending.hasUnsent();")
               .and(
-                  "append/PendingAppends.java",
+                  "replica/append/PendingAppends.java",
                   "expired != null && nowNanos - expired.deadlineNanos >= 0;",
                   "expired != null && nowNanos == 0;"),
           Mutant.of(
               "a failed replica leaves its callers waiting",
               "pending futures of a failed replica never completed",
-              "append/PendingAppends.java",
+              "replica/append/PendingAppends.java",
               "append != null; append = order.first()) {",
               "append != null && append.attempts < 0; append = order.first()) {"),
           Mutant.of(
                   "linearizable reads hang across a leader change",
                   "reads hung across a leader change",
-                  "read/ReadRounds.java",
+                  "replica/read/ReadRounds.java",
                   "} else if (round != null && mustAskAgain(round, nowNanos)) {",
                   "} else if (round != null && round.id < 0) {")
               .and(
-                  "read/ReadDeadlines.java",
+                  "replica/read/ReadDeadlines.java",
                   "nowNanos - first.deadlineNanos >= 0",
                   "nowNanos == first.deadlineNanos"),
           // Trims and snapshots
           Mutant.of(
               "records are trimmed before their age",
               "retention deleted data too early",
-              "trim/TrimProposer.java",
+              "replica/trim/TrimProposer.java",
               "logTime - retention.age().toNanos());",
               "logTime - retention.age().toNanos() / 2);"),
           Mutant.of(
               "records are trimmed that a durable subscription needs",
               "retention overtook a consumer",
-              "trim/TrimProposer.java",
+              "replica/trim/TrimProposer.java",
               "tables.positions().lowestPosition()",
               "Long.MAX_VALUE"),
           Mutant.of(
               "a snapshot's tables are used at an earlier index",
               "a snapshot's state and index did not match",
-              "log/LogApplier.java",
+              "replica/log/LogApplier.java",
               "appliedIndex == awaited.appliedIndex()",
               "appliedIndex >= awaited.appliedIndex() - 1"),
           Mutant.of(
                   "half of a snapshot is installed",
                   "an incomplete snapshot was loaded",
-                  "trim/SnapshotReceiver.java",
+                  "replica/trim/SnapshotReceiver.java",
                   "|| bytes.hasRemaining() ||",
                   "|| bytes.remaining() > bytes.position() ||")
               .and(
-                  "trim/SnapshotReceiver.java",
+                  "replica/trim/SnapshotReceiver.java",
                   "bytes.duplicate().flip()",
                   "bytes.duplicate().clear()")
               .and(
-                  "log/Checkpoint.java",
+                  "replica/log/Checkpoint.java",
                   "if (from.getInt() != crc(from.duplicate().position(0))) {",
                   "if (from.getInt() != crc(from.duplicate().position(0)) && from.getLong(from.limit() - 8) != 0) {")
               .andIsSlow(),
           Mutant.of(
               "the positions of durable subscriptions are lost in a snapshot",
               "a snapshot lacked part of the state",
-              "log/ReplicatedTables.java",
+              "replica/log/ReplicatedTables.java",
               "positions = snapshot.positions;",
               ""),
           Mutant.of(
               "the term before the log's beginning is forgotten",
               "the last included term was lost in a compaction",
-              "log/Marks.java",
+              "replica/log/Marks.java",
               "baseTerm = term;",
               "baseTerm = 1;"),
           Mutant.of(
                   "appends are sent again after skipped entries",
                   "a proposal that a snapshot covered was retried",
-                  "trim/SnapshotReceiver.java",
+                  "replica/trim/SnapshotReceiver.java",
                   "pending.entriesSkipped();",
                   "")
               .andForgets()

@@ -2,8 +2,8 @@ package io.raftlog.simulation.operations;
 
 import io.raftlog.AppendResult;
 import io.raftlog.RaftLogException;
-import io.raftlog.internal.entry.ProducerId;
-import io.raftlog.internal.entry.RecordBodies;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.simulation.checkers.Append;
 import io.raftlog.simulation.checkers.History;

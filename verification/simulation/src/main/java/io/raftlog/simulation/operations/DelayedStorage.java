@@ -1,7 +1,7 @@
 package io.raftlog.simulation.operations;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.stored.StoredCatalog;
+import io.raftlog.internal.cluster.catalog.StoredCatalog;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.Settings;
 import io.raftlog.simulation.cluster.World;

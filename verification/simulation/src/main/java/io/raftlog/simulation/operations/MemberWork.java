@@ -1,7 +1,7 @@
 package io.raftlog.simulation.operations;
 
 import io.raftlog.Members;
-import io.raftlog.internal.catalog.Catalog;
+import io.raftlog.internal.cluster.catalog.Catalog;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.SeededRandom;
 import java.util.List;

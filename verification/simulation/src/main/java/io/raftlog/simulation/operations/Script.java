@@ -2,7 +2,7 @@ package io.raftlog.simulation.operations;
 
 import io.raftlog.RaftLogException;
 import io.raftlog.internal.cluster.ClusterAgent;
-import io.raftlog.internal.port.Futures;
+import io.raftlog.internal.support.Futures;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.Coroutine;
 import io.raftlog.simulation.cluster.SeededRandom;

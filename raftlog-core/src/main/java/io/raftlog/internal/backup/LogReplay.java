@@ -1,0 +1,96 @@
+package io.raftlog.internal.backup;
+
+import io.raftlog.internal.format.entry.EntryHeader;
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.replica.log.Checkpoint;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.log.Mark;
+import io.raftlog.internal.replica.log.Marks;
+import io.raftlog.internal.replica.log.ReplicatedTables;
+import io.raftlog.internal.replica.log.TimeSteps;
+import java.nio.ByteBuffer;
+
+/**
+ * Passes over a log's retained entries without a replica. Checks them, and computes the checkpoint
+ * with which a new cluster continues the log. Owned by one thread.
+ *
+ * <p>The imported log has no membership entries, which also hold the settings of the producer
+ * table. So a follower must never compute its tables from the imported entries. The base is
+ * therefore at least entry 1, which has no records: an empty follower then gets a snapshot.
+ */
+public final class LogReplay {
+  private final Checkpoint from;
+  private final Marks marks;
+  private Mark last;
+  private long lastTerm;
+  private long timestamp;
+  private TimeSteps timeSteps = TimeSteps.NONE;
+
+  /** Begins at the base of an encoded checkpoint. An empty buffer stands for no checkpoint. */
+  public LogReplay(ByteBuffer checkpoint) {
+    from = checkpoint.hasRemaining() ? Checkpoint.decode(checkpoint) : Checkpoint.empty();
+    last = from.marks().base();
+    lastTerm = from.marks().baseTerm();
+    marks = last.index() == 0 ? new Marks() : from.marks();
+  }
+
+  /** Takes the next entry, or throws {@link MalformedEntryException}. */
+  public void add(LogEntry entry) {
+    EntryHeader header = entry.mustBe(last.index() + 1).header();
+    if (header.firstOffset() != last.endOffset() || header.term() < lastTerm) {
+      throw new MalformedEntryException("entry " + entry.index() + " does not continue the log");
+    }
+    if (entry.index() > from.appliedIndex()) {
+      from.tables().feed(entry.checkBody(), subject -> {});
+    }
+    if (entry.index() > marks.last().index()) {
+      marks.add(header);
+    }
+    if (entry.index() == 1) {
+      marks.trimTo(marks.last(), entry.term());
+    }
+    if (header.timestamp() < timestamp) {
+      timeSteps = timeSteps.with(header.firstOffset());
+    }
+    timestamp = header.timestamp();
+    lastTerm = header.term();
+    last = last.after(header);
+  }
+
+  /** The last entry that was added; at first the base. */
+  public Mark last() {
+    return last;
+  }
+
+  public long lastTerm() {
+    return lastTerm;
+  }
+
+  /** The last entry that the imported log leaves out. */
+  public Mark base() {
+    return marks.base();
+  }
+
+  /** The checkpoint at the last entry, without a membership. */
+  public Checkpoint finish() {
+    if (last.index() < from.appliedIndex()) {
+      throw new MalformedEntryException(
+          "the log ends at entry "
+              + last.index()
+              + ", before its snapshot at "
+              + from.appliedIndex()
+              + ": the node had not caught up");
+    }
+    ReplicatedTables tables = from.tables();
+    tables.setTrim(tables.trim().startingAt(0)); // only a trimmed log's checkpoint stores the base
+    return new Checkpoint(
+        last.index(),
+        last.endOffset(),
+        last.index() == from.appliedIndex() ? from.timestamp() : timestamp,
+        Math.max(from.logTimeNanos(), last.logTimeNanos()),
+        null,
+        tables,
+        marks,
+        timeSteps);
+  }
+}

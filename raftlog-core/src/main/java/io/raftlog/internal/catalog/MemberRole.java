@@ -1,8 +1,0 @@
-package io.raftlog.internal.catalog;
-
-/** What a node is to the cluster, in ascending order. The names are stored. */
-public enum MemberRole {
-  NONE,
-  LEARNER,
-  VOTER
-}

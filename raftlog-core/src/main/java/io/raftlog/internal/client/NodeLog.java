@@ -1,0 +1,501 @@
+package io.raftlog.internal.client;
+
+import io.raftlog.AppendResult;
+import io.raftlog.BackpressureException;
+import io.raftlog.Consistency;
+import io.raftlog.Feed;
+import io.raftlog.LogOptions;
+import io.raftlog.LogRecord;
+import io.raftlog.LogStatus;
+import io.raftlog.Message;
+import io.raftlog.NodeId;
+import io.raftlog.OffsetOutOfRangeException;
+import io.raftlog.Producer;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogException;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.Retention;
+import io.raftlog.StartAt;
+import io.raftlog.SubscribeOptions;
+import io.raftlog.Subscription;
+import io.raftlog.SubscriptionStatus;
+import io.raftlog.internal.client.subscription.LogPublisher;
+import io.raftlog.internal.client.subscription.RecordSource;
+import io.raftlog.internal.client.subscription.Subscriptions;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.EntryDraft;
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.append.AppendCaller;
+import io.raftlog.internal.replica.log.ControlOutcome;
+import io.raftlog.internal.replica.memory.HeapShares;
+import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.replica.tables.Subscribed;
+import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.Futures;
+import io.raftlog.internal.support.threads.NodeTimer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Flow;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Implements the API of one log: checks arguments, then calls the replica. Any thread. */
+public final class NodeLog implements RaftLog, ProducerLog {
+  private static final ReadOptions LINEARIZABLE =
+      ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE);
+
+  /** Pause before a producer repeats appends that were refused for want of room: 50 ms. */
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private final NodeId node;
+  private final String id;
+  private final LogOptions options;
+  private final Replica replica;
+  private final Subscriptions subscriptions;
+  private final Callbacks callbacks;
+  private final HeapShares heap;
+  private final NodeTimer timer;
+  private final Room room;
+  private final PositionMover positions;
+  private final OpenProducers producers;
+  private volatile @Nullable RaftLogException dropped;
+
+  /**
+   * Producers and subscriptions that wait for room, each with the task that repeats its appends.
+   */
+  private final Map<Object, Runnable> waitingForRoom = new ConcurrentHashMap<>();
+
+  public NodeLog(
+      NodeId node,
+      String id,
+      LogOptions options,
+      Replica replica,
+      Subscriptions subscriptions,
+      Callbacks callbacks,
+      HeapShares heap,
+      NodeTimer timer,
+      Room room) {
+    this.node = node;
+    this.id = id;
+    this.options = options;
+    this.replica = replica;
+    this.subscriptions = subscriptions;
+    this.callbacks = callbacks;
+    this.heap = heap;
+    this.timer = timer;
+    this.room = room;
+    this.positions = new PositionMover(replica, this::sendLater);
+    this.producers = new OpenProducers(replica, timer);
+    replica.appends().onRelease(room::freed);
+    positions.readPositions();
+  }
+
+  @Override
+  public String id() {
+    return id;
+  }
+
+  @Override
+  public CompletableFuture<AppendResult> append(String producerId, long sequence, byte[] payload) {
+    return append(
+        producerId, sequence, List.of(Objects.requireNonNull(payload, "payload must not be null")));
+  }
+
+  @Override
+  public CompletableFuture<AppendResult> append(
+      String producerId, long firstSequence, List<byte[]> payloads) {
+    return appendUnregistered(producerId, firstSequence, RecordBodies.of(payloads));
+  }
+
+  @Override
+  public CompletableFuture<AppendResult> appendMessages(
+      String producerId, long firstSequence, List<Message> messages) {
+    return appendUnregistered(producerId, firstSequence, RecordBodies.ofMessages(messages));
+  }
+
+  @Override
+  public CompletableFuture<Producer> producer(String producerId) {
+    ProducerId id = producerId(producerId);
+    return Futures.unwrapped(
+        caughtUp().thenCompose(end -> ProducerHandle.register(this, id)).thenApply(producers::add));
+  }
+
+  private static ProducerId producerId(String name) {
+    return ProducerId.of(Objects.requireNonNull(name, "producer id must not be null"));
+  }
+
+  @Override
+  public <T> CompletableFuture<T> whenRoom(Supplier<CompletableFuture<T>> call)
+      throws InterruptedException {
+    return room.await(call);
+  }
+
+  @Override
+  public Room room() {
+    return room;
+  }
+
+  @Override
+  public CompletableFuture<ControlOutcome> append(ControlRun run) {
+    return replica.appends().append(run);
+  }
+
+  @Override
+  public @Nullable RaftLogException tryAppend(
+      ProducerId producer,
+      long registration,
+      long firstSequence,
+      RecordBodies records,
+      AppendCaller caller) {
+    checkLimits(producer, firstSequence, records);
+    return replica.appends().tryAppend(producer, registration, firstSequence, records, caller);
+  }
+
+  private CompletableFuture<AppendResult> appendUnregistered(
+      String id, long firstSequence, RecordBodies records) {
+    ProducerId producer = producerId(id);
+    checkLimits(producer, firstSequence, records);
+    return replica.appends().append(producer, 0, firstSequence, records);
+  }
+
+  @Override
+  public void refused(RaftLogException cause) {
+    replica.appends().reportFailure(cause);
+  }
+
+  @Override
+  public void complete(Runnable task) {
+    callbacks.execute(task);
+  }
+
+  @Override
+  public void completeAll(List<Runnable> tasks) {
+    callbacks.executeAll(tasks);
+  }
+
+  @Override
+  public void sendLater(Object sender, Runnable send) {
+    if (waitingForRoom.putIfAbsent(sender, send) == null) {
+      timer.execute(() -> sendNow(sender), RETRY_NANOS);
+    }
+  }
+
+  private void sendNow(Object sender) {
+    Runnable send = waitingForRoom.remove(sender);
+    if (send != null) {
+      complete(send);
+    }
+  }
+
+  @Nullable BackpressureException refusalOfResults() {
+    return replica.appends().refusalOfResults();
+  }
+
+  /** Ends the subscriptions, before the replica is dropped. */
+  public void drop(RaftLogException failure) {
+    dropped = failure;
+    subscriptions.close(failure);
+  }
+
+  int maxBatchBytes() {
+    return options.maxBatchBytes();
+  }
+
+  /**
+   * Called when the replica is closed. Lets waiting producers send at once: their appends fail now.
+   */
+  public void closed() {
+    producers.close();
+    waitingForRoom.keySet().forEach(this::sendNow);
+  }
+
+  @Override
+  public long maxInFlightBytes() {
+    return options.maxInFlightBytes();
+  }
+
+  @Override
+  public long maxWaitingBytes() {
+    return heap.maxWaitingBytes(options);
+  }
+
+  @Override
+  public void checkLimits(ProducerId producer, long firstSequence, RecordBodies records) {
+    if (records.count() == 0) {
+      throw new IllegalArgumentException("a list to append must have at least one payload");
+    }
+    if (firstSequence < 0 || firstSequence > Long.MAX_VALUE - records.count()) {
+      throw new IllegalArgumentException(
+          "sequence must be from 0 to 2^63 - 2, is "
+              + firstSequence
+              + (records.count() > 1 ? " for the first of " + records.count() : ""));
+    }
+    if (records.longest() > options.maxPayloadBytes()) {
+      throw new IllegalArgumentException(
+          "payload, with key and headers, has "
+              + records.longest()
+              + " bytes, maxPayloadBytes is "
+              + options.maxPayloadBytes());
+    }
+    long bytes = EntryLayout.HEADER_BYTES + EntryDraft.bytesFor(producer, records);
+    if (bytes > options.maxBatchBytes()) {
+      throw new IllegalArgumentException(
+          "the list needs "
+              + bytes
+              + " bytes as one batch, maxBatchBytes is "
+              + options.maxBatchBytes());
+    }
+  }
+
+  @Override
+  public CompletableFuture<ReadResult> read(long offset, ReadOptions readOptions) {
+    return read(offset, readOptions, null);
+  }
+
+  /** Reads for a subscriber, whose records count in the node's budget, or else for a caller. */
+  CompletableFuture<ReadResult> read(
+      long offset, ReadOptions readOptions, @Nullable ReadLease lease) {
+    Objects.requireNonNull(readOptions, "read options must not be null");
+    if (offset < 0) {
+      throw new IllegalArgumentException("offset must not be negative, is " + offset);
+    }
+    return ObservedReads.read(replica, offset, readOptions, lease);
+  }
+
+  @Override
+  public CompletableFuture<Long> offsetAt(Instant time) {
+    return replica.reader().offsetAt(firstMilliNotBefore(time));
+  }
+
+  @Override
+  public Flow.Publisher<LogRecord> subscribe(StartAt start, SubscribeOptions subscribeOptions) {
+    Objects.requireNonNull(start, "start must not be null");
+    Objects.requireNonNull(subscribeOptions, "subscribe options must not be null");
+    return publisher("", new FromStart(start), subscribeOptions, subscriptions);
+  }
+
+  @Override
+  public CompletableFuture<Subscription> subscription(
+      String name, StartAt start, SubscribeOptions subscribeOptions) {
+    Objects.requireNonNull(name, "subscription name must not be null");
+    Objects.requireNonNull(start, "start must not be null");
+    Objects.requireNonNull(subscribeOptions, "subscribe options must not be null");
+    SubscriptionId id = SubscriptionId.of(name);
+    RecordSource first = new FromStart(start);
+    return Futures.unwrapped(
+        caughtUp().thenCompose(end -> SubscriptionHandle.claim(this, id, first, subscribeOptions)));
+  }
+
+  @Override
+  public List<SubscriptionStatus> subscriptions() {
+    List<SubscriptionStatus> statuses = new ArrayList<>();
+    for (SubscriptionId subscription : replica.positions().ids()) {
+      Subscribed known = subscribed(subscription);
+      if (known != null && !subscription.name().isInternal()) {
+        statuses.add(
+            new SubscriptionStatus(
+                subscription.toString(), known.position(), lag(known.position())));
+      }
+    }
+    return statuses;
+  }
+
+  /** The state of a subscription as this node knows it, or null. */
+  @Nullable Subscribed subscribed(SubscriptionId subscription) {
+    return replica.positions().get(subscription);
+  }
+
+  PositionMover positions() {
+    return positions;
+  }
+
+  /** How many offsets are committed from the first record on that a subscriber has yet to get. */
+  long lag(long position) {
+    long endOffset = endOffset(); // first: internal records may follow meanwhile
+    return Math.max(0, endOffset - replica.reader().afterInternal(position));
+  }
+
+  @Override
+  public CompletableFuture<Long> endOffset(Consistency consistency) {
+    return Futures.unwrapped(
+        readEnd(ReadOptions.DEFAULT.withConsistency(consistency)).thenApply(ReadResult::endOffset));
+  }
+
+  /** The end offset of the records that this node knows to be committed. */
+  long endOffset() {
+    return replica.reader().endOffset();
+  }
+
+  /**
+   * Completes when this node knows the log up to an offset. Fails with {@link
+   * OffsetOutOfRangeException} only when a leader confirms that the log ends before it: the caller
+   * may have read further on another node while this one lags.
+   */
+  CompletableFuture<?> awaitEnd(long offset) {
+    return offset <= endOffset()
+        ? CompletableFuture.completedFuture(offset)
+        : readEnd(LINEARIZABLE)
+            .thenAccept(
+                found -> {
+                  if (offset > found.endOffset()) {
+                    throw new OffsetOutOfRangeException(
+                        offset, found.startOffset(), found.endOffset());
+                  }
+                });
+  }
+
+  /**
+   * Completes when this node has applied everything that was committed on any node at the call.
+   * Before a client takes over the id of a producer or subscription, it waits for that. Otherwise
+   * this could happen:
+   *
+   * <ol>
+   *   <li>A node that was down for long registers a producer; the leader fences the present owner.
+   *   <li>The outcome comes from the node's own replica, which needs hours to catch up.
+   *   <li>Until then no client can use the id.
+   * </ol>
+   */
+  private CompletableFuture<?> caughtUp() {
+    return readEnd(LINEARIZABLE.withTimeout(options.appendTimeout()));
+  }
+
+  private CompletableFuture<ReadResult> readEnd(ReadOptions readOptions) {
+    return replica.reader().readEnd(readOptions, System.nanoTime());
+  }
+
+  /** A new group of the node's subscriptions, which can be closed without the others. */
+  Subscriptions someSubscriptions() {
+    return subscriptions.some();
+  }
+
+  /**
+   * Makes a publisher of this log's records, which adds its subscriptions to a group of the node's.
+   */
+  Flow.Publisher<LogRecord> publisher(
+      String what, RecordSource source, SubscribeOptions subscribeOptions, Subscriptions to) {
+    return new LogPublisher("node=" + node + " log=" + id + what, source, subscribeOptions, to);
+  }
+
+  /** Reads this log's records from a start on. */
+  private final class FromStart implements RecordSource {
+    private final StartAt start;
+
+    FromStart(StartAt start) {
+      this.start = start;
+    }
+
+    @Override
+    public CompletableFuture<Long> firstOffset() {
+      return switch (start.kind()) {
+        case EARLIEST -> CompletableFuture.completedFuture(replica.reader().startOffset());
+        case LATEST -> CompletableFuture.completedFuture(endOffset());
+        case OFFSET -> CompletableFuture.completedFuture(start.offset());
+        case TIME -> offsetAt(start.time().orElseThrow());
+      };
+    }
+
+    @Override
+    public boolean beginsAtEarliest() {
+      return start.kind() == StartAt.Kind.EARLIEST;
+    }
+
+    @Override
+    public long endOffset() {
+      return NodeLog.this.endOffset();
+    }
+
+    @Override
+    public CompletableFuture<ReadResult> read(
+        long offset, ReadOptions readOptions, ReadLease lease) {
+      return NodeLog.this.read(offset, readOptions, lease);
+    }
+  }
+
+  private static long firstMilliNotBefore(Instant time) {
+    if (time.getEpochSecond() >= Long.MAX_VALUE / 1000) {
+      return Long.MAX_VALUE;
+    }
+    if (time.getEpochSecond() < 0) {
+      return 0;
+    }
+    long millis = time.toEpochMilli();
+    return Instant.ofEpochMilli(millis).isBefore(time) ? millis + 1 : millis;
+  }
+
+  @Override
+  public CompletableFuture<Long> trimBefore(long offset) {
+    if (offset < 0) {
+      throw new IllegalArgumentException("offset must not be negative, is " + offset);
+    }
+    CompletableFuture<?> known =
+        offset > replica.positions().trimLimit() ? caughtUp() : awaitEnd(offset);
+    return Futures.unwrapped(known.thenCompose(end -> trimKnown(offset)));
+  }
+
+  private CompletableFuture<Long> trimKnown(long offset) {
+    long limit = replica.positions().trimLimit();
+    if (offset > limit) {
+      throw new IllegalStateException(
+          "log "
+              + id
+              + ": its state machine needs the records from offset "
+              + limit
+              + " on; call Replicated.snapshot(), and trim before the offset that it returns");
+    }
+    return replica.trims().trimBefore(offset, System.nanoTime());
+  }
+
+  @Override
+  public CompletableFuture<Void> changeRetention(Retention retention) {
+    Objects.requireNonNull(retention, "retention must not be null");
+    return Futures.unwrapped(
+        caughtUp()
+            .thenCompose(end -> replica.trims().changeRetention(retention, System.nanoTime()))
+            .thenAccept(start -> {}));
+  }
+
+  @Override
+  public Retention retention() {
+    return replica.trims().retention();
+  }
+
+  @Override
+  public CompletableFuture<NodeId> transferLeadership(String... candidates) {
+    return new TransferCall(replica, List.of(candidates), timer::execute, this::complete).start();
+  }
+
+  @Override
+  public LogStatus status() {
+    return replica.status();
+  }
+
+  @Override
+  public Feed watchStatus(Consumer<? super LogStatus> listener) {
+    Objects.requireNonNull(listener, "listener must not be null");
+    StatusFeed feed =
+        new StatusFeed(
+            "node=" + node + " log=" + id,
+            this::status,
+            subscriptions.threads()::execute,
+            listener);
+    feed.whenDropped(() -> dropped);
+    Runnable refresh = feed::refresh;
+    replica.statusListeners().add(refresh);
+    var unused =
+        feed.ended().whenComplete((closed, thrown) -> replica.statusListeners().remove(refresh));
+    feed.refresh();
+    return feed;
+  }
+}

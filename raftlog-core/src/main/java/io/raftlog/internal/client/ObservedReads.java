@@ -1,0 +1,44 @@
+package io.raftlog.internal.client;
+
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.replica.port.Probe;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** Reads from a replica, and reports the outcome to its observers. Any thread. */
+public final class ObservedReads {
+  private ObservedReads() {}
+
+  /** Returns the reader's own future, so that the caller can cancel the read. */
+  public static CompletableFuture<ReadResult> read(
+      Replica replica, long offset, ReadOptions options, @Nullable ReadLease lease) {
+    long calledNanos = System.nanoTime();
+    CompletableFuture<ReadResult> result =
+        replica.reader().read(offset, options, calledNanos, lease);
+    Probe probe = replica.appends().probe();
+    if (probe != null) {
+      var unused =
+          result.whenComplete(
+              (found, thrown) -> {
+                Throwable cause =
+                    thrown instanceof CompletionException ? thrown.getCause() : thrown;
+                if (found != null) {
+                  probe.read(options, found.records().size(), System.nanoTime() - calledNanos);
+                } else if (cause != null && !isFromCaller(cause)) {
+                  probe.readFailed(cause);
+                }
+              });
+    }
+    return result;
+  }
+
+  private static boolean isFromCaller(Throwable cause) {
+    return cause instanceof CancellationException || cause instanceof TimeoutException;
+  }
+}

@@ -1,0 +1,125 @@
+package io.raftlog.internal.cluster.catalog;
+
+import io.raftlog.LogRecord;
+import io.raftlog.NodeId;
+import io.raftlog.StateMachine;
+import io.raftlog.internal.core.state.MemberPlan;
+import io.raftlog.internal.replica.port.ReplicaConfig;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Decides which logs and members a cluster has. Runs on a log of the nodes' own; owned by its
+ * machine's thread.
+ */
+public final class Catalog implements StateMachine {
+
+  public static final String LOG_ID = ReplicaConfig.RESERVED_PREFIX + "catalog";
+
+  /** Most created logs of a cluster. Every node opens all of them. */
+  public static final int MAX_LOGS = 4096;
+
+  private final Consumer<CatalogState> listener;
+  private CatalogState state = CatalogState.configured(Map.of());
+
+  /** Makes an empty catalog. The listener gets each new state, and never blocks. */
+  public Catalog(Consumer<CatalogState> listener) {
+    this.listener = listener;
+  }
+
+  @Override
+  public byte[] apply(LogRecord command) {
+    return decide(command.payload()).encode();
+  }
+
+  Decision decide(ByteBuffer command) {
+    try {
+      state = Fields.decode(command, this::next);
+      listener.accept(state);
+      return decision(Decision.Kind.ACCEPTED, "");
+    } catch (Refusal refusal) {
+      return decision(refusal.kind, String.valueOf(refusal.getMessage()));
+    }
+  }
+
+  private Decision decision(Decision.Kind kind, String why) {
+    return new Decision(kind, state.revision(), state.roster().revision(), why);
+  }
+
+  private CatalogState next(DataInputStream in) throws IOException {
+    RosterChanges roster = new RosterChanges(state.roster(), state.revision() + 1);
+    return switch (CatalogCommands.Kind.valueOf(in.readUTF())) {
+      case FOUND ->
+          with(
+              new Roster(
+                  Fields.readUuid(in),
+                  1,
+                  MemberPlan.FIRST_AGREED,
+                  Roster.Phase.SETTLED,
+                  Fields.readList(in, Seat::read),
+                  List.of()));
+      case CREATE -> create(in.readUTF(), LogTemplate.read(in));
+      case DELETE -> delete(in.readUTF());
+      case CHANGE -> with(roster.begin(Fields.readList(in, Assignment::read)));
+      case ADVANCE -> with(roster.advance(in.readLong()));
+      case CANCEL -> with(roster.cancel());
+      case MOVE -> with(roster.move(new NodeId(in.readUTF()), in.readUTF()));
+      case IDENTIFY -> with(roster.identify(new NodeId(in.readUTF()), Fields.readUuid(in)));
+    };
+  }
+
+  private CatalogState with(Roster roster) {
+    return roster.revision() > state.revision()
+        ? new CatalogState(roster.revision(), roster, state.logs())
+        : state;
+  }
+
+  private CatalogState with(Stream<CreatedLog> logs) {
+    return new CatalogState(state.revision() + 1, state.roster(), logs.toList());
+  }
+
+  /**
+   * A log must begin with the planned voters: a change waits only for the logs that are older than
+   * its plan.
+   */
+  private CatalogState create(String name, LogTemplate template) {
+    if (state.log(name).isPresent()) {
+      return state;
+    }
+    if (template.founders().planVersion() != state.roster().planVersion()) {
+      throw new Refusal(Decision.Kind.OUTDATED, "the voters are changing");
+    }
+    if (state.logs().size() >= MAX_LOGS) {
+      throw new Refusal(
+          Decision.Kind.CONFLICT,
+          "a cluster has at most " + MAX_LOGS + " created logs; delete one first");
+    }
+    return with(
+        Stream.concat(
+            state.logs().stream(),
+            Stream.of(new CreatedLog(name, state.revision() + 1, template))));
+  }
+
+  private CatalogState delete(String name) {
+    return state.log(name).isEmpty()
+        ? state
+        : with(state.logs().stream().filter(log -> !log.name().equals(name)));
+  }
+
+  @Override
+  public void save(DataOutputStream out) throws IOException {
+    state.write(out);
+  }
+
+  @Override
+  public void load(DataInputStream in) throws IOException {
+    state = CatalogState.read(in);
+    listener.accept(state);
+  }
+}

@@ -1,0 +1,87 @@
+package io.raftlog.internal.cluster.catalog;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.format.entry.Member;
+import java.util.List;
+import java.util.UUID;
+
+/** Encodes the commands that {@link Catalog} applies. Each may be repeated. */
+public final class CatalogCommands {
+  /** The names are stored. A new one needs a feature level. */
+  enum Kind {
+    FOUND,
+    CREATE,
+    DELETE,
+    CHANGE,
+    ADVANCE,
+    CANCEL,
+    MOVE,
+    IDENTIFY
+  }
+
+  private CatalogCommands() {}
+
+  /** Sets the first roster. */
+  public static byte[] found(UUID origin, List<Seat> seats) {
+    return of(
+        Kind.FOUND,
+        out -> {
+          Fields.writeUuid(origin, out);
+          Fields.writeList(seats, Seat::write, out);
+        });
+  }
+
+  public static byte[] create(String name, LogTemplate template) {
+    return of(
+        Kind.CREATE,
+        out -> {
+          out.writeUTF(name);
+          template.write(out);
+        });
+  }
+
+  public static byte[] delete(String name) {
+    return of(Kind.DELETE, out -> out.writeUTF(name));
+  }
+
+  public static byte[] change(List<Assignment> change) {
+    return of(Kind.CHANGE, out -> Fields.writeList(change, Assignment::write, out));
+  }
+
+  /** Ends the phase of a roster. */
+  public static byte[] advance(Roster seen) {
+    return of(Kind.ADVANCE, out -> out.writeLong(seen.revision()));
+  }
+
+  public static byte[] cancel() {
+    return of(Kind.CANCEL, out -> {});
+  }
+
+  /** Gives a member another address. */
+  public static byte[] move(NodeId id, String address) {
+    return of(
+        Kind.MOVE,
+        out -> {
+          out.writeUTF(id.value());
+          out.writeUTF(address);
+        });
+  }
+
+  /** Reports a member's incarnation. */
+  public static byte[] identify(Member member) {
+    return of(
+        Kind.IDENTIFY,
+        out -> {
+          out.writeUTF(member.node().value());
+          Fields.writeUuid(member.incarnation(), out);
+        });
+  }
+
+  private static byte[] of(Kind kind, Fields.Output arguments) {
+    return Fields.encode(
+        out -> {
+          out.writeUTF(kind.name());
+          arguments.write(out);
+        });
+  }
+}

@@ -1,0 +1,70 @@
+package io.raftlog.internal.cluster.catalog;
+
+import io.raftlog.NodeId;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The contents of the catalog. Immutable.
+ *
+ * @param revision grows with each change. A node may know a roster that is newer
+ * @param logs oldest first
+ */
+public record CatalogState(long revision, Roster roster, List<CreatedLog> logs) {
+  private static final int VERSION = 1;
+
+  /** The state of a node that knows only its configured members. */
+  public static CatalogState configured(Map<NodeId, String> addresses) {
+    return new CatalogState(0, Roster.configured(addresses), List.of());
+  }
+
+  public Optional<CreatedLog> log(String name) {
+    return logs.stream().filter(log -> log.name().equals(name)).findFirst();
+  }
+
+  /** This state with another roster, if that is newer. */
+  public CatalogState withNewer(Roster other) {
+    return other.revision() > roster.revision() ? new CatalogState(revision, other, logs) : this;
+  }
+
+  public void write(DataOutputStream out) throws IOException {
+    out.writeByte(VERSION);
+    out.writeLong(revision);
+    roster.write(out);
+    Map<LogTemplate, Integer> templates = new LinkedHashMap<>();
+    logs.forEach(log -> templates.putIfAbsent(log.template(), templates.size()));
+    Fields.writeList(templates.keySet(), LogTemplate::write, out);
+    Fields.writeList(
+        logs,
+        (log, to) -> {
+          to.writeUTF(log.name());
+          to.writeLong(log.number());
+          to.writeInt(Objects.requireNonNull(templates.get(log.template())));
+        },
+        out);
+  }
+
+  public static CatalogState read(DataInputStream in) throws IOException {
+    int version = in.readByte();
+    if (version != VERSION) {
+      throw new IOException(
+          "catalog format version " + version + ", this version reads " + VERSION);
+    }
+    long revision = in.readLong();
+    Roster roster = Roster.read(in);
+    List<LogTemplate> templates = Fields.readList(in, LogTemplate::read);
+    return new CatalogState(
+        revision,
+        roster,
+        Fields.readList(
+            in,
+            from ->
+                new CreatedLog(from.readUTF(), from.readLong(), templates.get(from.readInt()))));
+  }
+}

@@ -1,0 +1,25 @@
+package io.raftlog.internal.cluster.catalog;
+
+import io.raftlog.internal.replica.port.ReplicaConfig;
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
+
+/**
+ * A log that was created at run time.
+ *
+ * @param number the catalog's revision that created it; a later log of the same name has another
+ */
+public record CreatedLog(String name, long number, LogTemplate template) {
+  private static final int MAX_ID_LENGTH = 64;
+
+  /** The log's name in the storage and on the wire. */
+  public String storageId() {
+    String id = ReplicaConfig.RESERVED_PREFIX + number + "." + name;
+    return id.substring(0, Math.min(id.length(), MAX_ID_LENGTH));
+  }
+
+  /** The log's formation id, from that of the catalog. */
+  public UUID formation(UUID origin) {
+    return UUID.nameUUIDFromBytes((origin + "/" + number).getBytes(StandardCharsets.US_ASCII));
+  }
+}

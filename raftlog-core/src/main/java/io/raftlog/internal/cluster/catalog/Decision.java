@@ -1,0 +1,39 @@
+package io.raftlog.internal.cluster.catalog;
+
+import java.nio.ByteBuffer;
+
+/**
+ * The catalog's answer to a command. It is not stored.
+ *
+ * @param revision the catalog's revision after the command
+ * @param rosterRevision that of its roster
+ * @param why empty if the command was accepted
+ */
+public record Decision(Kind kind, long revision, long rosterRevision, String why) {
+  /** Whether the command was accepted. */
+  public enum Kind {
+    ACCEPTED,
+    /** An argument is wrong. */
+    INVALID,
+    /** Not possible in the cluster's present state. */
+    CONFLICT,
+    /** The voters have changed since the command was made. */
+    OUTDATED
+  }
+
+  byte[] encode() {
+    return Fields.encode(
+        out -> {
+          out.writeUTF(kind.name());
+          out.writeLong(revision);
+          out.writeLong(rosterRevision);
+          out.writeUTF(why);
+        });
+  }
+
+  public static Decision decode(byte[] answer) {
+    return Fields.decode(
+        ByteBuffer.wrap(answer),
+        in -> new Decision(Kind.valueOf(in.readUTF()), in.readLong(), in.readLong(), in.readUTF()));
+  }
+}

@@ -1,0 +1,141 @@
+package io.raftlog.internal.cluster.catalog;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.cluster.catalog.Roster.Phase;
+import io.raftlog.internal.format.entry.Membership;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * Makes the roster that follows from one command. A method returns the old roster if nothing
+ * changes.
+ */
+final class RosterChanges {
+  /** Most former seats that a roster remembers. */
+  private static final int MAX_FORMER = 64;
+
+  private final Roster old;
+  private final long revision;
+  private final Map<NodeId, Seat> seats = new TreeMap<>();
+  private final List<Seat> former;
+
+  RosterChanges(Roster old, long revision) {
+    this.old = old;
+    this.revision = revision;
+    this.former = new ArrayList<>(old.former());
+    old.seats().forEach(seat -> seats.put(seat.id(), seat));
+  }
+
+  /**
+   * Begins a change. It may replace a cancelled one, whose return to the old voters can wait for a
+   * lost node.
+   */
+  Roster begin(List<Assignment> change) {
+    change.forEach(this::assign);
+    if (old.leadsTo(change)) {
+      return old;
+    }
+    if (old.phase() == Phase.CATCHING_UP || old.phase() == Phase.SWITCHING) {
+      throw new Refusal(
+          Decision.Kind.CONFLICT, "another change is under way; wait for it, or cancel it: " + old);
+    }
+    if (seats.values().stream().noneMatch(seat -> seat.target() == MemberRole.VOTER)) {
+      throw Refusal.invalid("the cluster would have no voter; add another node first");
+    }
+    if (seats.size() > Membership.MAX_VOTERS) {
+      throw Refusal.invalid(
+          "a cluster has at most " + Membership.MAX_VOTERS + " members; remove one first");
+    }
+    return in(old.phase() == Phase.SETTLED ? Phase.CATCHING_UP : Phase.SWITCHING);
+  }
+
+  private void assign(Assignment wanted) {
+    NodeId id = wanted.id();
+    Seat seat = seats.get(id);
+    boolean isRemoval = wanted.role() == MemberRole.NONE;
+    if (seat != null) {
+      if (!isRemoval && !seat.address().equals(wanted.address())) {
+        throw Refusal.invalid(
+            "node "
+                + id
+                + " is a member at "
+                + seat.address()
+                + "; if it has moved, replace it by itself");
+      }
+      seats.put(id, seat.with(seat.role(), wanted.role()));
+    } else if (!isRemoval) {
+      checkFree(wanted.address());
+      seats.put(id, new Seat(id, wanted.address(), Seat.UNKNOWN, MemberRole.NONE, wanted.role()));
+    } else if (old.formerSeat(id).isEmpty()) {
+      throw noMember(id);
+    }
+  }
+
+  private void checkFree(String address) {
+    List<NodeId> holders = old.ids(seat -> seat.address().equals(address));
+    if (!holders.isEmpty()) {
+      throw Refusal.invalid(
+          "member " + holders.get(0) + " has the address " + address + "; remove it first");
+    }
+  }
+
+  private Refusal noMember(NodeId id) {
+    return Refusal.invalid("node " + id + " is not a member: " + old);
+  }
+
+  /** Ends the present phase, if the sender has seen this very roster. */
+  Roster advance(long seenRevision) {
+    if (seenRevision != old.revision() || old.phase() == Phase.SETTLED) {
+      return old;
+    }
+    return old.phase() == Phase.CATCHING_UP ? in(Phase.SWITCHING) : settle();
+  }
+
+  Roster cancel() {
+    seats.replaceAll((id, seat) -> seat.with(seat.role(), seat.role()));
+    return switch (old.phase()) {
+      case SETTLED, REVERTING -> old;
+      case CATCHING_UP -> settle();
+      case SWITCHING -> in(Phase.REVERTING);
+    };
+  }
+
+  Roster move(NodeId id, String address) {
+    Seat seat = old.seat(id).orElseThrow(() -> noMember(id));
+    if (seat.address().equals(address)) {
+      return old;
+    }
+    checkFree(address);
+    former.add(seat);
+    seats.put(id, new Seat(id, address, seat.incarnation(), seat.role(), seat.target()));
+    return in(old.phase());
+  }
+
+  Roster identify(NodeId id, UUID incarnation) {
+    Seat seat = old.seat(id).orElseThrow(() -> noMember(id));
+    seats.put(id, new Seat(id, seat.address(), incarnation, seat.role(), seat.target()));
+    return in(old.phase());
+  }
+
+  private Roster settle() {
+    seats.replaceAll((id, seat) -> seat.with(seat.target(), seat.target()));
+    List<Seat> removed = seats.values().stream().filter(Seat::isLeaving).toList();
+    former.addAll(removed);
+    seats.values().removeAll(removed);
+    return in(Phase.SETTLED);
+  }
+
+  private Roster in(Phase phase) {
+    Roster next = in(phase, old.planVersion());
+    return next.voters().equals(old.voters()) ? next : in(phase, old.planVersion() + 1);
+  }
+
+  private Roster in(Phase phase, long planVersion) {
+    List<Seat> kept = former.stream().skip(Math.max(0, former.size() - MAX_FORMER)).toList();
+    return new Roster(
+        old.origin(), revision, planVersion, phase, List.copyOf(seats.values()), kept);
+  }
+}

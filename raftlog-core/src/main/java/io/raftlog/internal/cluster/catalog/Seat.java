@@ -1,0 +1,56 @@
+package io.raftlog.internal.cluster.catalog;
+
+import io.raftlog.NodeId;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.UUID;
+
+/**
+ * One node in the {@link Roster}.
+ *
+ * @param address as it was given when the node became a member
+ * @param incarnation the last one that the node has reported, or {@link #UNKNOWN}
+ * @param role its role before the change that is under way
+ * @param target its role after that change; equal to the role if there is none
+ */
+public record Seat(
+    NodeId id, String address, UUID incarnation, MemberRole role, MemberRole target) {
+  public static final UUID UNKNOWN = new UUID(0, 0);
+
+  /** Whether the node has ever run as a member. */
+  public boolean isIdentified() {
+    return !incarnation.equals(UNKNOWN);
+  }
+
+  /** Whether the node is being added, or is becoming a voter. */
+  public boolean isJoining() {
+    return target.compareTo(role) > 0;
+  }
+
+  /** Whether the node is being removed, or is giving up its vote. */
+  public boolean isLeaving() {
+    return target == MemberRole.NONE || target.compareTo(role) < 0;
+  }
+
+  Seat with(MemberRole newRole, MemberRole newTarget) {
+    return new Seat(id, address, incarnation, newRole, newTarget);
+  }
+
+  void write(DataOutputStream out) throws IOException {
+    out.writeUTF(id.value());
+    out.writeUTF(address);
+    Fields.writeUuid(incarnation, out);
+    out.writeUTF(role.name());
+    out.writeUTF(target.name());
+  }
+
+  static Seat read(DataInputStream in) throws IOException {
+    return new Seat(
+        new NodeId(in.readUTF()),
+        in.readUTF(),
+        Fields.readUuid(in),
+        MemberRole.valueOf(in.readUTF()),
+        MemberRole.valueOf(in.readUTF()));
+  }
+}

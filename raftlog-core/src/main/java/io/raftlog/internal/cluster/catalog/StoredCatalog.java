@@ -1,0 +1,107 @@
+package io.raftlog.internal.cluster.catalog;
+
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.replica.log.Checkpoint;
+import io.raftlog.internal.replica.log.Recovery;
+import io.raftlog.internal.replica.port.ReplicaConfig;
+import io.raftlog.internal.support.WriteWaiter;
+import io.raftlog.spi.LogStorage;
+import io.raftlog.spi.NodeStorage;
+import io.raftlog.spi.StorageException;
+import io.raftlog.spi.StorageWrite;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a node's copy of the catalog, so that a start knows its logs and peers before any replica
+ * runs. The copy is the checkpoint of a log without entries: u32 CRC32C of what follows, then the
+ * {@link Copy}. One thread at a time.
+ */
+public final class StoredCatalog {
+  public static final String STORAGE_ID = ReplicaConfig.RESERVED_PREFIX + "node";
+
+  /**
+   * What is stored.
+   *
+   * @param deleted the storage ids of deleted logs whose data may still be there
+   * @param isRemoved whether this node was removed from the cluster
+   */
+  public record Copy(CatalogState state, List<String> deleted, boolean isRemoved) {}
+
+  private final NodeStorage storage;
+  private final WriteWaiter waiter = new WriteWaiter("restart the node");
+  private @Nullable LogStorage log;
+  private @Nullable ByteBuffer found;
+  private long writeId;
+
+  /** The storage is open. */
+  public StoredCatalog(NodeStorage storage) {
+    this.storage = storage;
+  }
+
+  /**
+   * Reads the copy, before the first write. Blocks. Creates nothing if the storage can list its
+   * logs.
+   *
+   * @throws NodeStartException when the copy cannot be read or trusted
+   */
+  public Optional<Copy> read() {
+    try {
+      if (storage.logIds().map(ids -> ids.contains(STORAGE_ID)).orElse(true)) {
+        open();
+      }
+      return Optional.ofNullable(found).map(StoredCatalog::decode);
+    } catch (MalformedEntryException | StorageException e) {
+      throw Recovery.startFailure(STORAGE_ID, e);
+    }
+  }
+
+  /** The name under which an open storage without a node has a log. Call once for a storage. */
+  public static String storageId(NodeStorage storage, String logId) {
+    return new StoredCatalog(storage)
+        .read()
+        .flatMap(copy -> copy.state().log(logId))
+        .map(CreatedLog::storageId)
+        .orElse(logId);
+  }
+
+  private LogStorage open() {
+    if (log == null) {
+      log = storage.openLog(STORAGE_ID, waiter);
+      found = log.storedState().checkpoint();
+    }
+    return log;
+  }
+
+  /** Decodes the checkpoint of {@link #STORAGE_ID}. */
+  public static Copy decode(ByteBuffer stored) {
+    return Fields.decode(
+        stored,
+        in -> {
+          if (in.readInt() != Checkpoint.crc(stored.slice())) {
+            throw new IOException("the checksum does not match");
+          }
+          return new Copy(
+              CatalogState.read(in), Fields.readList(in, from -> from.readUTF()), in.readBoolean());
+        });
+  }
+
+  /** Replaces the copy. Blocks until that is durable. */
+  public void write(Copy copy) throws IOException {
+    ByteBuffer bytes =
+        ByteBuffer.wrap(
+            Fields.encode(
+                out -> {
+                  out.writeInt(0);
+                  copy.state().write(out);
+                  Fields.writeList(copy.deleted(), (id, to) -> to.writeUTF(id), out);
+                  out.writeBoolean(copy.isRemoved());
+                }));
+    bytes.putInt(0, Checkpoint.crc(bytes));
+    open().write(new StorageWrite(++writeId, null, 0, List.of(), bytes, 0));
+    waiter.awaitDurable(writeId);
+  }
+}

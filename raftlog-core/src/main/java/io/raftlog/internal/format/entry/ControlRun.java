@@ -1,0 +1,156 @@
+package io.raftlog.internal.format.entry;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * A run that changes the state of a producer or of a durable subscription. The leader checks each
+ * one against the tables before it enters the log, so a repeated one has no effect.
+ */
+public sealed interface ControlRun {
+  /**
+   * The producer or subscription that the run is about.
+   *
+   * @return the producer or subscription
+   */
+  Subject subject();
+
+  /**
+   * The run's length in an entry.
+   *
+   * @return bytes
+   */
+  default int encodedBytes() {
+    int behind = kind() == RunKind.CLAIM ? Long.BYTES : 0;
+    return EntryLayout.RUN_ID + subject().name().length() + behind;
+  }
+
+  /**
+   * The kind of run.
+   *
+   * @return any kind but RECORDS
+   */
+  RunKind kind();
+
+  /**
+   * Registers a new writer as the only one of a producer, in place of the previous writer.
+   *
+   * @param producer the producer
+   * @param replaces the registration that it replaces, 0 for none
+   * @param nonce a random number, not 0, by which the new writer recognises its registration
+   */
+  record Registration(ProducerId producer, long replaces, long nonce) implements ControlRun {
+    @Override
+    public Subject subject() {
+      return producer;
+    }
+
+    @Override
+    public RunKind kind() {
+      return RunKind.REGISTRATION;
+    }
+  }
+
+  /**
+   * Gives registered producers precedence over plain ids in the producer table, from here on. Only
+   * a leader makes this run, once for each log.
+   */
+  record Precedence() implements ControlRun {
+    private static final ProducerId NAME = ProducerId.internal("precedence");
+
+    @Override
+    public Subject subject() {
+      return NAME;
+    }
+
+    @Override
+    public RunKind kind() {
+      return RunKind.PRECEDENCE;
+    }
+  }
+
+  /** A control run about a subscription. */
+  sealed interface OfSubscription extends ControlRun {
+    /**
+     * The subscription.
+     *
+     * @return its id
+     */
+    SubscriptionId subscription();
+
+    @Override
+    default Subject subject() {
+      return subscription();
+    }
+  }
+
+  /**
+   * Makes a client the only owner of a subscription, in place of the previous owner. Creates the
+   * subscription if there is none of that name.
+   *
+   * @param subscription the subscription
+   * @param replaces the generation that it replaces, 0 for none
+   * @param nonce a random number, not 0, by which the new owner recognises its claim
+   * @param position where a new subscription begins; ignored if the subscription exists
+   */
+  record Claim(SubscriptionId subscription, long replaces, long nonce, long position)
+      implements OfSubscription {
+    @Override
+    public RunKind kind() {
+      return RunKind.CLAIM;
+    }
+  }
+
+  /**
+   * Moves a subscription's position forward, and appends the records that its owner has made up to
+   * there. They are part of this run, so no batch can separate them from the position.
+   *
+   * @param subscription the subscription
+   * @param generation the owner's generation
+   * @param position the offset of the first record that is not processed
+   * @param count the number of records, 0 for none
+   * @param records their encoded form, from index 0 to the limit; never changed
+   */
+  record Position(
+      SubscriptionId subscription, long generation, long position, int count, ByteBuffer records)
+      implements OfSubscription {
+    private static final ByteBuffer NO_RECORDS = ByteBuffer.allocate(0);
+
+    /** A position without records. */
+    public Position(SubscriptionId subscription, long generation, long position) {
+      this(subscription, generation, position, 0, NO_RECORDS);
+    }
+
+    /** This position with a copy of the records of several calls. */
+    public Position with(List<RecordBodies> results) {
+      long bytes = results.stream().mapToLong(RecordBodies::encodedBytes).sum();
+      ByteBuffer encoded = ByteBuffer.allocate(Math.toIntExact(bytes));
+      results.forEach(bodies -> bodies.put(encoded));
+      int all = results.stream().mapToInt(RecordBodies::count).sum();
+      return new Position(subscription, generation, position, all, encoded.flip());
+    }
+
+    @Override
+    public int encodedBytes() {
+      return OfSubscription.super.encodedBytes() + records.limit();
+    }
+
+    @Override
+    public RunKind kind() {
+      return count == 0 ? RunKind.POSITION : RunKind.RESULTS;
+    }
+  }
+
+  /**
+   * Removes a subscription.
+   *
+   * @param subscription the subscription
+   * @param generation the owner's generation
+   */
+  record Removal(SubscriptionId subscription, long generation) implements OfSubscription {
+    @Override
+    public RunKind kind() {
+      return RunKind.REMOVAL;
+    }
+  }
+}

@@ -1,0 +1,242 @@
+package io.raftlog.internal.format.entry;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * Builds a records entry: runs behind a header that is still empty. Consecutive appends of one
+ * producer share a run. Owned by the thread that fills it; not thread-safe.
+ */
+public final class EntryDraft {
+  /** The smallest array that is made for a draft, in bytes; it grows as needed. */
+  public static final int SMALLEST_ROOM_BYTES = 1024;
+
+  private byte[] bytes;
+  private ByteBuffer buffer;
+  private int recordCount;
+
+  /** Where the last run begins; 0 if there is none that the next append could continue. */
+  private int runAt;
+
+  private ProducerId runProducer = ProducerId.NONE;
+  private long runRegistration;
+  private long runNextSequence;
+  private int runCount;
+
+  /**
+   * An empty draft.
+   *
+   * @param expectedBytes the entry's probable length; the array grows as needed
+   */
+  public EntryDraft(int expectedBytes) {
+    this(new byte[Math.max(SMALLEST_ROOM_BYTES, expectedBytes)]);
+  }
+
+  /**
+   * An empty draft in an array that may have been used before.
+   *
+   * @param room the array, longer than an entry's header; belongs to the draft until {@link #room}
+   *     is called
+   */
+  public EntryDraft(byte[] room) {
+    bytes = room;
+    Arrays.fill(bytes, 0, EntryLayout.HEADER_BYTES, (byte) 0);
+    buffer = ByteBuffer.wrap(bytes).position(EntryLayout.HEADER_BYTES);
+  }
+
+  /**
+   * The most bytes of an entry that one append takes.
+   *
+   * @param producer the producer that appends
+   * @param records the records
+   * @return bytes, a run's header included
+   */
+  public static long bytesFor(ProducerId producer, RecordBodies records) {
+    return EntryLayout.RUN_ID + producer.length() + records.encodedBytes();
+  }
+
+  /**
+   * Adds an append: its records have consecutive sequences and stay together.
+   *
+   * @param producer the producer that appends
+   * @param registration the registration under which it appends, 0 for none
+   * @param firstSequence the first record's sequence
+   * @param records copied here
+   * @return where the append's records begin; they end at {@link #length}
+   */
+  public int append(
+      ProducerId producer, long registration, long firstSequence, RecordBodies records) {
+    reserve(bytesFor(producer, records));
+    beginOrContinueRun(producer, registration, firstSequence, records.count());
+    int recordsFrom = buffer.position();
+    records.put(buffer);
+    endRun();
+    return recordsFrom;
+  }
+
+  /**
+   * Adds a control run.
+   *
+   * @param run the run
+   */
+  public void append(ControlRun run) {
+    reserve(run.encodedBytes());
+    ProducerId name = run.subject().name();
+    if (run instanceof ControlRun.Registration registration) {
+      beginRun(run.kind(), name, registration.nonce(), registration.replaces());
+    } else if (run instanceof ControlRun.Claim claim) {
+      beginRun(run.kind(), name, claim.nonce(), claim.replaces());
+      buffer.putLong(claim.position());
+    } else if (run instanceof ControlRun.Position moved) {
+      beginRun(run.kind(), name, moved.generation(), moved.position());
+      buffer.put(moved.records().duplicate());
+      runCount = moved.count();
+      recordCount += moved.count();
+    } else if (run instanceof ControlRun.Removal removal) {
+      beginRun(run.kind(), name, removal.generation(), 0);
+    } else if (run instanceof ControlRun.Precedence) {
+      beginRun(run.kind(), name, 1, 0);
+    }
+    endRun();
+    runAt = 0;
+  }
+
+  /**
+   * Adds a run, or a part of one, that was encoded before.
+   *
+   * @param run a cursor at the run
+   * @param from the buffer that holds the run
+   * @param fromAt where the part begins, absolute
+   * @param toAt where the part ends, absolute, exclusive
+   * @param firstSequence the part's first sequence
+   * @param count how many records the part has
+   */
+  public void appendPart(
+      RunCursor run, ByteBuffer from, int fromAt, int toAt, long firstSequence, int count) {
+    if (run.isControl()) {
+      append(run.control());
+    } else {
+      appendEncoded(run.producer(), run.registration(), firstSequence, count, from, fromAt, toAt);
+    }
+  }
+
+  /**
+   * Adds records that were encoded before.
+   *
+   * @param producer the producer that appended them
+   * @param registration the registration under which they were appended, 0 for none
+   * @param firstSequence the first record's sequence
+   * @param count how many records
+   * @param from the buffer that holds the records
+   * @param fromAt where the records begin, absolute
+   * @param toAt where the records end, absolute, exclusive
+   */
+  public void appendEncoded(
+      ProducerId producer,
+      long registration,
+      long firstSequence,
+      int count,
+      ByteBuffer from,
+      int fromAt,
+      int toAt) {
+    reserve((long) EntryLayout.RUN_ID + producer.length() + toAt - fromAt);
+    beginOrContinueRun(producer, registration, firstSequence, count);
+    buffer.put(buffer.position(), from, fromAt, toAt - fromAt);
+    buffer.position(buffer.position() + toAt - fromAt);
+    endRun();
+  }
+
+  private void beginOrContinueRun(
+      ProducerId producer, long registration, long firstSequence, int count) {
+    boolean continues =
+        runAt > 0
+            && runNextSequence == firstSequence
+            && runRegistration == registration
+            && runProducer.equals(producer);
+    if (!continues) {
+      beginRun(RunKind.RECORDS, producer, registration, firstSequence);
+    }
+    runCount += count;
+    runNextSequence = firstSequence + count;
+    recordCount += count;
+  }
+
+  private void beginRun(RunKind kind, ProducerId name, long registration, long firstSequence) {
+    runAt = buffer.position();
+    runProducer = name;
+    runRegistration = registration;
+    runCount = 0;
+    buffer.putInt(0).putInt(0).putLong(firstSequence).putLong(registration);
+    buffer.put(kind.code()).put((byte) name.length());
+    name.put(buffer);
+  }
+
+  private void endRun() {
+    buffer.putInt(runAt, buffer.position() - runAt);
+    buffer.putInt(runAt + EntryLayout.RUN_COUNT, runCount);
+  }
+
+  /**
+   * Reserves memory, so that adding up to {@code more} bytes allocates none.
+   *
+   * @param more bytes to be added
+   */
+  public void reserve(long more) {
+    long needed = buffer.position() + more;
+    if (needed > bytes.length) {
+      int length = (int) Math.max(needed, Math.min(2L * bytes.length, 1 << 30));
+      byte[] longer = Arrays.copyOf(bytes, length);
+      buffer = ByteBuffer.wrap(longer).position(buffer.position());
+      bytes = longer; // after wrap(), so that both fields change or none if memory runs out
+    }
+  }
+
+  /**
+   * The entry's length so far.
+   *
+   * @return bytes, the empty header included
+   */
+  public int length() {
+    return buffer.position();
+  }
+
+  /**
+   * The number of records so far.
+   *
+   * @return the count
+   */
+  public int recordCount() {
+    return recordCount;
+  }
+
+  /**
+   * The finished entry, with its header still empty. The array is at most a quarter longer than the
+   * entry, since caches keep the whole array. The draft must not be used afterwards.
+   *
+   * @return a heap buffer from position 0 to the entry's length
+   */
+  public ByteBuffer finish() {
+    int length = length();
+    boolean fits = bytes.length - length <= length / 4;
+    return fits ? ByteBuffer.wrap(bytes, 0, length).slice() : copy();
+  }
+
+  /**
+   * A copy of the entry so far, with its header still empty.
+   *
+   * @return a heap buffer from position 0 to the entry's length, with an array of that length
+   */
+  public ByteBuffer copy() {
+    return ByteBuffer.wrap(Arrays.copyOf(bytes, length()));
+  }
+
+  /**
+   * The array that holds the entry, for another draft to use again. Once another draft uses it,
+   * this draft must not be used any more.
+   *
+   * @return the array: the one that was given, or at most twice as long as what was reserved
+   */
+  public byte[] room() {
+    return bytes;
+  }
+}

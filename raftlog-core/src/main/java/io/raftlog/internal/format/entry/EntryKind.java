@@ -1,0 +1,36 @@
+package io.raftlog.internal.format.entry;
+
+/** What an entry holds. The code is stored and sent; codes are never reused. */
+public enum EntryKind {
+  /** Records of producers. */
+  RECORDS(1),
+  /**
+   * Nothing. A new leader begins with such an entry: its commit also commits entries of earlier
+   * terms (§5.4.2).
+   */
+  NO_OP(2),
+  /** The log's voters and settings; the first such entry forms the log. */
+  MEMBERSHIP(3),
+  /** Where the log begins, and its retention: a {@link TrimState}. */
+  TRIM(4);
+
+  private final byte code;
+
+  EntryKind(int code) {
+    this.code = (byte) code;
+  }
+
+  byte code() {
+    return code;
+  }
+
+  static EntryKind ofCode(byte code) {
+    return switch (code) {
+      case 1 -> RECORDS;
+      case 2 -> NO_OP;
+      case 3 -> MEMBERSHIP;
+      case 4 -> TRIM;
+      default -> throw new MalformedEntryException("unknown entry kind " + code);
+    };
+  }
+}

@@ -1,0 +1,46 @@
+package io.raftlog.internal.format.entry;
+
+import java.nio.ByteBuffer;
+
+/**
+ * The limits of the producer table. All replicas of a log must have the same, so that they forget
+ * the same producers. The limits are agreed on when the log is formed.
+ *
+ * @param maxProducers how many producers are remembered
+ * @param producerExpiryNanos how much log time without an append makes a producer expire
+ */
+public record LogSettings(int maxProducers, long producerExpiryNanos) {
+  /** Length of the encoded form, in bytes. */
+  public static final int BYTES = 12;
+
+  /** Checks the values, which may come from another node. */
+  public LogSettings {
+    if (maxProducers < 1 || producerExpiryNanos < 1) {
+      throw new MalformedEntryException(
+          "membership with maxProducers="
+              + maxProducers
+              + " producerExpiryNanos="
+              + producerExpiryNanos);
+    }
+  }
+
+  /**
+   * Writes the encoded form at the buffer's position.
+   *
+   * @param to the buffer to write to
+   */
+  public void encode(ByteBuffer to) {
+    to.putInt(maxProducers).putLong(producerExpiryNanos);
+  }
+
+  /**
+   * Reads the encoded form from the buffer's position.
+   *
+   * @param from the buffer to read from
+   * @return the settings
+   * @throws MalformedEntryException when a value is out of range
+   */
+  public static LogSettings decode(ByteBuffer from) {
+    return new LogSettings(from.getInt(), from.getLong());
+  }
+}

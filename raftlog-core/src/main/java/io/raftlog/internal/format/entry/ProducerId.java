@@ -1,0 +1,131 @@
+package io.raftlog.internal.format.entry;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * A producer's name in its stored form, UTF-8. Comparing and hashing need not decode it. Immutable.
+ */
+public final class ProducerId implements Subject {
+  /** Equal to no producer's id. */
+  static final ProducerId NONE = new ProducerId(new byte[0]);
+
+  /** The first byte of raftlog's own ids. UTF-8 never has it, so no application can use them. */
+  private static final byte INTERNAL = (byte) 0xff;
+
+  private final byte[] utf8;
+  private final int hash;
+
+  private ProducerId(byte[] utf8) {
+    this.utf8 = utf8;
+    this.hash = Arrays.hashCode(utf8);
+  }
+
+  /**
+   * Checks and encodes a name.
+   *
+   * @param name what the application calls its producer
+   * @return the id
+   * @throws IllegalArgumentException when it is empty or longer than {@link
+   *     EntryLayout#MAX_PRODUCER_ID_BYTES} bytes of UTF-8
+   */
+  public static ProducerId of(String name) {
+    byte[] utf8 = encode(name);
+    if (utf8.length == 0 || utf8.length > EntryLayout.MAX_PRODUCER_ID_BYTES) {
+      throw new IllegalArgumentException(
+          "the name of a producer or subscription must have 1 to "
+              + EntryLayout.MAX_PRODUCER_ID_BYTES
+              + " bytes of UTF-8, has "
+              + utf8.length);
+    }
+    return new ProducerId(utf8);
+  }
+
+  /** An id of raftlog's own. Readers do not see its records. */
+  public static ProducerId internal(String name) {
+    byte[] bytes = encode(" " + name);
+    bytes[0] = INTERNAL;
+    return new ProducerId(bytes);
+  }
+
+  public boolean isInternal() {
+    return utf8.length > 0 && utf8[0] == INTERNAL;
+  }
+
+  /** Encodes a name. Refuses invalid Unicode, since two such names could become the same bytes. */
+  private static byte[] encode(String name) {
+    for (int i = 0; i < name.length(); i += Character.charCount(name.codePointAt(i))) {
+      if (Character.getType(name.codePointAt(i))
+          == Character.SURROGATE) { // getBytes would write '?'
+        throw new IllegalArgumentException(
+            "the name of a producer or subscription must be valid Unicode text");
+      }
+    }
+    return name.getBytes(StandardCharsets.UTF_8);
+  }
+
+  /**
+   * Copies an id out of a buffer.
+   *
+   * @param buffer the buffer that holds the id
+   * @param at where the id begins, absolute
+   * @param length how many bytes it has
+   * @return the id
+   */
+  public static ProducerId copyOf(ByteBuffer buffer, int at, int length) {
+    byte[] utf8 = new byte[length];
+    buffer.get(at, utf8);
+    return new ProducerId(utf8);
+  }
+
+  @Override
+  public ProducerId name() {
+    return this;
+  }
+
+  boolean equalsBytes(ByteBuffer buffer, int at, int length) {
+    if (length != utf8.length) {
+      return false;
+    }
+    for (int i = 0; i < length; i++) {
+      if (buffer.get(at + i) != utf8[i]) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * The length of the stored form.
+   *
+   * @return bytes, 1 to {@link EntryLayout#MAX_PRODUCER_ID_BYTES}
+   */
+  public int length() {
+    return utf8.length;
+  }
+
+  /**
+   * Writes the stored form.
+   *
+   * @param to the buffer to write to, at its position
+   */
+  public void put(ByteBuffer to) {
+    to.put(utf8);
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof ProducerId that && Arrays.equals(utf8, that.utf8);
+  }
+
+  @Override
+  public int hashCode() {
+    return hash;
+  }
+
+  @Override
+  public String toString() {
+    return new String(utf8, StandardCharsets.UTF_8);
+  }
+}

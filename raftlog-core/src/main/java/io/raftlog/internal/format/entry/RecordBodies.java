@@ -1,0 +1,156 @@
+package io.raftlog.internal.format.entry;
+
+import io.raftlog.Message;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/**
+ * The records of one append in their stored form, with checksums. The caller that creates an
+ * instance must not change the arrays while the instance is in use.
+ */
+public final class RecordBodies {
+  /** Never changed. */
+  private static final BitSet NONE = new BitSet();
+
+  private final List<byte[]> bodies;
+  private final int[] crcs;
+
+  /** The numbers of the records that have a key or headers. */
+  private final BitSet structured;
+
+  private RecordBodies(List<byte[]> bodies) {
+    this(bodies, NONE);
+  }
+
+  RecordBodies(List<byte[]> bodies, BitSet structured) {
+    this.bodies = bodies;
+    this.structured = structured;
+    this.crcs = new int[bodies.size()];
+    for (int i = 0; i < crcs.length; i++) {
+      CRC32C crc = new CRC32C();
+      crc.update(bodies.get(i));
+      crcs[i] = (int) crc.getValue();
+    }
+  }
+
+  /**
+   * Creates records that have only a payload.
+   *
+   * @param payloads not copied
+   * @return the bodies
+   */
+  public static RecordBodies of(List<byte[]> payloads) {
+    return new RecordBodies(List.copyOf(payloads));
+  }
+
+  /**
+   * Creates a record that has only a payload, from a copy of the payload.
+   *
+   * @param payload copied here
+   * @return the body
+   */
+  public static RecordBodies copyOf(byte[] payload) {
+    return new RecordBodies(List.of(payload.clone()));
+  }
+
+  /**
+   * Creates records with keys and headers. A message that has neither becomes a record that has
+   * only a payload.
+   *
+   * @param messages encoded here
+   * @return the bodies
+   */
+  public static RecordBodies ofMessages(List<Message> messages) {
+    List<byte[]> bodies = new ArrayList<>(messages.size());
+    BitSet structured = new BitSet();
+    for (Message message : messages) {
+      if (message.key() == null && message.headers().isEmpty()) {
+        byte[] payload = new byte[message.payload().remaining()];
+        message.payload().get(payload);
+        bodies.add(payload);
+      } else {
+        structured.set(bodies.size());
+        bodies.add(StructuredBody.encode(message));
+      }
+    }
+    return new RecordBodies(bodies, structured);
+  }
+
+  /**
+   * The number of records.
+   *
+   * @return the count
+   */
+  public int count() {
+    return crcs.length;
+  }
+
+  /**
+   * The length of the longest body.
+   *
+   * @return bytes, key and headers included
+   */
+  public int longest() {
+    int longest = 0;
+    for (byte[] body : bodies) {
+      longest = Math.max(longest, body.length);
+    }
+    return longest;
+  }
+
+  /**
+   * Each record's checksum.
+   *
+   * @return CRC32C; shared, not to be changed
+   */
+  public int[] crcs() {
+    return crcs;
+  }
+
+  /** The length of the records in a run, their headers included. */
+  public long encodedBytes() {
+    long sum = 0;
+    for (byte[] body : bodies) {
+      sum += EntryLayout.RECORD_HEADER_BYTES + body.length;
+    }
+    return sum;
+  }
+
+  /** Writes the records as one atomic list, at the buffer's position. */
+  void put(ByteBuffer to) {
+    for (int i = 0; i < crcs.length; i++) {
+      byte[] body = bodies.get(i);
+      int attributes = isStructured(i) ? EntryLayout.STRUCTURED : 0;
+      to.putInt(body.length).putInt(crcs[i]);
+      to.put((byte) (i == 0 ? attributes : attributes | EntryLayout.CONTINUES_LIST)).put(body);
+    }
+  }
+
+  boolean isStructured(int number) {
+    return structured.get(number);
+  }
+
+  /** The same records in arrays of their own. */
+  public RecordBodies copy() {
+    return new RecordBodies(bodies.stream().map(byte[]::clone).toList(), structured);
+  }
+
+  /** Copies the records that {@link #put} has written between two absolute positions. */
+  public static RecordBodies decode(ByteBuffer draft, int from, int to) {
+    List<byte[]> bodies = new ArrayList<>();
+    BitSet structured = new BitSet();
+    for (int at = from; at < to; ) {
+      byte[] body = new byte[draft.getInt(at)];
+      draft.get(at + EntryLayout.RECORD_HEADER_BYTES, body);
+      structured.set(
+          bodies.size(),
+          (draft.get(at + EntryLayout.RECORD_ATTRIBUTES) & EntryLayout.STRUCTURED) != 0);
+      bodies.add(body);
+      at += EntryLayout.RECORD_HEADER_BYTES + body.length;
+    }
+    return new RecordBodies(bodies, structured);
+  }
+}

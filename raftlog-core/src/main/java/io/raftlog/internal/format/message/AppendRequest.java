@@ -1,0 +1,90 @@
+package io.raftlog.internal.format.message;
+
+import io.raftlog.internal.format.entry.Extent;
+import java.util.List;
+
+/**
+ * AppendEntries (§5.3), also the heartbeat.
+ *
+ * @param term the leader's term
+ * @param requestId grows with every request of this leader in this term
+ * @param prevIndex the index before the first entry
+ * @param prevTerm the term of the leader's entry at prevIndex
+ * @param commitIndex the leader's commit index
+ * @param isDeferrable whether the leader can wait for the response; only for a heartbeat without
+ *     news
+ * @param acknowledgedIndex the last index that the receiver, in the addressed incarnation, has
+ *     acknowledged to this leader in this term; 0 for none, and from versions that do not send it
+ * @param isPlanned whether the log's members follow the cluster's catalog
+ * @param entries the entries, contiguous from prevIndex + 1; their bytes travel in the frame's
+ *     body, so this is empty while a message is encoded
+ */
+public record AppendRequest(
+    long term,
+    long requestId,
+    long prevIndex,
+    long prevTerm,
+    long commitIndex,
+    boolean isDeferrable,
+    long acknowledgedIndex,
+    boolean isPlanned,
+    List<Extent> entries)
+    implements RaftMessage {
+  /** A request in a cluster without a catalog. */
+  public AppendRequest(
+      long term,
+      long requestId,
+      long prevIndex,
+      long prevTerm,
+      long commitIndex,
+      boolean isDeferrable,
+      long acknowledgedIndex,
+      List<Extent> entries) {
+    this(
+        term,
+        requestId,
+        prevIndex,
+        prevTerm,
+        commitIndex,
+        isDeferrable,
+        acknowledgedIndex,
+        false,
+        entries);
+  }
+
+  /** A request to a follower that has acknowledged nothing. */
+  public AppendRequest(
+      long term,
+      long requestId,
+      long prevIndex,
+      long prevTerm,
+      long commitIndex,
+      boolean isDeferrable,
+      List<Extent> entries) {
+    this(term, requestId, prevIndex, prevTerm, commitIndex, isDeferrable, 0, entries);
+  }
+
+  /**
+   * The same request with entries.
+   *
+   * @param attached the entries
+   * @return the request
+   */
+  public AppendRequest with(List<Extent> attached) {
+    return new AppendRequest(
+        term,
+        requestId,
+        prevIndex,
+        prevTerm,
+        commitIndex,
+        isDeferrable,
+        acknowledgedIndex,
+        isPlanned,
+        attached);
+  }
+
+  @Override
+  public Kind kind() {
+    return Kind.APPEND_REQUEST;
+  }
+}

@@ -1,0 +1,71 @@
+package io.raftlog.internal.format.message;
+
+import io.raftlog.NodeId;
+import java.util.UUID;
+
+/**
+ * A message with its sender and receiver. The receiver checks the formation and the incarnations
+ * before any term. Nodes of another formation are ignored. A node whose storage was emptied must
+ * not vote or count until it is re-admitted.
+ *
+ * @param from the sender
+ * @param to the receiver
+ * @param formation the formation that the sender belongs to, see {@link #isFormed(UUID)}
+ * @param fromIncarnation the sender's incarnation
+ * @param toIncarnation the receiver's incarnation. In a response to a vote or pre-vote request, it
+ *     is the one that sent the request. In an append request, it is the one that the leader last
+ *     heard of. In other messages, it is the one in the sender's membership, {@link
+ *     #NO_INCARNATION} if there is none
+ * @param message the message
+ * @param featureLevel the sender's feature level; in an append request, the lowest one of all
+ *     members. 0 from versions that do not send it
+ * @param disks what the sender says about full disks
+ */
+public record Envelope(
+    NodeId from,
+    NodeId to,
+    UUID formation,
+    UUID fromIncarnation,
+    UUID toIncarnation,
+    RaftMessage message,
+    int featureLevel,
+    DiskReport disks) {
+  /** The formation of a node whose storage is empty. */
+  public static final UUID UNFORMED = new UUID(0, 0);
+
+  /** Stands for an incarnation that is not known. */
+  public static final UUID NO_INCARNATION = new UUID(0, 0);
+
+  /**
+   * An envelope without a feature level and a disk report, which are set when the message leaves.
+   */
+  public Envelope(
+      NodeId from,
+      NodeId to,
+      UUID formation,
+      UUID fromIncarnation,
+      UUID toIncarnation,
+      RaftMessage message) {
+    this(from, to, formation, fromIncarnation, toIncarnation, message, 0, DiskReport.NONE);
+  }
+
+  /** The same sender and receiver with other contents. */
+  public Envelope with(RaftMessage newMessage, int newFeatureLevel) {
+    return new Envelope(
+        from, to, formation, fromIncarnation, toIncarnation, newMessage, newFeatureLevel, disks);
+  }
+
+  /** The same message with another disk report. */
+  public Envelope with(DiskReport report) {
+    return new Envelope(
+        from, to, formation, fromIncarnation, toIncarnation, message, featureLevel, report);
+  }
+
+  /**
+   * Whether the id is that of a formed log. Until then its lower half is 0. Its upper half is then
+   * the origin of an imported log, which identifies the file, and otherwise 0 too.
+   */
+  public static boolean isFormed(UUID formation) {
+    return formation.getLeastSignificantBits() != 0;
+  }
+}

@@ -1,0 +1,52 @@
+package io.raftlog.internal.format.message;
+
+import java.util.List;
+
+/**
+ * Answers a forward request, when the leader has decided on all its appends. A response may come in
+ * several parts, in any order; it counts only when all parts have arrived.
+ *
+ * @param term the leader's term
+ * @param session the request's session; with SUPERSEDED, the later session that the leader knows
+ * @param forwardId the request's id
+ * @param status the outcome of the whole request
+ * @param verdicts the decisions on appends that the leader did not append
+ * @param firstVerdict how many verdicts the parts before this one have
+ * @param totalVerdicts how many verdicts all parts have
+ */
+public record ForwardResponse(
+    long term,
+    long session,
+    long forwardId,
+    Status status,
+    List<Verdict> verdicts,
+    int firstVerdict,
+    int totalVerdicts)
+    implements RaftMessage {
+  /** The outcome of a forward request. */
+  public enum Status {
+    /**
+     * Every append is in the leader's log or has a verdict. Fenced appends, and control runs that
+     * would have no effect, have neither: the sender recognises them when it applies the log.
+     */
+    ACCEPTED,
+    /** The receiver does not lead in that term; nothing was appended by this request. */
+    NOT_LEADER,
+    /**
+     * The sender must send the whole request again. Either the leader has too much in flight, or
+     * some appends may be in the log at an index that the sender has not applied yet. The leader
+     * may have appended a part of the request.
+     */
+    SEND_AGAIN,
+    /**
+     * The leader knows a later session of the sender. It has appended nothing of this request, and
+     * accepts no further request of its session.
+     */
+    SUPERSEDED
+  }
+
+  @Override
+  public Kind kind() {
+    return Kind.FORWARD_RESPONSE;
+  }
+}

@@ -1,0 +1,9 @@
+package io.raftlog.internal.format.message;
+
+/** Asks any member for its entries from an index on, because that entry is damaged here. */
+public record RepairRequest(long term, long index) implements RaftMessage {
+  @Override
+  public Kind kind() {
+    return Kind.REPAIR_REQUEST;
+  }
+}

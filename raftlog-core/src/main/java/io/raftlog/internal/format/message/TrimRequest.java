@@ -1,0 +1,17 @@
+package io.raftlog.internal.format.message;
+
+import io.raftlog.internal.format.entry.TrimState;
+
+/**
+ * Asks the leader for a trim entry. There is no response: the sender repeats the request until it
+ * finds the result in the log.
+ *
+ * @param term the leader's term
+ * @param wanted the least start offset; or a retention, with the revision that it replaces
+ */
+public record TrimRequest(long term, TrimState wanted) implements RaftMessage {
+  @Override
+  public Kind kind() {
+    return Kind.TRIM_REQUEST;
+  }
+}

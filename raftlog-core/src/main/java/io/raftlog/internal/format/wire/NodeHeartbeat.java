@@ -1,0 +1,86 @@
+package io.raftlog.internal.format.wire;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlog.internal.format.wire.proto.Beat;
+import io.raftlog.spi.Frame;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * One heartbeat from a node to another, for all logs. It states a set of tokens, each a hash of a
+ * fact about one log.
+ *
+ * @param digest the exclusive or of the sender's tokens
+ * @param knownDigest the digest of the receiver's tokens that the sender holds
+ * @param wantsAnswer whether the receiver should send heartbeats even if it has few logs
+ * @param takesLeaders whether leadership may be spread to the sender
+ * @param tokens the sender's tokens; empty if the receiver is known to hold them
+ */
+public record NodeHeartbeat(
+    long digest, long knownDigest, boolean wantsAnswer, boolean takesLeaders, Set<Long> tokens) {
+  /** The most tokens of one heartbeat: 2 MiB of them. */
+  public static final int MAX_TOKENS = 1 << 18;
+
+  private static final byte MARK = 0;
+
+  /** Whether a frame is a heartbeat between nodes, and not a message of one log. */
+  public static boolean isIn(Frame frame) {
+    ByteBuffer header = frame.header();
+    return header.hasRemaining() && header.get(header.position()) == MARK;
+  }
+
+  public Frame encode() {
+    byte[] beat =
+        Beat.newBuilder()
+            .setDigest(digest)
+            .setKnownDigest(knownDigest)
+            .setWantsAnswer(wantsAnswer)
+            .setTakesLeaders(takesLeaders)
+            .build()
+            .toByteArray();
+    ByteBuffer header = ByteBuffer.allocate(1 + beat.length).put(MARK).put(beat).flip();
+    ByteBuffer body = ByteBuffer.allocate(Long.BYTES * tokens.size());
+    tokens.forEach(body::putLong);
+    return new Frame(
+        Frame.Priority.CONTROL, header, tokens.isEmpty() ? List.of() : List.of(body.flip()));
+  }
+
+  /**
+   * Decodes a frame for which {@link #isIn} holds.
+   *
+   * @throws MalformedFrameException when it is malformed
+   */
+  public static NodeHeartbeat decode(Frame frame) {
+    Beat beat;
+    try {
+      beat = Beat.parseFrom(frame.header().slice().position(1));
+    } catch (InvalidProtocolBufferException e) {
+      throw new MalformedFrameException("not a heartbeat: " + e.getMessage(), e);
+    }
+    return new NodeHeartbeat(
+        beat.getDigest(),
+        beat.getKnownDigest(),
+        beat.getWantsAnswer(),
+        beat.getTakesLeaders(),
+        tokens(frame));
+  }
+
+  private static Set<Long> tokens(Frame frame) {
+    int bytes = frame.bodyBytes();
+    if (bytes == 0) {
+      return Set.of();
+    }
+    if (bytes % Long.BYTES != 0 || bytes / Long.BYTES > MAX_TOKENS) {
+      throw new MalformedFrameException("a heartbeat cannot have a body of " + bytes + " bytes");
+    }
+    ByteBuffer body = ByteBuffer.allocate(bytes);
+    frame.body().forEach(part -> body.put(part.duplicate()));
+    Set<Long> tokens = new HashSet<>();
+    for (body.flip(); body.hasRemaining(); ) {
+      tokens.add(body.getLong());
+    }
+    return tokens;
+  }
+}

@@ -1,0 +1,45 @@
+package io.raftlog.internal.format.wire;
+
+import io.raftlog.NodeId;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+
+/**
+ * Caches node ids, because creating one matches a regular expression and the same few come in every
+ * message. Thread-safe. Other nodes' bytes fill the cache, so it stops growing at {@link
+ * #CAPACITY}; further ids are created each time.
+ */
+final class NodeIdCache {
+  static final int CAPACITY = 256;
+
+  private final ConcurrentMap<String, NodeId> known = new ConcurrentHashMap<>();
+
+  NodeId of(String field, String value) {
+    NodeId id = known.get(value);
+    return id != null ? id : make(field, value);
+  }
+
+  int size() {
+    return known.size();
+  }
+
+  private NodeId make(String field, String value) {
+    if (value.isEmpty()) {
+      throw new MalformedFrameException(field + " is missing");
+    }
+    NodeId id;
+    try {
+      id = new NodeId(value);
+    } catch (IllegalArgumentException e) {
+      // Neither the message nor a cause has the value: the message is logged, and the value is
+      // foreign.
+      throw new MalformedFrameException(
+          field + " with " + value.length() + " characters is not a node id");
+    }
+    // Racing threads may exceed the capacity by one id each.
+    if (known.size() < CAPACITY) {
+      known.put(value, id);
+    }
+    return id;
+  }
+}

@@ -1,9 +1,0 @@
-package io.raftlog.internal.message;
-
-/** Asks any member for its entries from an index on, because that entry is damaged here. */
-public record RepairRequest(long term, long index) implements RaftMessage {
-  @Override
-  public Kind kind() {
-    return Kind.REPAIR_REQUEST;
-  }
-}

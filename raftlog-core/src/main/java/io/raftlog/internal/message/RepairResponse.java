@@ -1,9 +1,0 @@
-package io.raftlog.internal.message;
-
-/** Answers a repair request. The entries travel in the frame's body. */
-public record RepairResponse(long term, long index) implements RaftMessage {
-  @Override
-  public Kind kind() {
-    return Kind.REPAIR_RESPONSE;
-  }
-}

@@ -1,0 +1,240 @@
+package io.raftlog.internal.node;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.node.schedule.Scheduler;
+import io.raftlog.internal.node.schedule.Slot;
+import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.port.LogDroppedException;
+import io.raftlog.internal.support.NonBlockingThread;
+import io.raftlog.spi.Frame;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the rounds of a node's {@link Scheduler}, one at a time. If the transport lends the thread
+ * that delivers frames, a wake-up runs a round there: that thread has brought most of the work, and
+ * sends the messages that result. The loop's own thread sleeps until the next deadline. It also
+ * runs the rounds when no thread is lent, or when the lent thread refuses, drops or fails a round.
+ */
+public final class NodeLoop implements Runnable {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  private final Thread thread;
+
+  /** Held by the thread that runs a round; it owns all replica state meanwhile. */
+  private final ReentrantLock turn = new ReentrantLock(true);
+
+  public final Scheduler scheduler;
+
+  /** Runs rounds on the transport's thread; null as long as there is none, and while closing. */
+  private volatile @Nullable Executor lentThread;
+
+  private final Runnable lentRound = this::runRoundOnLentThread;
+
+  /** Whether a round was submitted to the lent thread and has not begun. */
+  private final AtomicBoolean lentThreadAsked = new AtomicBoolean();
+
+  /**
+   * Tells the own thread that there is work. Cleared before a round looks for work, so that none is
+   * missed.
+   */
+  private volatile boolean woken;
+
+  private volatile boolean lentRoundMissed;
+  private volatile boolean sleeping;
+  private volatile boolean closing;
+
+  /**
+   * Until when the own thread sleeps. Written only by that thread, while it holds {@link #turn}.
+   */
+  private long sleepsUntilNanos;
+
+  /**
+   * Whether the own thread has paused since the last good round: only the first pause is logged.
+   */
+  private boolean isPausing;
+
+  public NodeLoop(NodeId node, BiConsumer<NodeId, Frame> send) {
+    scheduler = new Scheduler(node, send, System::nanoTime, this::wakeUp);
+    thread = new NonBlockingThread(this, "raftlog-" + node);
+  }
+
+  /**
+   * Starts the loop.
+   *
+   * @param transportThread see {@link io.raftlog.spi.Transport#frameThread}
+   */
+  public void start(@Nullable Executor transportThread) {
+
+    thread.start();
+    lentThread = transportThread;
+  }
+
+  public Slot newSlot() {
+    return scheduler.newSlot();
+  }
+
+  /** Runs a replica from now on. Waits for the present round; not after {@link #beginClose}. */
+  public void add(Slot slot, Replica replica) {
+    turn.lock();
+    try {
+      scheduler.add(slot, replica);
+    } finally {
+      endTurn();
+    }
+    wakeOwnThread();
+  }
+
+  /** Stops a replica and frees its memory. From then on it writes and sends nothing. */
+  public void remove(Replica replica, LogDroppedException cause) {
+    turn.lock();
+    try {
+      NonBlockingThread.lend();
+      scheduler.remove(replica, cause);
+    } finally {
+      NonBlockingThread.takeBack();
+      endTurn();
+    }
+  }
+
+  /** Makes the loop run a round soon; any thread. */
+  void wakeUp() {
+    Executor lent = lentThread;
+    if (lent == null) {
+      wakeOwnThread();
+      return;
+    }
+    if (lentThreadAsked.compareAndSet(false, true)) {
+      try {
+        lent.execute(lentRound);
+      } catch (Throwable e) { // it was closed, or there is no memory
+        lentThreadAsked.set(false);
+        wakeOwnThread();
+      }
+    }
+  }
+
+  private void wakeOwnThread() {
+    woken = true;
+    if (sleeping) {
+      LockSupport.unpark(thread);
+    }
+  }
+
+  private void endTurn() {
+    turn.unlock();
+    if (lentRoundMissed) {
+      lentRoundMissed = false;
+      wakeUp();
+    }
+  }
+
+  /**
+   * Runs a round on the lent thread. If another round is under way, it does not wait, but is asked
+   * again afterwards.
+   */
+  private void runRoundOnLentThread() {
+    lentThreadAsked.set(false);
+    if (turn.isHeldByCurrentThread()) {
+      wakeOwnThread();
+      return;
+    }
+    lentRoundMissed = true; // before the attempt, or the other round could end in between
+    if (turn.hasQueuedThreads() || !turn.tryLock()) {
+      return;
+    }
+    lentRoundMissed = false;
+    try {
+      NonBlockingThread.lend();
+      scheduler.runRound();
+      if (closing || scheduler.nextDeadlineNanos() - sleepsUntilNanos < 0) {
+        wakeOwnThread();
+      }
+    } catch (Throwable e) {
+      wakeOwnThread(); // it meets the same failure, and can pause
+    } finally {
+      NonBlockingThread.takeBack();
+      endTurn();
+    }
+  }
+
+  @Override
+  public void run() {
+    boolean ended = false;
+    while (!ended) {
+      try {
+        ended = runRoundOnOwnThread();
+      } catch (Throwable e) {
+        pause(e);
+      }
+    }
+  }
+
+  /** Runs a round on the own thread, then sleeps. Returns whether it was the last round. */
+  private boolean runRoundOnOwnThread() {
+    turn.lock();
+    try {
+      lentThreadAsked.set(false); // a round dropped there must not block the next
+      woken = false;
+      scheduler.runRound();
+      if (closing && scheduler.isClosed()) {
+        return true;
+      }
+      sleepsUntilNanos = scheduler.nextDeadlineNanos();
+    } finally {
+      endTurn();
+    }
+    isPausing = false;
+    sleep();
+    return false;
+  }
+
+  private void sleep() {
+    sleeping = true;
+    long delay = sleepsUntilNanos - System.nanoTime();
+    if (!woken && delay > 0) {
+      LockSupport.parkNanos(this, delay);
+    }
+    sleeping = false;
+    // Clears an interrupt, which has no meaning for this thread: with it, parking would return at
+    // once.
+    boolean ignored = Thread.interrupted();
+  }
+
+  /**
+   * Pauses before the next round. Usually the node is out of memory, which may become free again.
+   * Callers still wait for results.
+   */
+  private void pause(Throwable thrown) {
+    boolean isNews = !isPausing;
+    isPausing = true;
+    try {
+      if (isNews) {
+        LOG.error("thread={} a round of the loop failed, will try again", thread.getName(), thrown);
+      }
+    } catch (Throwable e) {
+      // Out of memory for the log line too.
+    }
+    LockSupport.parkNanos(this, PAUSE_NANOS);
+  }
+
+  /** Begins to close every replica. The loop ends when all are closed. */
+  public void beginClose() {
+    lentThread = null;
+    closing = true;
+    scheduler.beginClose();
+    wakeUp();
+  }
+
+  public void awaitEnd() throws InterruptedException {
+    thread.join();
+  }
+}

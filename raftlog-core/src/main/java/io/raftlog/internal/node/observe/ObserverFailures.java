@@ -1,0 +1,21 @@
+package io.raftlog.internal.node.observe;
+
+import io.raftlog.NodeId;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs the exceptions of a node's observers, as often as {@code isDue} allows. Any thread. */
+record ObserverFailures(NodeId node, BooleanSupplier isDue) {
+  private static final Logger LOG = LoggerFactory.getLogger(ObserverFailures.class);
+
+  void report(String logId, Throwable thrown) {
+    try {
+      if (isDue.getAsBoolean()) {
+        LOG.warn("node={} log={} ignores an exception from an observer", node, logId, thrown);
+      }
+    } catch (Throwable ignored) {
+      // No memory, or an exception that cannot be printed. The caller may be a replica.
+    }
+  }
+}

@@ -1,0 +1,162 @@
+package io.raftlog.internal.node.observe;
+
+import io.raftlog.Feed;
+import io.raftlog.NodeClosedException;
+import io.raftlog.NodeId;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
+import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.log.Journal;
+import io.raftlog.spi.NodeObserver;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects each observer of a node with each of its logs. Any thread but the loop: observers are
+ * opened, refreshed and closed under the lock.
+ */
+public final class Observers {
+  private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final NodeId node;
+  private final ObserverFailures failures;
+  private final ReentrantLock lock = new ReentrantLock(true);
+  private final Map<String, ObservedLog> logs = new ConcurrentHashMap<>();
+  private final List<Observation> observations = new CopyOnWriteArrayList<>();
+  private boolean isClosed;
+
+  /** Runs only while there are observers. */
+  private volatile @Nullable Thread refresher;
+
+  public Observers(NodeId node, BooleanSupplier mayLog) {
+    this.node = node;
+    this.failures = new ObserverFailures(node, mayLog);
+  }
+
+  /** Adds a log that was opened. */
+  public void opened(RaftLog log, Replica replica, Journal journal) {
+    locked(
+        () -> {
+          ObservedLog added = new ObservedLog(log, replica, journal, failures);
+          logs.put(log.id(), added);
+          observations.forEach(observation -> added.add(observation, observation.observer));
+        });
+  }
+
+  /** Closes the observers of a log that the node no longer has, and releases its replica. */
+  public void removed(String logId) {
+    locked(
+        () -> {
+          ObservedLog log = logs.remove(logId);
+          if (log != null) {
+            log.closed();
+          }
+        });
+  }
+
+  /** See {@link RaftLogNode#observe}. */
+  public Feed add(NodeObserver observer) {
+    Observation observation = new Observation(observer);
+    locked(() -> begin(observation));
+    var unused = observation.ended.whenComplete((done, thrown) -> locked(() -> end(observation)));
+    return observation;
+  }
+
+  private void begin(Observation observation) {
+    if (isClosed) {
+      observation.nodeClosed();
+      return;
+    }
+    observations.add(observation);
+    logs.values().forEach(log -> log.add(observation, observation.observer));
+    if (refresher == null) {
+      Thread thread =
+          new Thread(null, this::keepRefreshing, "raftlog-" + node + "-observers", 0, false);
+      thread.setDaemon(true);
+      refresher = thread;
+      thread.start();
+    }
+  }
+
+  private void end(Observation observation) {
+    observations.remove(observation);
+    logs.values().forEach(log -> log.remove(observation));
+    Thread thread = refresher;
+    if (observations.isEmpty() && thread != null) {
+      refresher = null;
+      LockSupport.unpark(thread);
+    }
+  }
+
+  private void keepRefreshing() {
+    while (awaitRefresh()) {
+      try {
+        logs.keySet().forEach(logId -> locked(() -> refresh(logId)));
+      } catch (RuntimeException | Error e) {
+        failures.report("*", e); // usually out of memory; the next round tries again
+      }
+    }
+  }
+
+  /** Pauses; returns false if this thread should end. */
+  private boolean awaitRefresh() {
+    Thread.interrupted(); // an observer's interrupt would end every pause at once
+    LockSupport.parkNanos(REFRESH_NANOS);
+    return Thread.currentThread().equals(refresher);
+  }
+
+  private void refresh(String logId) {
+    ObservedLog log = logs.get(logId);
+    if (log != null) {
+      log.refresh();
+    }
+  }
+
+  /** Ends all observations because the node is closed. */
+  public void close() {
+    locked(() -> isClosed = true);
+    observations.forEach(Observation::nodeClosed);
+  }
+
+  private void locked(Runnable task) {
+    lock.lock();
+    try {
+      task.run();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private final class Observation implements Feed {
+    final NodeObserver observer;
+    final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    Observation(NodeObserver observer) {
+      this.observer = observer;
+    }
+
+    @Override
+    public CompletableFuture<Void> ended() {
+      return ended;
+    }
+
+    @Override
+    public void close() {
+      locked(() -> end(this));
+      ended.complete(null);
+    }
+
+    void nodeClosed() {
+      locked(() -> end(this));
+      ended.completeExceptionally(new NodeClosedException("node " + node + " is closed"));
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.raftlog.internal.node.observe;
+
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Chooses the appends that are timed: all of a quiet log, a random sample of a busy one. Any
+ * thread; a race changes only the size of the sample.
+ *
+ * <p>Timing one append of each batch would distort the result: slow batches are the large ones.
+ */
+final class Sampler {
+  /** Up to this many appends in a period, all are timed. */
+  static final int TARGET = 500;
+
+  /** A stall of 1,024 appends in flight then still shows in about four samples. */
+  static final int MAX_STRIDE = 256;
+
+  private final AtomicLong samples = new AtomicLong();
+
+  /** The number of appends for each one that is timed; a power of two. */
+  private volatile int stride = 1;
+
+  boolean shouldTime() {
+    int present = stride;
+    if ((ThreadLocalRandom.current().nextInt() & (present - 1)) != 0) {
+      return false;
+    }
+    if (samples.incrementAndGet() % (2 * TARGET) == 0) {
+      stride = Math.min(MAX_STRIDE, 2 * present);
+    }
+    return true;
+  }
+
+  /** Begins the next period; samples more densely if the load has fallen. */
+  void nextPeriod() {
+    int present = stride;
+    long wanted = Long.highestOneBit(samples.getAndSet(0) * present / TARGET);
+    stride = (int) Math.max(1, Math.min(present, wanted));
+  }
+}

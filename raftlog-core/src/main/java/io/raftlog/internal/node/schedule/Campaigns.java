@@ -1,0 +1,49 @@
+package io.raftlog.internal.node.schedule;
+
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits how many logs of a node seek votes at a time. With a thousand at once, answers would come
+ * after the election timeout, and all would begin again. Owned by the loop thread.
+ */
+final class Campaigns {
+  private static final int MAX_UNDER_WAY = 64;
+
+  private final Set<ScheduledLog> waiting = new LinkedHashSet<>();
+
+  /** When each campaign ceases to count, unless its log has a leader before. */
+  private final Map<ScheduledLog, Long> underWay = new LinkedHashMap<>();
+
+  /** Queues a log whose election timeout has expired. */
+  void add(ScheduledLog log) {
+    waiting.add(log);
+  }
+
+  /** The next log that may run for its election, or null. */
+  @Nullable ScheduledLog poll(long nowNanos) {
+    if (waiting.isEmpty() && underWay.isEmpty()) {
+      return null;
+    }
+    underWay
+        .entrySet()
+        .removeIf(
+            campaign ->
+                campaign.getKey().core.role().leader() != null
+                    || nowNanos - campaign.getValue() >= 0);
+    for (Iterator<ScheduledLog> logs = waiting.iterator();
+        logs.hasNext() && underWay.size() < MAX_UNDER_WAY; ) {
+      ScheduledLog log = logs.next();
+      logs.remove();
+      if (nowNanos - log.deadlineNanos >= 0) {
+        underWay.put(log, nowNanos + log.core.config().electionTimeoutNanos());
+        return log;
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,152 @@
+package io.raftlog.internal.node.schedule;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.core.Role;
+import io.raftlog.internal.format.entry.Membership;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Transfers leaderships until the voters lead equally many logs, give or take one. Each node
+ * computes the same moves, and makes its own. Owned by the loop thread.
+ *
+ * <p>A log that a node has yielded is never moved, and counts for that node. So a node that an
+ * operator has drained gets no other logs instead.
+ */
+final class LeaderSpread {
+  /**
+   * Election timeouts between two steps; also how long a leader, and the set of nodes, must have
+   * lasted.
+   */
+  private static final int STEP_TIMEOUTS = 2;
+
+  /** Election timeouts before a failed transfer is tried again: each attempt holds up appends. */
+  private static final int RETRY_TIMEOUTS = 60;
+
+  /** Most transfers that a node begins in one step. */
+  private static final int MAX_TRANSFERS = 64;
+
+  private final NodeId self;
+  private final PeerLinks links;
+  private final Collection<ScheduledLog> logs;
+  private List<NodeId> fitNodes = List.of();
+  private long stepNanos;
+
+  LeaderSpread(NodeId self, PeerLinks links, Collection<ScheduledLog> logs) {
+    this.self = self;
+    this.links = links;
+    this.logs = logs;
+  }
+
+  /** To be called with each heartbeat. */
+  void work(boolean isFitToLead, long nowNanos) {
+    List<NodeId> fit = new ArrayList<>();
+    if (isFitToLead) {
+      fit.add(self);
+    }
+    for (PeerLink link : links.all()) {
+      if (link.takesLeaders) {
+        fit.add(link.peer);
+      }
+    }
+    if (!fit.equals(fitNodes)) {
+      fitNodes = fit;
+      stepNanos = nowNanos;
+      links.hasPlacementChanged = true;
+    } else if (isFitToLead
+        && links.hasPlacementChanged
+        && nowNanos - stepNanos >= STEP_TIMEOUTS * links.timeoutNanos) {
+      stepNanos = nowNanos;
+      links.hasPlacementChanged = step(nowNanos);
+    }
+  }
+
+  /** Returns whether another step is needed. */
+  private boolean step(long nowNanos) {
+    Map<NodeId, Integer> counts = new TreeMap<>();
+    List<ScheduledLog> movable = new ArrayList<>();
+    boolean isChanging = false;
+    for (ScheduledLog log : logs) {
+      NodeId leader = log.leader;
+      Membership membership = log.core.membership();
+      if (leader == null || membership == null || !log.isOfUser()) {
+        continue;
+      }
+      isChanging |= log.core.isChangingMembers();
+      membership.voterIds().forEach(voter -> counts.putIfAbsent(voter, 0));
+      NodeId yielder = yielder(log);
+      counts.merge(yielder == null ? leader : yielder, 1, Integer::sum);
+      if (yielder == null
+          && log.leads()
+          && nowNanos - log.placedNanos >= STEP_TIMEOUTS * links.timeoutNanos) {
+        movable.add(log);
+      }
+    }
+    counts.keySet().retainAll(fitNodes);
+    if (isChanging || !counts.containsKey(self)) {
+      return isChanging;
+    }
+    movable.sort(
+        Comparator.comparing(log -> !log.isAsleep)); // no caller notices the move of an idle log
+    List<NodeId> targets = ownMoves(counts);
+    targets.forEach(target -> moveOne(movable, target, nowNanos));
+    return !targets.isEmpty();
+  }
+
+  private @Nullable NodeId yielder(ScheduledLog log) {
+    NodeId first = log.core.hasYielded() ? self : null;
+    for (PeerLink link : links.all()) {
+      if (link.hasSaid(log.yieldToken) && (first == null || link.peer.compareTo(first) < 0)) {
+        first = link.peer;
+      }
+    }
+    return first;
+  }
+
+  /**
+   * Plans moves from the node with the most logs to that with the fewest. Returns the targets of
+   * this node's.
+   */
+  private List<NodeId> ownMoves(Map<NodeId, Integer> counts) {
+    List<NodeId> targets = new ArrayList<>();
+    while (targets.size() < MAX_TRANSFERS) {
+      Map.Entry<NodeId, Integer> most =
+          Collections.max(counts.entrySet(), Map.Entry.comparingByValue());
+      Map.Entry<NodeId, Integer> fewest =
+          Collections.min(counts.entrySet(), Map.Entry.comparingByValue());
+      if (most.getValue() - fewest.getValue() <= 1) {
+        break;
+      }
+      most.setValue(most.getValue() - 1);
+      fewest.setValue(fewest.getValue() + 1);
+      if (most.getKey().equals(self)) {
+        targets.add(fewest.getKey());
+      }
+    }
+    return targets;
+  }
+
+  private void moveOne(List<ScheduledLog> movable, NodeId target, long nowNanos) {
+    for (int i = 0; i < movable.size(); i++) {
+      ScheduledLog log = movable.get(i);
+      log.vouch(nowNanos);
+      Role role = log.core.role();
+      long timeout = log.core.config().electionTimeoutNanos();
+      // A sleeping leader does not repeat its measurement.
+      boolean isCaughtUp =
+          role.isCaughtUp(target) || role.matchIndex(target) >= log.core.commitIndex();
+      if (isCaughtUp && role.hasHeard(target, nowNanos - timeout)) {
+        log.placedNanos = nowNanos + RETRY_TIMEOUTS * timeout;
+        log.replica.tasks().execute(() -> log.core.transferLeadership(target::equals, nowNanos));
+        movable.remove(i);
+        return;
+      }
+    }
+  }
+}

@@ -1,0 +1,99 @@
+package io.raftlog.internal.node.schedule;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.format.wire.NodeHeartbeat;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/** The tokens that this node and one peer show each other. Owned by the loop thread. */
+final class PeerLink {
+  final NodeId peer;
+
+  /** How many logs use heartbeats between nodes, and have this peer. */
+  int logs;
+
+  /** Whether the peer's last heartbeat is recent, and when it arrived. */
+  boolean isAlive;
+
+  long heardNanos;
+  boolean takesLeaders;
+  private boolean wantsAnswer;
+
+  private final Map<Long, ScheduledLog> ours = new LinkedHashMap<>();
+  private long ourDigest;
+  private long sentDigest;
+  private long acknowledgedDigest;
+
+  private Set<Long> theirs = Set.of();
+  private long theirDigest;
+
+  PeerLink(NodeId peer) {
+    this.peer = peer;
+  }
+
+  void show(long token, ScheduledLog log) {
+    if (ours.putIfAbsent(token, log) == null) {
+      ourDigest ^= token;
+    }
+  }
+
+  void withdraw(long token) {
+    if (ours.remove(token) != null) {
+      ourDigest ^= token;
+    }
+  }
+
+  boolean hasSaid(long token) {
+    return theirs.contains(token);
+  }
+
+  boolean isUsed() {
+    return logs > 0 || wantsAnswer || !ours.isEmpty();
+  }
+
+  /** A peer that is not heard is shown nothing, so both sides notice a link that works one way. */
+  NodeHeartbeat nextHeartbeat(boolean isFitToLead) {
+    long digest = isAlive ? ourDigest : 0;
+    boolean isKnown = digest == 0 || (digest == acknowledgedDigest && digest == sentDigest);
+    sentDigest = digest;
+    return new NodeHeartbeat(
+        digest, theirDigest, logs > 0, isFitToLead && isAlive, isKnown ? Set.of() : ours.keySet());
+  }
+
+  /** Returns whether the peer's tokens have changed. */
+  boolean receive(NodeHeartbeat heartbeat, long arrivedNanos) {
+    if (!isAlive) {
+      ours.values().forEach(log -> log.slot.enqueue()); // it may be looking for its leaders
+    }
+    boolean isNews = heartbeat.digest() != theirDigest;
+    if (isNews) {
+      replaceTheirs(heartbeat.tokens());
+    }
+    isAlive = true;
+    heardNanos = arrivedNanos;
+    acknowledgedDigest = heartbeat.knownDigest();
+    wantsAnswer = heartbeat.wantsAnswer();
+    takesLeaders = heartbeat.takesLeaders();
+    return isNews;
+  }
+
+  void fallSilent() {
+    replaceTheirs(Set.of());
+    isAlive = false;
+    wantsAnswer = false;
+    takesLeaders = false;
+  }
+
+  private void replaceTheirs(Set<Long> tokens) {
+    ours.forEach(
+        (token, log) -> {
+          if (theirs.contains(token) && !tokens.contains(token)) {
+            log.onWithdrawn(this, token);
+          }
+        });
+    theirDigest =
+        tokens.stream().mapToLong(token -> token).reduce(0, (left, right) -> left ^ right);
+    theirs = tokens;
+  }
+}

@@ -1,0 +1,111 @@
+package io.raftlog.internal.node.schedule;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.format.wire.NodeHeartbeat;
+import io.raftlog.spi.Frame;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+
+/** Exchanges heartbeats with the other nodes. Owned by the loop thread, except {@link #receive}. */
+final class PeerLinks {
+  private record Arrival(NodeHeartbeat heartbeat, long nanos) {}
+
+  /** With fewer logs of users, no replica sleeps and no leader is moved. */
+  private static final int MANY_LOGS = 3;
+
+  private static final long LONGEST_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final BiConsumer<NodeId, Frame> send;
+  private final Map<NodeId, PeerLink> links = new TreeMap<>();
+
+  /** The newest heartbeat of each peer that the loop has not seen. */
+  private final ConcurrentSkipListMap<NodeId, Arrival> arrivals = new ConcurrentSkipListMap<>();
+
+  volatile boolean hasManyLogs;
+
+  /** Whether a leader or a token has changed since the leaders were last found to be spread. */
+  boolean hasPlacementChanged;
+
+  /** The shortest heartbeat interval and election timeout of all logs. */
+  private long intervalNanos = LONGEST_NANOS;
+
+  long timeoutNanos = LONGEST_NANOS;
+
+  private int userLogs;
+  private long beatNanos;
+  private long runningAtBeatNanos;
+
+  PeerLinks(BiConsumer<NodeId, Frame> send, long nowNanos) {
+    this.send = send;
+    this.beatNanos = nowNanos;
+  }
+
+  void count(ScheduledLog log) {
+    intervalNanos = Math.min(intervalNanos, log.core.config().heartbeatNanos());
+    timeoutNanos = Math.min(timeoutNanos, log.core.config().electionTimeoutNanos());
+    userLogs += log.isOfUser() ? 1 : 0;
+    hasManyLogs = userLogs >= MANY_LOGS;
+  }
+
+  void recount(Collection<ScheduledLog> logs) {
+    intervalNanos = LONGEST_NANOS;
+    timeoutNanos = LONGEST_NANOS;
+    userLogs = 0;
+    logs.forEach(this::count);
+  }
+
+  PeerLink to(NodeId peer) {
+    return links.computeIfAbsent(peer, PeerLink::new);
+  }
+
+  Collection<PeerLink> all() {
+    return links.values();
+  }
+
+  /** A clock that leaves out long pauses of this process, as log time must. */
+  long runningNanos(long nowNanos) {
+    return runningAtBeatNanos + Math.min(nowNanos - beatNanos, 2 * timeoutNanos);
+  }
+
+  void receive(NodeId from, NodeHeartbeat heartbeat, long nowNanos) {
+    arrivals.put(from, new Arrival(heartbeat, nowNanos));
+  }
+
+  void takeArrivals() {
+    for (var next = arrivals.pollFirstEntry(); next != null; next = arrivals.pollFirstEntry()) {
+      hasPlacementChanged |=
+          to(next.getKey()).receive(next.getValue().heartbeat(), next.getValue().nanos());
+    }
+  }
+
+  boolean isBeating() {
+    return hasManyLogs || !links.isEmpty();
+  }
+
+  /** A multiple of the interval, like the heartbeats of logs that are awake. */
+  long nextBeatNanos() {
+    return (Math.floorDiv(beatNanos, intervalNanos) + 1) * intervalNanos;
+  }
+
+  /**
+   * Sends the heartbeats. A peer counts as silent early enough for the replicas to keep their own
+   * timeouts.
+   */
+  void beat(boolean isFitToLead, long nowNanos) {
+    runningAtBeatNanos = runningNanos(nowNanos);
+    beatNanos = nowNanos;
+    for (PeerLink link : links.values()) {
+      if (link.isAlive && nowNanos - link.heardNanos >= (intervalNanos + timeoutNanos) / 2) {
+        link.fallSilent();
+      }
+      if (link.isUsed()) {
+        send.accept(link.peer, link.nextHeartbeat(isFitToLead).encode());
+      }
+    }
+    links.values().removeIf(link -> !link.isAlive && !link.isUsed());
+  }
+}

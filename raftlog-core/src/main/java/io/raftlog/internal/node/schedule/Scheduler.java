@@ -1,0 +1,277 @@
+package io.raftlog.internal.node.schedule;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.format.wire.NodeHeartbeat;
+import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.memory.CacheRoom;
+import io.raftlog.internal.replica.port.LogDroppedException;
+import io.raftlog.spi.Frame;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the replicas of a node that were woken or are due. Owned by the loop thread; methods that
+ * other threads may call say so.
+ */
+public final class Scheduler {
+  /**
+   * A round begins no further replica after this time, so that the transport gets its thread back.
+   */
+  private static final long MAX_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  /** Most deferred replicas of a round. The answers to their messages come before further ones. */
+  private static final int MAX_DEFERRED = 16;
+
+  private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /**
+   * Logs whose disk is looked at with each heartbeat. They usually share it, so one tells of all.
+   */
+  private static final int MEASURED_LOGS = 16;
+
+  /**
+   * Replicas that do not run free their stale entries each time that this part of the cache was
+   * added.
+   */
+  private static final int EVICTION_PARTS = 8;
+
+  /** Election timeouts for which a node takes no leaders after its disk was slow. */
+  private static final int SLOW_DISK_TIMEOUTS = 20;
+
+  final Runnable wakeUp;
+  final Queue<Slot> woken = new ConcurrentLinkedQueue<>();
+
+  /** Whether there was no memory to queue a slot. */
+  volatile boolean hasLostWakeUp;
+
+  private final LongSupplier clock;
+  private final Map<String, ScheduledLog> byStorageId = new ConcurrentHashMap<>();
+  private final List<ScheduledLog> logs = new ArrayList<>();
+
+  /**
+   * Due replicas that owe no heartbeat. They run after the woken ones, so an overloaded node
+   * finishes elections before it begins more.
+   */
+  private final Queue<ScheduledLog> deferred = new ArrayDeque<>();
+
+  private final Campaigns campaigns = new Campaigns();
+  private final PeerLinks links;
+  private final LeaderSpread spread;
+
+  private final Timers timers = new Timers();
+
+  private long evictedAtAge;
+  private int nextMeasured;
+  private boolean isReluctant;
+  private boolean isDiskFull;
+  private long slowUntilNanos;
+  private volatile boolean isClosing;
+
+  /**
+   * Makes the scheduler of a node.
+   *
+   * @param clock the steady clock
+   * @param wakeUp has {@link #runRound} called soon; any thread
+   */
+  public Scheduler(
+      NodeId self, BiConsumer<NodeId, Frame> send, LongSupplier clock, Runnable wakeUp) {
+    this.clock = clock;
+    this.wakeUp = wakeUp;
+    this.slowUntilNanos = clock.getAsLong();
+    this.links = new PeerLinks(send, clock.getAsLong());
+    this.spread = new LeaderSpread(self, links, logs);
+  }
+
+  /** Any thread. */
+  public Slot newSlot() {
+    return new Slot(this);
+  }
+
+  public void add(Slot slot, Replica replica) {
+    ScheduledLog log = new ScheduledLog(slot, replica, links);
+    slot.log = log;
+    logs.add(log);
+    byStorageId.put(replica.config().storageId(), log);
+    links.count(log);
+    isReluctant = log.core.config().isReluctant(); // the same for all logs
+    maybeEvict(log); // for the entries that it has replayed
+    log.awaitsElection = links.hasManyLogs && !log.core.peers().isEmpty();
+    log.deadlineNanos = log.awaitsElection ? log.core.nextDeadlineNanos() : clock.getAsLong();
+    timers.set(log);
+    if (slot.wasWokenEarly) {
+      slot.enqueue();
+    }
+  }
+
+  /** Stops a replica and frees its memory. Later it runs only to fail the calls that reach it. */
+  public void remove(Replica replica, LogDroppedException cause) {
+    ScheduledLog log = Objects.requireNonNull(byStorageId.remove(replica.config().storageId()));
+    log.isRemoved = true;
+    logs.remove(log);
+    timers.cancel(log);
+    replica.tasks().fail(cause);
+    do {
+      log.run(clock.getAsLong());
+    } while (!replica.isClosed());
+    replica.makeRoom();
+    links.recount(logs);
+    if (!links.hasManyLogs) {
+      wakeAll();
+    }
+  }
+
+  /** Any thread. */
+  public @Nullable ScheduledLog log(String storageId) {
+    return byStorageId.get(storageId);
+  }
+
+  /** Any thread. A heartbeat without news waits for this node's own next one. */
+  public void receive(NodeId from, NodeHeartbeat heartbeat) {
+    links.receive(from, heartbeat, clock.getAsLong());
+    if (!links.hasManyLogs || !heartbeat.tokens().isEmpty()) {
+      wakeUp.run();
+    }
+  }
+
+  /** Any thread. */
+  public void disconnected(NodeId peer) {
+    byStorageId.values().forEach(log -> log.replica.disconnected(peer));
+  }
+
+  /** Any thread. */
+  public void beginClose() {
+    isClosing = true;
+    byStorageId.values().forEach(log -> log.replica.beginClose());
+  }
+
+  public boolean isClosed() {
+    return logs.stream().allMatch(log -> log.replica.isClosed());
+  }
+
+  /** Runs one round. After an exception it has to be called again, after a pause. */
+  public void runRound() {
+    long began = clock.getAsLong();
+    links.takeArrivals();
+    if (links.isBeating() && began - links.nextBeatNanos() >= 0) {
+      beat(began);
+    }
+    if (hasLostWakeUp) {
+      hasLostWakeUp = false;
+      wakeAll();
+    }
+    timers.fire(began, this::onDue);
+    for (ScheduledLog log = campaigns.poll(began); log != null; log = campaigns.poll(began)) {
+      log.slot.enqueue();
+    }
+    long now = began;
+    for (int left = woken.size(); left > 0 && now - began < MAX_ROUND_NANOS; left--) {
+      Slot slot = woken.remove();
+      slot.isQueued.set(false); // before the replica looks for work, so that none is missed
+      ScheduledLog log = slot.log;
+      if (log == null) {
+        slot.wasWokenEarly = true;
+      } else {
+        run(log, now);
+      }
+      now = clock.getAsLong();
+    }
+    runDeferred(now - began < MAX_ROUND_NANOS ? MAX_DEFERRED : 1, now);
+    if (!woken.isEmpty() || !deferred.isEmpty()) {
+      wakeUp.run();
+    }
+  }
+
+  private void runDeferred(int most, long nowNanos) {
+    for (int left = most; left > 0 && !deferred.isEmpty(); ) {
+      ScheduledLog log = deferred.remove();
+      log.isDeferred = false;
+      if (nowNanos - log.deadlineNanos >= 0) {
+        left--;
+        run(log, nowNanos);
+      }
+    }
+  }
+
+  private void wakeAll() {
+    logs.forEach(log -> log.slot.enqueue());
+  }
+
+  private void onDue(ScheduledLog log) {
+    if (log.leads() && !log.isAsleep) {
+      log.slot.enqueue();
+    } else if (log.awaitsElection) {
+      campaigns.add(log);
+    } else if (!log.isDeferred) {
+      log.isDeferred = deferred.add(log);
+    }
+  }
+
+  private void run(ScheduledLog log, long nowNanos) {
+    try {
+      log.run(nowNanos);
+      if (!log.replica.isClosed()) {
+        timers.set(log);
+      }
+    } catch (Throwable e) {
+      log.slot.enqueue(); // behind the others
+      throw e;
+    }
+
+    if (log.pacing.isDiskSlow() && !log.replica.isClosed()) {
+      slowUntilNanos = nowNanos + SLOW_DISK_TIMEOUTS * links.timeoutNanos;
+    }
+    maybeEvict(log);
+  }
+
+  private void maybeEvict(ScheduledLog grown) {
+    CacheRoom room = grown.pacing.room();
+    if (room.now() - evictedAtAge >= room.capacityBytes() / EVICTION_PARTS) {
+      evictedAtAge = room.now();
+      logs.forEach(log -> log.replica.makeRoom());
+    }
+  }
+
+  private void beat(long nowNanos) {
+    measureDisk();
+    boolean isFitToLead =
+        links.hasManyLogs
+            && !isReluctant
+            && !isClosing
+            && !isDiskFull
+            && nowNanos - slowUntilNanos >= 0;
+    links.beat(isFitToLead, nowNanos);
+    spread.work(isFitToLead, nowNanos);
+  }
+
+  private void measureDisk() {
+    isDiskFull = false;
+    boolean isNews = false;
+    for (int i = Math.min(MEASURED_LOGS, logs.size()); i > 0; i--) {
+      nextMeasured = (nextMeasured + 1) % logs.size();
+      ScheduledLog log = logs.get(nextMeasured);
+      if (!log.replica.isClosed() && log.pacing.measureDisk()) {
+        isDiskFull = true;
+        isNews |= log.isAsleep;
+      }
+    }
+    if (isNews) {
+      wakeAll();
+    }
+  }
+
+  /** When {@link #runRound} has to be called although nothing happens. */
+  public long nextDeadlineNanos() {
+    return timers.nextNanos(
+        links.isBeating() ? links.nextBeatNanos() : clock.getAsLong() + LONGEST_PAUSE_NANOS);
+  }
+}

@@ -1,0 +1,44 @@
+package io.raftlog.internal.node.schedule;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The place of one replica in its node's loop. It exists before the replica, which needs it to wake
+ * the loop. Any thread.
+ */
+public final class Slot {
+  final AtomicBoolean isQueued = new AtomicBoolean();
+  private final Scheduler scheduler;
+
+  /** Null until the replica is recovered. */
+  volatile @Nullable ScheduledLog log;
+
+  /** Whether a round has found no replica here yet. Loop thread. */
+  boolean wasWokenEarly;
+
+  Slot(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
+
+  /** Makes the loop run the replica soon. */
+  public void wakeUp() {
+    if (enqueue()) {
+      scheduler.wakeUp.run();
+    }
+  }
+
+  /** Queues the replica for a round. Returns false if it is queued already. */
+  boolean enqueue() {
+    if (isQueued.getAndSet(true)) {
+      return false;
+    }
+    try {
+      scheduler.woken.add(this);
+    } catch (OutOfMemoryError e) {
+      isQueued.set(false);
+      scheduler.hasLostWakeUp = true;
+    }
+    return true;
+  }
+}

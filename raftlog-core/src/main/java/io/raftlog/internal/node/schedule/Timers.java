@@ -1,0 +1,64 @@
+package io.raftlog.internal.node.schedule;
+
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Orders logs by their deadlines. A busy log postpones its deadline with each round, so a timer is
+ * moved only when it fires too early. Owned by the loop thread.
+ */
+final class Timers {
+  /** When a log's deadline is looked at. The number orders timers of the same time. */
+  record Timer(long nanos, long number, ScheduledLog log) implements Comparable<Timer> {
+    @Override
+    public int compareTo(Timer other) {
+      return nanos == other.nanos
+          ? Long.compare(number, other.number)
+          : Long.signum(nanos - other.nanos);
+    }
+  }
+
+  private final TreeSet<Timer> timers = new TreeSet<>();
+  private long lastNumber;
+
+  /** Follows a change of the log's deadline. */
+  void set(ScheduledLog log) {
+    if (log.timer == null || log.deadlineNanos - log.timer.nanos() < 0) {
+      move(log);
+    }
+  }
+
+  private void move(ScheduledLog log) {
+    Timer timer = new Timer(log.deadlineNanos, ++lastNumber, log);
+    timers.add(timer); // first: if memory runs out, the old timer stays
+    cancel(log);
+    log.timer = timer;
+  }
+
+  void cancel(ScheduledLog log) {
+    if (log.timer != null) {
+      timers.remove(log.timer);
+      log.timer = null;
+    }
+  }
+
+  /** Passes on the logs that are due. They have no timer until it is set again. */
+  void fire(long nowNanos, Consumer<ScheduledLog> due) {
+    while (!timers.isEmpty() && nowNanos - timers.first().nanos() >= 0) {
+      ScheduledLog log = timers.first().log();
+      if (nowNanos - log.deadlineNanos >= 0) {
+        due.accept(log);
+        cancel(log);
+      } else {
+        move(log);
+      }
+    }
+  }
+
+  /** The time of the first timer, or the given one if that is earlier. */
+  long nextNanos(long otherwiseNanos) {
+    return timers.isEmpty() || otherwiseNanos - timers.first().nanos() < 0
+        ? otherwiseNanos
+        : timers.first().nanos();
+  }
+}

@@ -1,0 +1,287 @@
+package io.raftlog.internal.replica.append;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.core.state.WantedControl;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.EntryDraft;
+import io.raftlog.internal.format.entry.Extent;
+import io.raftlog.internal.format.entry.RunCursor;
+import io.raftlog.internal.format.entry.TrimState;
+import io.raftlog.internal.format.message.Verdict;
+import io.raftlog.internal.replica.log.EntryTail;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.log.ReplicatedTables;
+import io.raftlog.internal.replica.port.FeatureLevels;
+import io.raftlog.internal.replica.port.ReadIds;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides, as the leader, which appends get into the log, one {@link AdmissionBatch} at a time, and
+ * answers the nodes that sent them. It exists while this replica leads one term. Owned by the loop
+ * thread.
+ *
+ * <p>An append that is in the log already, committed or not, is left out: its node sees the entry
+ * when it is committed. An append that must be refused is parked until a quorum has confirmed that
+ * this replica still leads. Then it is checked again, since the missing append may have arrived
+ * meanwhile. A producer is reported as unknown only when the committed tables do not know it
+ * either. Otherwise a caller that begins again with 0 would get the result of its earlier records.
+ */
+public final class Admission {
+  /**
+   * The node and the request that brought appends; verdicts go back there.
+   *
+   * @param appliedIndex the last entry that the node had applied, so it knows the outcomes up to
+   *     there
+   */
+  public record Origin(NodeId node, long session, long requestId, long appliedIndex) {}
+
+  /**
+   * The answer to a batch.
+   *
+   * @param accepted false when the whole batch has to be sent again
+   * @param complete false when appends were parked; the complete answer follows when a quorum has
+   *     confirmed this leader
+   * @param verdicts on the appends that were not simply appended
+   */
+  public record Answer(boolean accepted, boolean complete, List<Verdict> verdicts) {
+    static final Answer SEND_AGAIN = new Answer(false, true, List.of());
+  }
+
+  private record Parked(Origin origin, ByteBuffer draft, List<Verdict> verdicts, long afterIndex) {}
+
+  private final RaftCore core;
+  private final EntryTail tail;
+  private final ReplicatedTables tables;
+  private final ReplicatedTables committed;
+  private final FeatureLevels levels;
+  private final ReadIds readIds;
+  private final long maxParkedBytes;
+  private final Map<Long, Parked> parked = new HashMap<>();
+
+  /** Parked until all entries are committed that were in the log at that time. */
+  private final ArrayDeque<Parked> awaitingCommit = new ArrayDeque<>();
+
+  private long parkedBytes;
+
+  /** Uncommitted entries with this node's own appends. */
+  private final ArrayDeque<Extent> ownUncommitted = new ArrayDeque<>();
+
+  private long ownUncommittedBytes;
+  private boolean takesRecords = true;
+
+  /**
+   * Makes the admission of a new term.
+   *
+   * @param tables a copy of the committed tables that includes the uncommitted entries; owned by
+   *     this object from now on
+   * @param committed the committed tables, which continue to follow the log
+   */
+  Admission(
+      RaftCore core,
+      EntryTail tail,
+      ReplicatedTables tables,
+      ReplicatedTables committed,
+      FeatureLevels levels,
+      ReadIds readIds,
+      long maxParkedBytes) {
+    this.core = core;
+    this.tail = tail;
+    this.tables = tables;
+    this.committed = committed;
+    this.levels = levels;
+    this.readIds = readIds;
+    this.maxParkedBytes = maxParkedBytes;
+  }
+
+  /** The tables that include this leader's uncommitted entries. */
+  public ReplicatedTables tables() {
+    return tables;
+  }
+
+  /** Appends a control entry that the core wants in the log, between batches. */
+  void append(WantedControl wanted) {
+    LogEntry entry = tail.control(wanted, core.nextIndex(), core.term());
+    append(entry);
+    tables.control(entry);
+  }
+
+  /** Appends a trim entry, between batches. The core must have capacity. */
+  public void append(TrimState state) {
+    LogEntry entry = tail.trim(state, core.nextIndex(), core.term());
+    append(entry);
+    tables.control(entry);
+  }
+
+  /**
+   * Appends the precedence of registered producers in an entry of its own. That waits until it is
+   * needed, because older versions cannot read the log afterwards.
+   */
+  private void append(ControlRun.Precedence run) {
+    LogEntry entry = tail.single(run, core.nextIndex(), core.term());
+    append(entry);
+    tables.feed(entry, subject -> {});
+  }
+
+  private void append(LogEntry entry) {
+    long index = core.propose(entry.extent());
+    if (index != entry.index()) {
+      throw new IllegalStateException("proposed entry " + entry.index() + ", got " + index);
+    }
+    tail.append(entry);
+  }
+
+  /**
+   * Appends the records and control runs of a batch that are next.
+   *
+   * @param draft an entry whose header is empty. If all of it is next, the draft itself becomes the
+   *     entry, so its records must not change any more
+   */
+  Answer admit(ByteBuffer draft, Origin origin) {
+    return decide(draft, origin, new ArrayList<>(), false);
+  }
+
+  /**
+   * Checks parked appends again, and refuses them for good if it must: a quorum has confirmed that
+   * this replica led when the read was requested.
+   *
+   * @return the answer and the origin of the appends, or null if none were parked under this id
+   */
+  public @Nullable Confirmed confirmed(long readId) {
+    Parked waiting = parked.remove(readId);
+    if (waiting == null) {
+      return null;
+    }
+    parkedBytes -= waiting.draft().remaining();
+
+    List<Verdict> verdicts = new ArrayList<>(waiting.verdicts());
+    Answer answer = decide(waiting.draft(), waiting.origin(), verdicts, true);
+    return new Confirmed(waiting.origin(), answer);
+  }
+
+  /** The answer to appends that were parked, and their sender. */
+  public record Confirmed(Origin origin, Answer answer) {}
+
+  /**
+   * Whether appends of a node would be accepted now. Half of the bytes that may be uncommitted is
+   * for this node's own appends, half for forwarded ones, so that neither keeps the other out.
+   */
+  boolean hasRoom(NodeId node) {
+    for (Extent first = ownUncommitted.peek();
+        first != null && first.index() <= core.commitIndex();
+        first = ownUncommitted.peek()) {
+      ownUncommittedBytes -= ownUncommitted.remove().bytes();
+    }
+    if (tail.cache().isRoomOverfull()) {
+      return false;
+    }
+    long half = core.config().maxUncommittedBytes() / 2;
+    return node.equals(core.config().self())
+        ? ownUncommittedBytes < half && core.hasCapacity(0)
+        : core.hasCapacity(Math.max(0, half - ownUncommittedBytes));
+  }
+
+  /**
+   * Whether the last entry with this node's own appends is neither durable here nor committed.
+   * Forwarded appends do not count, since some of them may always be under way.
+   */
+  boolean isOwnUnderWay() {
+    Extent last = ownUncommitted.peekLast();
+    return last != null && last.index() > Math.max(core.durableIndex(), core.commitIndex());
+  }
+
+  /**
+   * Sets whether the disks have room for records. Without room, a batch with records has to be sent
+   * again: it was in flight before its node began to refuse, or comes from an older version.
+   */
+  public void takeRecords(boolean takes) {
+    takesRecords = takes;
+  }
+
+  private static boolean hasRecords(ByteBuffer draft) {
+    for (RunCursor run = new RunCursor(draft); run.nextRun(); ) {
+      if (run.count() > 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Appends what is next. An append that must be refused is parked, unless {@code forGood}. */
+  private Answer decide(ByteBuffer draft, Origin origin, List<Verdict> verdicts, boolean forGood) {
+    if (!hasRoom(origin.node()) || (!takesRecords && hasRecords(draft))) {
+      return Answer.SEND_AGAIN;
+    }
+    if (tables.producers().needsPrecedence(draft)
+        && levels.below(FeatureLevels.PRECEDENCE).isEmpty()) {
+      append(new ControlRun.Precedence());
+      return decide(draft, origin, verdicts, forGood);
+    }
+    AdmissionBatch batch =
+        new AdmissionBatch(core, tail, tables, committed, draft, origin, verdicts, forGood);
+    LogEntry entry = batch.take();
+    if (entry != null) {
+      append(entry);
+      if (origin.node().equals(core.config().self())) {
+        ownUncommitted.add(entry.extent());
+        ownUncommittedBytes += entry.length();
+      }
+    }
+    if (entry == null && batch.needsTime()) {
+      // The log time of this no-op removes the expired producers from the committed tables too.
+      append(new WantedControl(null));
+    }
+    if (batch.originLags()) {
+      return Answer.SEND_AGAIN;
+    }
+    EntryDraft toPark = batch.toPark();
+    if (toPark == null) {
+      return new Answer(true, true, verdicts);
+    }
+    // If there is no room to park them, the origin sends all again, and finds what was appended.
+    return park(toPark, origin, verdicts, batch.isTooEarly())
+        ? new Answer(true, false, verdicts)
+        : Answer.SEND_AGAIN;
+  }
+
+  private boolean park(
+      EntryDraft refused, Origin origin, List<Verdict> verdicts, boolean untilCommitted) {
+    // A single batch always fits: it may come from a node with larger limits.
+    if (parkedBytes > 0 && parkedBytes + refused.length() > maxParkedBytes) {
+      return false;
+    }
+    parkedBytes += refused.length();
+    // This node gets its verdicts at once. Another node gets one answer, when that is complete.
+    List<Verdict> unsent = origin.node().equals(core.config().self()) ? List.of() : verdicts;
+    Parked waiting = new Parked(origin, refused.finish(), unsent, core.nextIndex() - 1);
+    // In the order of arrival: the decision on one batch may make another one next.
+    if (untilCommitted || !awaitingCommit.isEmpty()) {
+      awaitingCommit.add(waiting);
+    } else {
+      confirm(waiting);
+    }
+    return true;
+  }
+
+  private void confirm(Parked waiting) {
+    long readId = readIds.next();
+    parked.put(readId, waiting);
+    core.requestRead(readId);
+  }
+
+  /**
+   * Asks for the confirmation of parked appends that waited for entries which are committed by now.
+   * The committed tables must include those entries.
+   */
+  void commitAdvanced() {
+    while (!awaitingCommit.isEmpty() && awaitingCommit.peek().afterIndex() <= core.commitIndex()) {
+      confirm(awaitingCommit.remove());
+    }
+  }
+}

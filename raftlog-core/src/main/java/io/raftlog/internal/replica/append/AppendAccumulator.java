@@ -1,0 +1,370 @@
+package io.raftlog.internal.replica.append;
+
+import io.raftlog.AppendResult;
+import io.raftlog.BackpressureException;
+import io.raftlog.NodeId;
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.EntryDraft;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.format.entry.RunKind;
+import io.raftlog.internal.replica.log.ControlOutcome;
+import io.raftlog.internal.replica.log.ReplicatedTables;
+import io.raftlog.internal.replica.memory.CacheRoom;
+import io.raftlog.internal.replica.memory.InFlightShare;
+import io.raftlog.internal.replica.memory.MemoryBudget;
+import io.raftlog.internal.replica.port.AppendStopwatch;
+import io.raftlog.internal.replica.port.FeatureLevels;
+import io.raftlog.internal.replica.port.Probe;
+import io.raftlog.internal.replica.port.ReplicaConfig;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the callers' appends until the loop takes them as batches. Any thread adds, the loop thread
+ * takes; a lock is held while an append is copied. Limits the appends that have no outcome yet,
+ * wherever they are: their number and bytes for this log, and their bytes for all logs of the node.
+ */
+public final class AppendAccumulator {
+  /**
+   * A batch of this many bytes does not wait for the one before it. It would hardly get cheaper by
+   * growing, and the network, the disks and the callers can then work on different batches.
+   */
+  private static final int LARGE_BATCH_BYTES = 128 << 10;
+
+  private final ReplicaConfig config;
+  private final Runnable wakeUp;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final InFlightShare share;
+  private final CacheRoom room;
+  private final AtomicLong inFlightBytes = new AtomicLong();
+  private final AtomicInteger inFlightAppends = new AtomicInteger();
+
+  private volatile @Nullable Probe probe;
+  private volatile Runnable onRelease = () -> {};
+  private volatile List<NodeId> fullDisks = List.of();
+  private volatile boolean isReserveUsedUp;
+  private volatile Supplier<List<NodeId>> olderMembers = List::of;
+
+  /** Guarded by the lock; the last one is open. */
+  private final ArrayDeque<AppendBatch> batches = new ArrayDeque<>();
+
+  /** Changed under the lock; why no appends are accepted any more. */
+  private volatile @Nullable RaftLogException closed;
+
+  /**
+   * Buffers of earlier batches, reused by the next: one array is filled while the other one is
+   * taken and copied. At most {@link AppendBatch#MAX_KEPT_ROOM_BYTES} long.
+   */
+  private final Queue<byte[]> spareRooms = new ArrayBlockingQueue<>(2);
+
+  /** Bytes in all batches. Read without the lock to see whether there is anything to take. */
+  private volatile long openBytes;
+
+  /** The value of {@link CacheRoom#now} when an append was last in flight. Loop thread only. */
+  private long lastUsed;
+
+  public AppendAccumulator(ReplicaConfig config, MemoryBudget memory, Runnable wakeUp) {
+    this.config = config;
+    this.share = memory.inFlightShare();
+    this.room = memory.newest();
+    this.wakeUp = wakeUp;
+  }
+
+  /** Appends records under a registration of their producer, or without one if that is 0. */
+  public CompletableFuture<AppendResult> append(
+      ProducerId producer, long registration, long firstSequence, RecordBodies records) {
+    CompletableFuture<AppendResult> future = new CompletableFuture<>();
+    RaftLogException refusal =
+        tryAppend(producer, registration, firstSequence, records, AppendCaller.completing(future));
+    return refusal == null ? future : CompletableFuture.failedFuture(refusal);
+  }
+
+  /**
+   * Copies records into a batch.
+   *
+   * @return why they are refused; null if the caller will get an outcome
+   */
+  public @Nullable RaftLogException tryAppend(
+      ProducerId producer,
+      long registration,
+      long firstSequence,
+      RecordBodies records,
+      AppendCaller caller) {
+    RaftLogException refusal =
+        producer.isInternal() ? refusalOfInternalRecords() : refusalOfRecords();
+    if (refusal == null) {
+      long bytes = EntryDraft.bytesFor(producer, records);
+      AppendStopwatch stopwatch = AppendStopwatch.maybeStart(probe);
+      refusal =
+          tryAdd(
+              bytes,
+              batch -> {
+                PendingAppend added =
+                    batch.add(producer, registration, firstSequence, records, bytes, caller);
+                added.stopwatch = stopwatch;
+              });
+    }
+    if (refusal != null) {
+      reportFailure(refusal);
+    }
+    return refusal;
+  }
+
+  /** Appends a control run; it does not get into the log if another one has come first. */
+  public CompletableFuture<ControlOutcome> append(ControlRun run) {
+    BackpressureException refused = run.kind() == RunKind.RESULTS ? refusalOfResults() : null;
+    if (refused != null) {
+      return CompletableFuture.failedFuture(refused);
+    }
+    PendingAppend.Control control = new PendingAppend.Control(run);
+    RaftLogException refusal = tryAdd(control.reservedBytes, batch -> batch.add(control));
+    return refusal == null ? control.future : CompletableFuture.failedFuture(refusal);
+  }
+
+  private @Nullable BackpressureException refusalOfRecords() {
+    List<NodeId> full = fullDisks;
+    if (full.isEmpty() || closed != null) {
+      return null;
+    }
+    return new BackpressureException(
+        "log "
+            + config.logId()
+            + ": the disks of "
+            + full
+            + " are full, and nothing was appended. Trim the log, shorten its retention, or"
+            + " make room on these disks; then retry. No restart is needed");
+  }
+
+  /** A state machine's own records may use the reserve: only a snapshot lets its log be trimmed. */
+  private @Nullable BackpressureException refusalOfInternalRecords() {
+    List<NodeId> full = fullDisks;
+    if (full.isEmpty() || !isReserveUsedUp || closed != null) {
+      return null;
+    }
+    return new BackpressureException(
+        "log "
+            + config.logId()
+            + ": the disks of "
+            + full
+            + " are full, and too little of their reserve is left for a snapshot. Make room on"
+            + " these disks, or restart their nodes with a smaller diskReserveBytes; then retry");
+  }
+
+  /** Why a position with records is refused now, whatever its size; null if it is not. */
+  public @Nullable BackpressureException refusalOfResults() {
+    List<NodeId> older = olderMembers.get();
+    if (older.isEmpty() || closed != null) {
+      return refusalOfRecords();
+    }
+    return new BackpressureException(
+        "log "
+            + config.logId()
+            + ": the first commit with results waits for members "
+            + older
+            + ", which are not known to run a version that supports it. Nothing was appended;"
+            + " start or upgrade them, then retry");
+  }
+
+  /** Refuses the log's first position with records until all members can parse it. */
+  public void guardResults(FeatureLevels levels, ReplicatedTables committed) {
+    olderMembers =
+        () ->
+            committed.positions().hasResults()
+                ? List.of()
+                : levels.below(FeatureLevels.STATE_MACHINES);
+  }
+
+  private @Nullable RaftLogException tryAdd(long bytes, Consumer<AppendBatch> append) {
+    BackpressureException refused = reserve(bytes);
+    if (refused != null) {
+      RaftLogException over = closed;
+      return over == null ? refused : over;
+    }
+    boolean isAdded = false;
+    boolean worthWaking;
+    lock.lock();
+    try {
+      if (closed != null) {
+        return closed;
+      }
+      append.accept(openBatch(bytes));
+      isAdded = true;
+      long before = openBytes;
+      openBytes = before + bytes;
+      worthWaking = before == 0 || (!isLarge(before) && isLarge(before + bytes));
+    } finally {
+      lock.unlock();
+      if (!isAdded) {
+        unreserve(bytes); // closed, or there was no memory to encode it
+      }
+    }
+    if (worthWaking) {
+      wakeUp.run();
+    }
+    return null;
+  }
+
+  /** Whether waiting appends of this many bytes are sent without growing further. */
+  boolean isLarge(long bytes) {
+    return bytes >= Math.min(LARGE_BATCH_BYTES, config.maxBatchBytes());
+  }
+
+  private AppendBatch openBatch(long bytes) {
+    AppendBatch open = batches.peekLast();
+    if (open == null || open.isFull() || open.length() + bytes > config.maxBatchBytes()) {
+      byte[] spare = spareRooms.poll();
+      byte[] room = spare == null ? new byte[EntryDraft.SMALLEST_ROOM_BYTES] : spare;
+      open = new AppendBatch(room, spareRooms::offer);
+      batches.add(open);
+    }
+    return open;
+  }
+
+  private @Nullable BackpressureException reserve(long bytes) {
+    long allBytes = inFlightBytes.addAndGet(bytes);
+    int appends = inFlightAppends.incrementAndGet();
+    boolean fits = allBytes <= config.maxInFlightBytes() && appends <= config.maxInFlightAppends();
+    // A single append always fits. Otherwise a large one might never fit beside busy logs.
+    if (fits && (share.admits(allBytes) || allBytes == bytes)) {
+      return null;
+    }
+    unreserve(bytes);
+    if (fits) {
+      return new BackpressureException(
+          "log "
+              + config.logId()
+              + ": all logs of this node together have reached the in-flight limit, this log has "
+              + (allBytes - bytes)
+              + " bytes; nothing was appended, retry when some appends have completed");
+    }
+    return new BackpressureException(
+        "log "
+            + config.logId()
+            + ": "
+            + (appends - 1)
+            + " appends of "
+            + (allBytes - bytes)
+            + " bytes have no outcome yet (limits "
+            + config.maxInFlightAppends()
+            + " and "
+            + config.maxInFlightBytes()
+            + "); nothing was appended, retry when some have completed");
+  }
+
+  /** Frees the bytes of an append that has an outcome. */
+  void release(long bytes) {
+    unreserve(bytes);
+    onRelease.run();
+  }
+
+  /** Sets a task to run each time an append has got its outcome, so that others may fit. */
+  public void onRelease(Runnable task) {
+    onRelease = task;
+  }
+
+  private void unreserve(long bytes) {
+    inFlightBytes.addAndGet(-bytes);
+    inFlightAppends.decrementAndGet();
+  }
+
+  /** Gives back the memory that this log does not need. Loop thread only. */
+  public void giveBack() {
+    share.giveBack(inFlightBytes);
+    if (inFlightBytes.get() > 0) {
+      lastUsed = room.now();
+    } else if (room.isStale(lastUsed)) {
+      spareRooms.clear();
+    }
+  }
+
+  /** Sets the port to the log's observers; null if there are none. */
+  public void observe(@Nullable Probe newProbe) {
+    probe = newProbe;
+  }
+
+  public @Nullable Probe probe() {
+    return probe;
+  }
+
+  /** Reports a failed append of records to the observers. */
+  public void reportFailure(RaftLogException cause) {
+    Probe observed = probe;
+    if (observed != null) {
+      observed.appendFailed(cause);
+    }
+  }
+
+  public int inFlightAppends() {
+    return inFlightAppends.get();
+  }
+
+  public long inFlightBytes() {
+    return inFlightBytes.get();
+  }
+
+  /** About how many bytes wait for the loop. */
+  public long waitingBytes() {
+    return openBytes;
+  }
+
+  /**
+   * Hands over waiting batches, oldest first: at least one, and no more once they have {@code
+   * enoughBytes}. If some are left, the loop is woken again. No batch is lost if memory runs out.
+   */
+  void takeInto(Collection<AppendBatch> taken, long enoughBytes) {
+    if (openBytes == 0) {
+      return;
+    }
+    long waiting;
+    lock.lock();
+    try {
+      waiting = openBytes;
+      long enough = waiting - enoughBytes;
+      for (AppendBatch next = batches.peek();
+          next != null && (waiting > enough || taken.isEmpty());
+          next = batches.peek()) {
+        taken.add(next);
+        batches.remove();
+        waiting -= next.reservedBytes();
+        openBytes = waiting;
+      }
+    } finally {
+      lock.unlock();
+    }
+    if (waiting > 0) {
+      wakeUp.run();
+    }
+  }
+
+  /**
+   * Refuses records because of these members' disks; takes them again if there are none.
+   *
+   * @param internalToo whether the internal records of a state machine are refused too
+   */
+  public void refuseRecords(List<NodeId> full, boolean internalToo) {
+    isReserveUsedUp = internalToo;
+    fullDisks = full;
+  }
+
+  /** Refuses all appends from now on. */
+  public void close(RaftLogException why) {
+    lock.lock();
+    try {
+      closed = why;
+    } finally {
+      lock.unlock();
+    }
+  }
+}

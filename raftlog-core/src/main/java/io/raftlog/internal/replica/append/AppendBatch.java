@@ -1,0 +1,108 @@
+package io.raftlog.internal.replica.append;
+
+import io.raftlog.internal.format.entry.EntryDraft;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes appends that will probably become one entry. Filled by callers under the accumulator's
+ * lock, then handed to the loop thread.
+ */
+final class AppendBatch {
+  /**
+   * Longest buffer that is kept for another batch, since an idle log holds on to it: 2 MiB, the
+   * largest batch by default.
+   */
+  static final int MAX_KEPT_ROOM_BYTES = 2 << 20;
+
+  /** Most appends in a batch: many small ones cost the loop as much as a few large ones. */
+  static final int MAX_APPENDS = 4096;
+
+  private final EntryDraft draft;
+  private final Consumer<byte[]> usedRoom;
+  private final List<PendingAppend> appends = new ArrayList<>();
+  private long reservedBytes;
+  private @Nullable ByteBuffer encoded;
+
+  /**
+   * An empty batch.
+   *
+   * @param room the buffer to fill; a larger one replaces it when it is full
+   * @param usedRoom gets the buffer when the batch has been encoded, unless it is longer than
+   *     {@link #MAX_KEPT_ROOM_BYTES}
+   */
+  AppendBatch(byte[] room, Consumer<byte[]> usedRoom) {
+    this.draft = new EntryDraft(room);
+    this.usedRoom = usedRoom;
+  }
+
+  PendingAppend.Records add(
+      ProducerId producer,
+      long registration,
+      long firstSequence,
+      RecordBodies records,
+      long bytes,
+      AppendCaller caller) {
+    PendingAppend.Records append =
+        new PendingAppend.Records(
+            producer, registration, firstSequence, records.crcs(), bytes, this, caller);
+    prepare(append);
+    int from = draft.append(producer, registration, firstSequence, records);
+    append.encodedAt(from, draft.length());
+    return append;
+  }
+
+  void add(PendingAppend.Control control) {
+    prepare(control);
+    draft.append(control.run);
+  }
+
+  /**
+   * Allocates all the memory that an append needs, before it is encoded. What is in the draft will
+   * be appended, so from then on the caller must not get an {@code OutOfMemoryError}.
+   */
+  private void prepare(PendingAppend append) {
+    draft.reserve(append.reservedBytes);
+    appends.add(append);
+    reservedBytes += append.reservedBytes;
+  }
+
+  /** Whether the next append belongs into another batch. */
+  boolean isFull() {
+    return appends.size() >= MAX_APPENDS;
+  }
+
+  /** Bytes that its appends have reserved in the accumulator. */
+  long reservedBytes() {
+    return reservedBytes;
+  }
+
+  int length() {
+    return draft.length();
+  }
+
+  List<PendingAppend> appends() {
+    return appends;
+  }
+
+  /**
+   * The batch as an entry whose header is still empty; nothing can be added any more. After the
+   * first call, any thread may call it.
+   */
+  ByteBuffer encoded() {
+    if (encoded == null) {
+      byte[] room = draft.room();
+      boolean kept = room.length <= MAX_KEPT_ROOM_BYTES;
+      encoded = kept ? draft.copy() : draft.finish();
+      if (kept) {
+        usedRoom.accept(room);
+      }
+    }
+    return encoded;
+  }
+}

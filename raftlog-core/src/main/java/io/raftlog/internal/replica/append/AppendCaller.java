@@ -1,0 +1,30 @@
+package io.raftlog.internal.replica.append;
+
+import io.raftlog.AppendResult;
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.format.entry.RecordBodies;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Gets the outcome of one append of records, on the callback executor. */
+public interface AppendCaller {
+  void succeeded(AppendResult result);
+
+  /** The supplier copies the append's records out of their batch; any thread may use it. */
+  void failed(RaftLogException cause, Supplier<RecordBodies> records);
+
+  /** A caller that completes a future. */
+  static AppendCaller completing(CompletableFuture<AppendResult> future) {
+    return new AppendCaller() {
+      @Override
+      public void succeeded(AppendResult result) {
+        future.complete(result);
+      }
+
+      @Override
+      public void failed(RaftLogException cause, Supplier<RecordBodies> records) {
+        future.completeExceptionally(cause);
+      }
+    };
+  }
+}

@@ -1,0 +1,161 @@
+package io.raftlog.internal.replica.append;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.format.entry.EntryDraft;
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.message.ForwardResponse;
+import io.raftlog.internal.replica.port.MessageSender;
+import io.raftlog.internal.replica.port.ReplicaConfig;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which of this node's appends go to the leader, and when. A {@link LocalRoute} or a {@link
+ * RemoteRoute} takes them there. Owned by the loop thread.
+ *
+ * <p>Lost messages do no harm. When the leader changes, an answer is missing, or an append has
+ * overtaken an earlier one of its producer, all appends without an outcome are sent again in order.
+ * The leader recognises those that are in the log already.
+ */
+public final class AppendDispatcher {
+  private final ReplicaConfig config;
+  private final RaftCore core;
+  private final AppendAccumulator accumulator;
+  private final PendingAppends pending;
+  private final MessageSender outbound;
+  private final Runnable wakeUp;
+
+  /** The route to the last known leader, which is {@link #sentTo} in {@link #sentTerm}. */
+  private @Nullable Route route;
+
+  private long sentTerm;
+  private @Nullable NodeId sentTo;
+  private long session;
+  private long lastRequestId;
+
+  /** Since when the open batch waits for the one before it. */
+  private long growingSinceNanos;
+
+  private boolean growing;
+
+  public AppendDispatcher(
+      ReplicaConfig config,
+      RaftCore core,
+      AppendAccumulator accumulator,
+      PendingAppends pending,
+      MessageSender outbound,
+      Runnable wakeUp) {
+    this.config = config;
+    this.session = config.session();
+    this.core = core;
+    this.accumulator = accumulator;
+    this.pending = pending;
+    this.outbound = outbound;
+    this.wakeUp = wakeUp;
+  }
+
+  /** Sends the appends that may be sent now. The admission is null unless this replica leads. */
+  public void dispatch(@Nullable Admission admission, long nowNanos) {
+    NodeId leader = core.role().leader();
+    if (leader != null && (route == null || core.term() != sentTerm || !leader.equals(sentTo))) {
+      changeRoute(leader, admission);
+    } else if (admission == null && route instanceof LocalRoute) {
+      route = null; // frees the leader's copy of the tables
+    }
+    if (route != null) {
+      route.tick(nowNanos);
+    }
+    List<AppendBatch> batches =
+        mayGrow(nowNanos)
+            ? List.of()
+            : pending.takeIn(ReplicaConfig.MAX_ROUND_BYTES, nowNanos + config.appendTimeoutNanos());
+    if (route != null && core.followsEveryEntry()) {
+      sendAll(route, batches, nowNanos);
+    }
+  }
+
+  private void changeRoute(NodeId leader, @Nullable Admission admission) {
+    sentTerm = core.term();
+    sentTo = leader;
+    route =
+        admission != null
+            ? new LocalRoute(core, pending, admission)
+            : new RemoteRoute(
+                core, pending, outbound, leader, session, config.appendTimeoutNanos());
+    route.restart();
+  }
+
+  /**
+   * Whether the waiting appends should wait longer and become a larger batch. A small batch does
+   * while the last one is under way, but for a heartbeat interval at most: a disk may hang, and
+   * appends have deadlines.
+   */
+  private boolean mayGrow(long nowNanos) {
+    boolean busy = route != null && route.isBusy();
+    long waiting = accumulator.waitingBytes();
+    boolean worthWhile = waiting > 0 && !accumulator.isLarge(waiting) && busy;
+    if (worthWhile && !growing) {
+      growingSinceNanos = nowNanos;
+    }
+    growing = worthWhile && nowNanos - growingSinceNanos < core.config().heartbeatNanos();
+    return growing;
+  }
+
+  /** Sends new batches as they were encoded if they are next. Encodes all other appends anew. */
+  private void sendAll(Route to, List<AppendBatch> batches, long nowNanos) {
+    for (AppendBatch batch : batches) {
+      if (!to.isProbing() && to.maySend() && pending.sendAsTheyAre(batch.appends())) {
+        send(to, batch.encoded(), batch.appends(), nowNanos);
+      }
+    }
+    long enough = ReplicaConfig.MAX_ROUND_BYTES;
+    while (enough > 0 && pending.hasUnsent() && to.maySend()) {
+      List<PendingAppend> appends = pending.takeUnsent(to.isProbing() ? 1 : config.maxBatchBytes());
+      if (!appends.isEmpty()) {
+        long bytes = appends.stream().mapToLong(append -> append.reservedBytes).sum();
+        EntryDraft draft = new EntryDraft((int) (EntryLayout.HEADER_BYTES + bytes));
+        appends.forEach(append -> append.encodeInto(draft));
+        enough -= draft.length();
+        send(to, draft.finish(), appends, nowNanos);
+      }
+    }
+    if (enough <= 0) {
+      wakeUp.run(); // first another round of the loop, so that a leader's heartbeats are not late
+    }
+  }
+
+  private void send(Route to, ByteBuffer draft, List<PendingAppend> appends, long nowNanos) {
+    lastRequestId++;
+    for (PendingAppend append : appends) {
+      append.handedOn(lastRequestId);
+    }
+    to.send(draft, appends, lastRequestId, nowNanos);
+  }
+
+  /** Handles the leader's answer to a request that this node has forwarded. */
+  public void onResponse(NodeId from, ForwardResponse response, long nowNanos) {
+    if (route instanceof RemoteRoute remote && response.term() == sentTerm && from.equals(sentTo)) {
+      remote.onResponse(response, nowNanos);
+      session = remote.session();
+    }
+  }
+
+  /** Handles the decision of this replica's own admission on appends that it had parked. */
+  public void onConfirmed(Admission.Confirmed confirmed, long nowNanos) {
+    if (route instanceof LocalRoute local) {
+      local.onAnswer(confirmed.answer(), confirmed.origin().requestId(), nowNanos);
+    }
+  }
+
+  /** When {@link #dispatch} has to be called again although nothing happens. */
+  public long nextDeadlineNanos(long nowNanos) {
+    long next =
+        growing
+            ? growingSinceNanos + core.config().heartbeatNanos()
+            : nowNanos + core.config().electionTimeoutNanos();
+    next = route == null ? next : route.nextDeadlineNanos(next);
+    return pending.isEmpty() ? next : Route.earlier(next, pending.firstDeadlineNanos());
+  }
+}

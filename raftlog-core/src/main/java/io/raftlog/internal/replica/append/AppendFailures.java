@@ -1,0 +1,152 @@
+package io.raftlog.internal.replica.append;
+
+import io.raftlog.AppendOutcomeUnknownException;
+import io.raftlog.LogFailedException;
+import io.raftlog.NoLeaderException;
+import io.raftlog.NodeClosedException;
+import io.raftlog.NodeId;
+import io.raftlog.ProducerFencedException;
+import io.raftlog.RaftLogException;
+import io.raftlog.SequenceGapException;
+import io.raftlog.SequenceReusedException;
+import io.raftlog.UnknownProducerException;
+import io.raftlog.internal.format.entry.RunKind;
+import io.raftlog.internal.format.message.Verdict;
+import io.raftlog.internal.replica.port.LogDroppedException;
+import io.raftlog.internal.replica.tables.Check;
+import java.util.List;
+
+/**
+ * Makes the exceptions for the callers of one log. They say why a call failed, and whether its
+ * append is in the log.
+ */
+public final class AppendFailures {
+  private final String logId;
+  private final List<NodeId> members;
+
+  public AppendFailures(String logId, List<NodeId> members) {
+    this.logId = logId;
+    this.members = members;
+  }
+
+  /** The leader has refused the append. */
+  RaftLogException refused(PendingAppend append, Verdict verdict) {
+    String producer = append.subject.toString();
+    long sequence = append.span().firstSequence();
+    return switch (verdict.kind()) {
+      case GAP ->
+          new SequenceGapException(
+              producer, sequence, append.span().count(), verdict.expectedSequence());
+      case UNKNOWN_PRODUCER ->
+          // An earlier attempt may have got it into the log before the producer was evicted.
+          append.attempts > 1 ? unknown(append) : new UnknownProducerException(producer, sequence);
+      case DUPLICATE -> throw new IllegalArgumentException("a duplicate is not a refusal");
+    };
+  }
+
+  /** Other records are in the log under the append's sequence. */
+  static RaftLogException reused(PendingAppend.Records append, Check found) {
+    return new SequenceReusedException(append.subject.toString(), found.sequence(), found.offset());
+  }
+
+  /** A newer registration has taken over the append's producer. */
+  static RaftLogException fenced(PendingAppend.Records append) {
+    return new ProducerFencedException(append.subject.toString(), append.firstSequence);
+  }
+
+  /** The append's deadline has passed. If the log has not been formed, the message says so. */
+  RaftLogException expired(PendingAppend append, boolean formed) {
+    if (append.attempts > 0) {
+      return unknown(append);
+    }
+    String why =
+        formed ? "no leader with room for the call was reached before the deadline" : notFormed();
+    return new NoLeaderException(
+        "log " + logId + ": " + what(append) + why + "; definitely not appended, " + again(append));
+  }
+
+  /** No leader has confirmed in time what is committed, or this node has not caught up with it. */
+  public RaftLogException notConfirmed(boolean formed) {
+    String why =
+        formed
+            ? "no leader confirmed the commit index before the deadline, or this node did not catch"
+                + " up with it"
+            : notFormed();
+    return new NoLeaderException(
+        "log " + logId + ": " + why + "; try again, here or on another node");
+  }
+
+  private String notFormed() {
+    return "as far as this node knows this log has not been formed yet, which takes all of its"
+        + " members "
+        + members
+        + ": check that each of them runs with this log and these members, and reaches the others";
+  }
+
+  /** Names the subject of a control run as its caller knows it; empty for records. */
+  private static String what(PendingAppend append) {
+    if (append instanceof PendingAppend.Control control) {
+      boolean ofProducer = control.run.kind() == RunKind.REGISTRATION;
+      return (ofProducer ? "producer \"" : "subscription \"") + control.run.subject() + "\": ";
+    }
+    return "";
+  }
+
+  private static String again(PendingAppend append) {
+    if (append instanceof PendingAppend.Control control) {
+      return switch (control.run.kind()) {
+        case REGISTRATION -> "ask for the producer again";
+        case CLAIM -> "ask for the subscription again";
+        case POSITION, RESULTS -> "commit again";
+        case REMOVAL -> "remove it again";
+        case RECORDS, PRECEDENCE ->
+            throw new IllegalArgumentException("not a control run of a caller");
+      };
+    }
+    return "retry the same sequence, on any node";
+  }
+
+  /** The append may be in the log. */
+  RaftLogException unknown(PendingAppend append) {
+    return new AppendOutcomeUnknownException(
+        "log "
+            + logId
+            + ": "
+            + (append instanceof PendingAppend.Control ? what(append) + "it" : append)
+            + " was handed to a leader "
+            + append.attempts
+            + " times and has no outcome; "
+            + again(append));
+  }
+
+  /** The node is closed. */
+  public NodeClosedException closed() {
+    return new NodeClosedException(
+        "log " + logId + ": this node is closed; nothing was appended, use another node");
+  }
+
+  /** The replica has stopped for good. */
+  public LogFailedException failed(RaftLogException.Fate fate, Throwable cause) {
+    if (cause instanceof LogDroppedException) {
+      return new LogFailedException(fate, "log " + logId + ": " + reason(cause), cause);
+    }
+    return new LogFailedException(
+        fate,
+        "log "
+            + logId
+            + ": this node's replica has stopped, the other nodes go on, use one of them: "
+            + reason(cause),
+        cause);
+  }
+
+  /** The message of a failure, or its class name if it has no message or cannot return it. */
+  public static String reason(Throwable cause) {
+    String message = null;
+    try {
+      message = cause.getMessage();
+    } catch (Throwable e) {
+      // The exception may be of any class. That this replica has stopped must be reported anyway.
+    }
+    return message == null ? cause.getClass().getName() : message;
+  }
+}

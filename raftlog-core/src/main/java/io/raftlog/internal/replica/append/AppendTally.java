@@ -1,0 +1,55 @@
+package io.raftlog.internal.replica.append;
+
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.replica.port.Probe;
+
+/**
+ * Sums up successful appends, so that observers are called once a batch. Owned by the loop thread.
+ */
+final class AppendTally {
+  private final AppendAccumulator accumulator;
+  private int appends;
+  private long records;
+  private long bytes;
+  private int duplicates;
+
+  AppendTally(AppendAccumulator accumulator) {
+    this.accumulator = accumulator;
+  }
+
+  void succeeded(PendingAppend.Records append, boolean isNew) {
+    if (append.stopwatch != null) {
+      append.stopwatch.committed();
+    }
+    if (accumulator.probe() == null) {
+      return;
+    }
+    if (isNew) {
+      appends++;
+      records += append.payloadCrcs.length;
+      bytes += append.reservedBytes;
+    } else {
+      duplicates++;
+    }
+  }
+
+  void failed(PendingAppend append, RaftLogException cause) {
+    if (append instanceof PendingAppend.Records) {
+      accumulator.reportFailure(cause);
+    }
+  }
+
+  void report() {
+    if (appends + duplicates == 0) {
+      return;
+    }
+    Probe probe = accumulator.probe();
+    if (probe != null) {
+      probe.appended(appends, records, bytes, duplicates);
+    }
+    appends = 0;
+    records = 0;
+    bytes = 0;
+    duplicates = 0;
+  }
+}

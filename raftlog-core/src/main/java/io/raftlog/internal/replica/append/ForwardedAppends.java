@@ -1,0 +1,103 @@
+package io.raftlog.internal.replica.append;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.format.message.ForwardRequest;
+import io.raftlog.internal.format.message.ForwardResponse;
+import io.raftlog.internal.format.message.ForwardResponse.Status;
+import io.raftlog.internal.format.message.Verdict;
+import io.raftlog.internal.format.wire.WireCodec;
+import io.raftlog.internal.replica.port.MessageSender;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles the appends that other nodes forward to this one as the leader. Owned by the loop thread.
+ *
+ * <p>Each request is acted on at most once, and none after a later one. Otherwise this could
+ * happen: (1) a request with sequence 6 is delayed in the network; (2) its origin sends 6 again,
+ * and is refused, since 5 is missing; (3) the caller learns that 6 is definitely not in the log,
+ * and sends 5 and another 6; (4) 5 arrives, and then the delayed request: the first 6 would be
+ * appended.
+ */
+public final class ForwardedAppends {
+  /** The newest request of a node that was acted on. The higher of two sessions is the later. */
+  private record Seen(long session, long requestId) {
+    static final Seen NOTHING = new Seen(-1, 0);
+
+    boolean isBefore(ForwardRequest request) {
+      return request.session() > session
+          || (request.session() == session && request.forwardId() > requestId);
+    }
+  }
+
+  private final MessageSender outbound;
+
+  /** Only of the present term: requests of other terms are not acted on at all. */
+  private final Map<NodeId, Seen> seen = new HashMap<>();
+
+  private long seenTerm;
+
+  public ForwardedAppends(MessageSender outbound) {
+    this.outbound = outbound;
+  }
+
+  public void onRequest(
+      NodeId from,
+      ForwardRequest request,
+      ByteBuffer draft,
+      long term,
+      @Nullable Admission admission) {
+    Admission.Origin origin =
+        new Admission.Origin(from, request.session(), request.forwardId(), request.appliedIndex());
+    if (admission == null || request.term() != term) {
+      respond(origin, request.term(), Status.NOT_LEADER, List.of());
+      return;
+    }
+    if (seenTerm != term) {
+      seen.clear();
+      seenTerm = term;
+    }
+    Seen newest = seen.getOrDefault(from, Seen.NOTHING);
+    if (request.session() < newest.session()) {
+      // The request was delayed, or the node's clock was put back and it needs a higher session.
+      Admission.Origin superseded =
+          new Admission.Origin(from, newest.session(), request.forwardId(), request.appliedIndex());
+      respond(superseded, term, Status.SUPERSEDED, List.of());
+    } else if (newest.isBefore(request)) {
+      seen.put(from, new Seen(request.session(), request.forwardId()));
+      Admission.Answer answer = admission.admit(draft, origin);
+      // An incomplete answer is not sent. If the rest were lost, the origin would wait for it until
+      // its callers' deadlines. Without any answer it sends the appends again.
+      if (answer.complete()) {
+        respond(origin, answer, term);
+      }
+    }
+  }
+
+  /** Sends a complete answer, in parts if it has more verdicts than fit into one message. */
+  public void respond(Admission.Origin origin, Admission.Answer answer, long term) {
+    respond(
+        origin, term, answer.accepted() ? Status.ACCEPTED : Status.SEND_AGAIN, answer.verdicts());
+  }
+
+  private void respond(Admission.Origin origin, long term, Status status, List<Verdict> verdicts) {
+    int from = 0;
+    do {
+      int to = Math.min(verdicts.size(), from + WireCodec.MAX_VERDICTS);
+      ForwardResponse part =
+          new ForwardResponse(
+              term,
+              origin.session(),
+              origin.requestId(),
+              status,
+              List.copyOf(verdicts.subList(from, to)),
+              from,
+              verdicts.size());
+      outbound.send(origin.node(), part, List.of());
+      from = to;
+    } while (from < verdicts.size());
+  }
+}

@@ -1,0 +1,85 @@
+package io.raftlog.internal.replica.append;
+
+import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.core.Role;
+import io.raftlog.internal.core.state.WantedControl;
+import io.raftlog.internal.replica.log.EntryTail;
+import io.raftlog.internal.replica.log.LogApplier;
+import io.raftlog.internal.replica.port.FeatureLevels;
+import io.raftlog.internal.replica.port.ReadIds;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Manages what a replica has only while it leads: its admission, and the control entries that the
+ * core wants. Owned by the loop thread.
+ */
+public final class Leadership {
+  private final RaftCore core;
+  private final EntryTail tail;
+  private final LogApplier applier;
+  private final FeatureLevels levels;
+  private final ReadIds readIds;
+  private final long maxParkedBytes;
+  private @Nullable Admission admission;
+  private long admissionTerm;
+
+  public Leadership(
+      RaftCore core,
+      EntryTail tail,
+      LogApplier applier,
+      FeatureLevels levels,
+      ReadIds readIds,
+      long maxParkedBytes) {
+    this.core = core;
+    this.tail = tail;
+    this.applier = applier;
+    this.levels = levels;
+    this.readIds = readIds;
+    this.maxParkedBytes = maxParkedBytes;
+  }
+
+  /**
+   * The admission of the term in which this replica leads, or null if it did not lead at the last
+   * {@link #refresh}.
+   */
+  public @Nullable Admission current() {
+    return admission;
+  }
+
+  /**
+   * Makes an admission when this replica has become leader, drops it when it has lost leadership,
+   * and appends the control entries that the core wants.
+   *
+   * @return the admission of the present term, or null if this replica does not lead
+   */
+  public @Nullable Admission refresh(PendingAppends pending) {
+    if (core.role().kind() != Role.Kind.LEADER) {
+      admission = null;
+      return null;
+    }
+    Admission current = admission;
+    if (current == null || admissionTerm != core.term()) {
+      applier.applyTo(core.commitIndex(), pending);
+      tail.beginToLead();
+      current =
+          new Admission(
+              core,
+              tail,
+              applier.tablesWithTail(),
+              applier.tables(),
+              levels,
+              readIds,
+              maxParkedBytes);
+      admission = current;
+      admissionTerm = core.term();
+    }
+    Optional<WantedControl> wanted = core.wantedControl();
+    while (wanted.isPresent()) {
+      current.append(wanted.get());
+      wanted = core.wantedControl();
+    }
+    current.commitAdvanced();
+    return current;
+  }
+}

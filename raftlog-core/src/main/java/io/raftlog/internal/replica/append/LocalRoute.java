@@ -1,0 +1,45 @@
+package io.raftlog.internal.replica.append;
+
+import io.raftlog.internal.core.RaftCore;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** Hands appends to this replica's own admission, for one term. Owned by the loop thread. */
+final class LocalRoute extends Route {
+  private final Admission admission;
+
+  LocalRoute(RaftCore core, PendingAppends pending, Admission admission) {
+    super(core, pending);
+    this.admission = admission;
+  }
+
+  @Override
+  boolean isBusy() {
+    return admission.isOwnUnderWay();
+  }
+
+  @Override
+  boolean hasRoom() {
+    return admission.hasRoom(core.config().self());
+  }
+
+  @Override
+  void send(ByteBuffer draft, List<PendingAppend> appends, long requestId, long nowNanos) {
+    // The entry is made in place from the batch's bytes, which are needed again if leadership is
+    // lost. Only the header is written, and no append reads that.
+    var origin = new Admission.Origin(core.config().self(), 0, requestId, pending.appliedIndex());
+    Admission.Answer answer = admission.admit(draft, origin);
+    onAnswer(answer, requestId, nowNanos);
+    if (answer.accepted()) {
+      pending.answered(appends, requestId);
+    }
+  }
+
+  void onAnswer(Admission.Answer answer, long requestId, long nowNanos) {
+    if (answer.accepted()) {
+      decide(answer.verdicts(), requestId, nowNanos);
+    } else {
+      pauseAndRestart(1, nowNanos);
+    }
+  }
+}

@@ -1,0 +1,267 @@
+package io.raftlog.internal.replica.append;
+
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.EntryDraft;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.format.entry.Subject;
+import io.raftlog.internal.format.message.Verdict;
+import io.raftlog.internal.replica.log.ControlOutcome;
+import io.raftlog.internal.replica.log.ReplicatedTables;
+import io.raftlog.internal.replica.port.AppendStopwatch;
+import io.raftlog.internal.replica.tables.Check;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An append, or a control run, that was called on this node and has no outcome yet. Made by the
+ * caller's thread, from then on owned by the loop thread.
+ */
+public abstract sealed class PendingAppend {
+  /**
+   * An append waits for two events, which come in either order: the leader answers its request, and
+   * the committed tables get its result. Sending it again takes the answer back.
+   *
+   * <pre>
+   * OPEN  -- answer --> ANSWERED
+   *   | result            | result
+   * FOUND -- answer --> READY -- earlier calls of its subject have ended --> ENDED
+   * </pre>
+   *
+   * A refusal, the deadline or the replica's stop ends it in any state: with its result if it has
+   * one, otherwise with a failure.
+   */
+  enum State {
+    OPEN,
+    ANSWERED,
+    FOUND,
+    READY,
+    ENDED
+  }
+
+  /** The sequences of some consecutive records of a producer. */
+  record Span(long firstSequence, int count) {
+    static Span of(Verdict verdict) {
+      return new Span(verdict.firstSequence(), verdict.count());
+    }
+  }
+
+  /** Its producer or subscription. Outcomes of one subject come in the order of the calls. */
+  final Subject subject;
+
+  final long reservedBytes;
+
+  /** When it fails if it has no outcome by then; set when the loop takes it. */
+  long deadlineNanos;
+
+  /**
+   * How often it was handed to a leader, this node or another. If never, it has put nothing into
+   * the log.
+   */
+  public int attempts;
+
+  /** The request with which it was last handed on. */
+  long requestId;
+
+  private State state = State.OPEN;
+
+  /** Why the leader refuses it, from its verdict on that request; null if it does not. */
+  @Nullable Verdict refusal;
+
+  /** Whether it was in the log before it was first sent. */
+  boolean duplicate;
+
+  /** Null unless it is timed for an observer. */
+  @Nullable AppendStopwatch stopwatch;
+
+  /** The next and previous one in the order of the calls. */
+  @Nullable PendingAppend next;
+
+  @Nullable PendingAppend previous;
+
+  private PendingAppend(Subject subject, long reservedBytes) {
+    this.subject = subject;
+    this.reservedBytes = reservedBytes;
+  }
+
+  State state() {
+    return state;
+  }
+
+  /** Whether it still waits for its result in the committed tables. */
+  boolean isMissing() {
+    return state == State.OPEN || state == State.ANSWERED;
+  }
+
+  /** Notes that it is handed to a leader, whose answer is to come. */
+  void handedOn(long withRequest) {
+    if (stopwatch != null) {
+      stopwatch.handedOn();
+    }
+    attempts++;
+    requestId = withRequest;
+    state = isMissing() ? State.OPEN : State.FOUND;
+  }
+
+  /** Notes that the leader has answered, or that no answer is needed. It must not have ended. */
+  void answered() {
+    state = isMissing() ? State.ANSWERED : State.READY;
+  }
+
+  /** Looks for its result in the committed tables, if that is missing. */
+  void lookUp(ReplicatedTables committed) {
+    if (isMissing() && takeResult(committed)) {
+      state = state == State.ANSWERED ? State.READY : State.FOUND;
+    }
+  }
+
+  /** Called on the callback thread, just before its future succeeds. */
+  void stopTiming() {
+    if (stopwatch != null) {
+      stopwatch.acknowledged();
+    }
+  }
+
+  void end() {
+    state = State.ENDED;
+  }
+
+  /** Tells the caller of a failure; called on the callback thread. */
+  abstract void fail(RaftLogException cause);
+
+  /** Its sequences; empty for a control run, on which a leader gives no verdicts. */
+  abstract Span span();
+
+  abstract void encodeInto(EntryDraft draft);
+
+  /** Keeps its result from the committed tables; returns false if they have none. */
+  abstract boolean takeResult(ReplicatedTables committed);
+
+  /** An append of records. */
+  static final class Records extends PendingAppend {
+    final long firstSequence;
+    final int[] payloadCrcs;
+    final AppendCaller caller;
+    private final ProducerId producer;
+    private final long registration;
+
+    /** The result from the producer table; null until it is found. */
+    @Nullable Check check;
+
+    /** The batch that has its encoded records. */
+    private final AppendBatch batch;
+
+    private int recordsFrom;
+    private int recordsTo;
+
+    Records(
+        ProducerId producer,
+        long registration,
+        long firstSequence,
+        int[] payloadCrcs,
+        long reservedBytes,
+        AppendBatch batch,
+        AppendCaller caller) {
+      super(producer, reservedBytes);
+      this.producer = producer;
+      this.registration = registration;
+      this.firstSequence = firstSequence;
+      this.payloadCrcs = payloadCrcs;
+      this.batch = batch;
+      this.caller = caller;
+    }
+
+    /** Sets where its records are within its batch; the end is exclusive. */
+    void encodedAt(int from, int to) {
+      recordsFrom = from;
+      recordsTo = to;
+    }
+
+    long lastSequence() {
+      return firstSequence + payloadCrcs.length - 1;
+    }
+
+    /** Whether it was called under the registration in force, or without one. */
+    boolean isOf(long inForce) {
+      return registration == 0 || registration == inForce;
+    }
+
+    @Override
+    void fail(RaftLogException cause) {
+      caller.failed(cause, () -> RecordBodies.decode(batch.encoded(), recordsFrom, recordsTo));
+    }
+
+    @Override
+    Span span() {
+      return new Span(firstSequence, payloadCrcs.length);
+    }
+
+    @Override
+    void encodeInto(EntryDraft draft) {
+      draft.appendEncoded(
+          producer,
+          registration,
+          firstSequence,
+          payloadCrcs.length,
+          batch.encoded(),
+          recordsFrom,
+          recordsTo);
+    }
+
+    @Override
+    boolean takeResult(ReplicatedTables committed) {
+      Check said = committed.producers().check(producer, registration, firstSequence, payloadCrcs);
+      switch (said.kind()) {
+        case DUPLICATE, REUSED, FENCED -> check = said;
+        case NEXT, GAP, UNKNOWN_PRODUCER -> {}
+      }
+      return check != null;
+    }
+
+    @Override
+    public String toString() {
+      return "producer \"" + producer + "\" sequence " + firstSequence;
+    }
+  }
+
+  /** A control run. */
+  static final class Control extends PendingAppend {
+    final ControlRun run;
+    final CompletableFuture<ControlOutcome> future = new CompletableFuture<>();
+
+    /** The result from the tables; null until it is found. */
+    @Nullable ControlOutcome outcome;
+
+    Control(ControlRun run) {
+      super(run.subject(), run.encodedBytes());
+      this.run = run;
+    }
+
+    @Override
+    void fail(RaftLogException cause) {
+      future.completeExceptionally(cause);
+    }
+
+    @Override
+    Span span() {
+      return new Span(-1, 0);
+    }
+
+    @Override
+    void encodeInto(EntryDraft draft) {
+      draft.append(run);
+    }
+
+    @Override
+    boolean takeResult(ReplicatedTables committed) {
+      outcome = committed.outcome(run);
+      return outcome != null;
+    }
+
+    @Override
+    public String toString() {
+      return run.toString();
+    }
+  }
+}

@@ -1,0 +1,491 @@
+package io.raftlog.internal.replica.append;
+
+import io.raftlog.AppendResult;
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.Subject;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.format.message.Verdict;
+import io.raftlog.internal.replica.append.PendingAppend.State;
+import io.raftlog.internal.replica.log.CommitListener;
+import io.raftlog.internal.replica.log.ControlOutcome;
+import io.raftlog.internal.replica.log.ReplicatedTables;
+import io.raftlog.internal.replica.tables.Check;
+import io.raftlog.internal.support.Completions;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds every append that was called on this node, in the order of the calls, until it has an
+ * outcome. Owned by the loop thread; bounded by the accumulator.
+ *
+ * <p>This node is a replica, so it finds the outcome of an append in the committed entries that it
+ * applies, and not in an answer of the leader. Therefore a read on this node finds every record
+ * whose append has completed. The leader's verdicts only refuse appends, or mark them as
+ * duplicates.
+ */
+public final class PendingAppends implements CommitListener {
+  private final AppendFailures failures;
+  private final ReplicatedTables committed;
+  private final AppendAccumulator accumulator;
+  private final Completions completions;
+  private final AppendTally tally;
+  private final CallOrder order = new CallOrder();
+
+  /** Batches being taken from the accumulator; some may stay here if memory runs out. */
+  private final ArrayDeque<AppendBatch> arriving = new ArrayDeque<>();
+
+  private final Map<Subject, SubjectCalls> bySubject = new HashMap<>();
+
+  /** Subjects whose first pending call was refused, but must not fail yet: see {@link #isEarly}. */
+  private final Set<Subject> refused = new LinkedHashSet<>();
+
+  private long appliedIndex;
+
+  /** Whether the committed tables have no room for another durable subscription. */
+  private boolean isFull;
+
+  public PendingAppends(
+      AppendFailures failures,
+      ReplicatedTables committed,
+      AppendAccumulator accumulator,
+      Completions completions) {
+    this.failures = failures;
+    this.committed = committed;
+    this.accumulator = accumulator;
+    this.completions = completions;
+    this.tally = new AppendTally(accumulator);
+  }
+
+  void add(PendingAppend append) {
+    order.add(append);
+    SubjectCalls calls = bySubject.get(append.subject);
+    if (calls == null) {
+      calls = new SubjectCalls(append.subject, committed);
+      bySubject.put(append.subject, calls);
+    }
+    boolean first = calls.isEmpty();
+    calls.add(append);
+    if (first) {
+      calls.find();
+    }
+    if (!append.isMissing()) {
+      append.duplicate = true;
+      append.answered();
+      settle(append.subject);
+    }
+  }
+
+  /**
+   * Takes new appends from the accumulator, oldest first.
+   *
+   * @param enoughBytes no more is taken once the batches have this many bytes
+   * @param deadlineNanos when the appends fail if they have no outcome by then
+   */
+  List<AppendBatch> takeIn(long enoughBytes, long deadlineNanos) {
+    accumulator.takeInto(arriving, enoughBytes);
+    List<AppendBatch> taken = List.copyOf(arriving);
+    for (AppendBatch batch : taken) {
+      // Now, since the caller of a failed append reads these bytes on another thread.
+      var unused = batch.encoded();
+      for (PendingAppend append : batch.appends()) {
+        append.deadlineNanos = deadlineNanos;
+        add(append);
+      }
+    }
+    arriving.clear();
+    return taken;
+  }
+
+  /** The last entry that was searched for outcomes. */
+  long appliedIndex() {
+    return appliedIndex;
+  }
+
+  /** The deadline of the oldest append; {@code Long.MAX_VALUE} if there is none. */
+  long firstDeadlineNanos() {
+    PendingAppend oldest = order.first();
+    return oldest == null ? Long.MAX_VALUE : oldest.deadlineNanos;
+  }
+
+  /**
+   * Marks all appends to be sent again, in order: to a new leader, or because a message was lost.
+   * Those that were found in the log are not sent but count as answered: if their producer was
+   * evicted since, they would be appended again.
+   */
+  void rewind() {
+    order.rewind();
+    Set<Subject> found = new LinkedHashSet<>();
+    for (PendingAppend append = order.first(); append != null; append = append.next) {
+      append.refusal = null;
+      if (!append.isMissing()) {
+        append.answered();
+        found.add(append.subject);
+      }
+    }
+    found.forEach(this::settle);
+  }
+
+  boolean hasUnsent() {
+    return order.firstUnsent() != null;
+  }
+
+  /**
+   * Returns the next appends to send, in order, and marks them as sent: as many as fit, and at
+   * least one if there is one. Appends that were found in the log are left out: if their producer
+   * was evicted since, they would be appended again.
+   */
+  List<PendingAppend> takeUnsent(int maxBytes) {
+    List<PendingAppend> taken = new ArrayList<>();
+    Set<Subject> found = new LinkedHashSet<>();
+    long bytes = EntryLayout.HEADER_BYTES;
+    PendingAppend next = order.firstUnsent();
+    while (next != null
+        && taken.size() < AppendBatch.MAX_APPENDS
+        && (taken.isEmpty() || bytes + next.reservedBytes <= maxBytes)) {
+      if (!next.isMissing()) {
+        next.answered();
+        found.add(next.subject);
+      } else {
+        bytes += next.reservedBytes;
+        taken.add(next);
+      }
+      order.sentUpTo(next);
+      next = next.next;
+    }
+    found.forEach(this::settle);
+    taken.removeIf(append -> append.state() == State.ENDED);
+    return taken;
+  }
+
+  /**
+   * Marks a batch as sent if it may be sent as it is.
+   *
+   * @return false if it may not, and nothing was changed: other appends go before it, or some of
+   *     its own are in the log already
+   */
+  boolean sendAsTheyAre(List<PendingAppend> batch) {
+    if (batch.isEmpty() || order.firstUnsent() != batch.get(0)) {
+      return false;
+    }
+    for (PendingAppend append : batch) {
+      if (!append.isMissing()) {
+        return false;
+      }
+    }
+    order.sentUpTo(batch.get(batch.size() - 1));
+    return true;
+  }
+
+  public boolean isEmpty() {
+    return order.first() == null;
+  }
+
+  /** Completes the committed and answered appends of a subject, in the order of its calls. */
+  @Override
+  public void settle(Subject subject) {
+    settleCalls(subject);
+    if (subject instanceof SubscriptionId) {
+      boolean wasFull = isFull;
+      isFull = committed.positions().isFull();
+      if (isFull && !wasFull) {
+        // The leader leaves out claims without a verdict when the table is full. They fail here,
+        // now that this node's table is full too.
+        Set<Subject> subjects = new LinkedHashSet<>();
+        for (PendingAppend append = order.first(); append != null; append = append.next) {
+          if (append.subject instanceof SubscriptionId) {
+            subjects.add(append.subject);
+          }
+        }
+        subjects.forEach(this::settleCalls);
+      }
+    }
+  }
+
+  private void settleCalls(Subject subject) {
+    SubjectCalls calls = bySubject.get(subject);
+    if (calls == null) {
+      return;
+    }
+    calls.find();
+    PendingAppend head = calls.first();
+    while (head != null && head.state() == State.READY) {
+      complete(head);
+      head = calls.first();
+    }
+  }
+
+  private void complete(PendingAppend append) {
+    if (append instanceof PendingAppend.Control control) {
+      ControlOutcome outcome = Objects.requireNonNull(control.outcome);
+      completions.add(
+          () -> {
+            accumulator.release(control.reservedBytes);
+            control.future.complete(outcome);
+          });
+      remove(control);
+    } else if (append instanceof PendingAppend.Records records) {
+      complete(records, Objects.requireNonNull(records.check));
+    }
+  }
+
+  private void complete(PendingAppend.Records append, Check found) {
+    if (found.kind() == Check.Kind.REUSED) {
+      fail(append, AppendFailures.reused(append, found));
+      return;
+    }
+    if (found.kind() == Check.Kind.FENCED) {
+      fail(append, AppendFailures.fenced(append));
+      return;
+    }
+    boolean appended = !append.duplicate && append.attempts > 0;
+    AppendResult.Outcome outcome =
+        appended ? AppendResult.Outcome.APPENDED : AppendResult.Outcome.DUPLICATE;
+    tally.succeeded(append, appended);
+    AppendResult result = new AppendResult(found.offset(), found.timestamp(), outcome);
+    completions.add(
+        () -> {
+          accumulator.release(append.reservedBytes); // first: a callback may append again
+          append.stopTiming();
+          append.caller.succeeded(result);
+        });
+    remove(append);
+  }
+
+  private void fail(PendingAppend append, RaftLogException cause) {
+    tally.failed(append, cause);
+    completions.add(
+        () -> {
+          accumulator.release(append.reservedBytes);
+          append.fail(cause);
+        });
+    remove(append);
+  }
+
+  /** Marks the appends of a request as answered, when the leader's verdicts have been applied. */
+  void answered(List<PendingAppend> appends, long requestId) {
+    Set<Subject> subjects = new LinkedHashSet<>();
+    Subject last = null;
+    for (PendingAppend append : appends) {
+      if (append.state() != State.ENDED && append.requestId == requestId) {
+        append.answered();
+        if (!append.subject.equals(last)) {
+          last = append.subject;
+          subjects.add(last);
+        }
+      }
+    }
+    subjects.forEach(this::settle);
+  }
+
+  /**
+   * Applies a leader's verdicts on some appends of a request.
+   *
+   * @return false when some must be sent again: an earlier append of their producer is still on its
+   *     way
+   */
+  boolean decide(List<Verdict> verdicts, long requestId) {
+    Map<ProducerId, List<Verdict>> grouped = new LinkedHashMap<>();
+    for (Verdict verdict : verdicts) {
+      grouped.computeIfAbsent(verdict.producer(), id -> new ArrayList<>()).add(verdict);
+    }
+    boolean decided = true;
+    for (Map.Entry<ProducerId, List<Verdict>> entry : grouped.entrySet()) {
+      SubjectCalls calls = bySubject.get(entry.getKey());
+      if (calls != null) {
+        noteDuplicates(calls, entry.getValue(), requestId);
+        decided &= refuse(calls, entry.getValue(), requestId);
+        if (!failRefused(entry.getKey())) {
+          refused.add(entry.getKey());
+        }
+        settle(entry.getKey());
+      }
+    }
+    return decided;
+  }
+
+  /**
+   * Marks the appends that are duplicates. Of equal calls in one request the leader takes the
+   * first, so its verdicts are on the last ones.
+   */
+  private static void noteDuplicates(SubjectCalls calls, List<Verdict> verdicts, long requestId) {
+    Map<PendingAppend.Span, Integer> counts = new HashMap<>();
+    for (Verdict verdict : verdicts) {
+      if (verdict.kind() == Verdict.Kind.DUPLICATE) {
+        counts.merge(PendingAppend.Span.of(verdict), 1, Integer::sum);
+      }
+    }
+    Iterator<PendingAppend> newestFirst = calls.newestFirst();
+    while (newestFirst.hasNext() && !counts.isEmpty()) {
+      PendingAppend append = newestFirst.next();
+      boolean concerned = append.requestId == requestId && !append.duplicate;
+      Integer count = concerned ? counts.remove(append.span()) : null;
+      if (count != null) {
+        append.duplicate = append.attempts == 1;
+        if (count > 1) {
+          counts.put(append.span(), count - 1);
+        }
+      }
+    }
+  }
+
+  private boolean refuse(SubjectCalls calls, List<Verdict> verdicts, long requestId) {
+    Map<PendingAppend.Span, Verdict> refusals = new HashMap<>();
+    for (Verdict verdict : verdicts) {
+      if (verdict.kind() != Verdict.Kind.DUPLICATE) {
+        refusals.put(PendingAppend.Span.of(verdict), verdict);
+      }
+    }
+    if (refusals.isEmpty()) {
+      return true;
+    }
+    boolean allBeforeRefused = true;
+    for (PendingAppend append : calls) {
+      Verdict refusal = append.requestId == requestId ? refusals.get(append.span()) : null;
+      if (refusal != null && !allBeforeRefused) {
+        return false;
+      }
+      if (refusal != null) {
+        append.refusal = refusal;
+      }
+      allBeforeRefused &= append.refusal != null;
+    }
+    return true;
+  }
+
+  /** Fails the first calls of a subject that were refused; returns false if one must wait. */
+  private boolean failRefused(Subject subject) {
+    PendingAppend head = head(subject);
+    while (head != null && head.refusal != null) {
+      if (isEarly(head, head.refusal)) {
+        return false;
+      }
+      endWithout(head, failures.refused(head, head.refusal));
+      head = head(subject);
+    }
+    return true;
+  }
+
+  private @Nullable PendingAppend head(Subject subject) {
+    SubjectCalls calls = bySubject.get(subject);
+    return calls == null ? null : calls.first();
+  }
+
+  /**
+   * Whether a refusal has to wait until this replica has applied what the leader had committed.
+   * Otherwise a caller whose producer is unknown would begin again with 0, and get the result of
+   * its earlier records. And an append that was sent before may be in the log, although its
+   * producer was evicted since and has begun again.
+   */
+  private boolean isEarly(PendingAppend append, Verdict refusal) {
+    boolean matters = append.attempts > 1 || refusal.kind() == Verdict.Kind.UNKNOWN_PRODUCER;
+    return matters && appliedIndex < refusal.committedIndex();
+  }
+
+  /** Notes how far the log is applied, and fails the appends whose refusal had to wait for that. */
+  @Override
+  public void applied(long index) {
+    boolean more = index > appliedIndex;
+    appliedIndex = index;
+    if (more && !refused.isEmpty()) {
+      for (Subject subject : List.copyOf(refused)) {
+        if (failRefused(subject)) {
+          refused.remove(subject);
+        }
+        settle(subject);
+      }
+    }
+    tally.report();
+  }
+
+  /** Fails the appends whose deadline has passed. */
+  public void expire(long nowNanos, boolean isFormed) {
+    for (PendingAppend expired = order.first();
+        expired != null && nowNanos - expired.deadlineNanos >= 0;
+        expired = order.first()) {
+      endWithout(expired, failures.expired(expired, isFormed));
+      settle(expired.subject);
+    }
+  }
+
+  /**
+   * Ends the appends that were handed to a leader, because this replica skips entries for a
+   * snapshot. An append may be in those entries although the snapshot's tables do not show it: its
+   * producer may have been evicted or fenced since. It must neither be sent again nor be reported
+   * as not appended.
+   */
+  public void entriesSkipped() {
+    List<PendingAppend> handed = new ArrayList<>();
+    for (PendingAppend append = order.first(); append != null; append = append.next) {
+      if (append.attempts > 0) {
+        handed.add(append);
+      }
+    }
+    handed.forEach(append -> endWithout(append, failures.unknown(append)));
+    handed.forEach(append -> settle(append.subject));
+  }
+
+  /**
+   * Ends an append without the leader's answer: with its result if it was found in the log,
+   * otherwise with the failure.
+   */
+  private void endWithout(PendingAppend append, RaftLogException cause) {
+    if (append.isMissing()) {
+      fail(append, cause);
+    } else {
+      complete(append);
+    }
+  }
+
+  /**
+   * Ends all appends because the replica stops, including those that still are in the accumulator.
+   * That must be closed, so that no more arrive.
+   */
+  public void failAll(Function<PendingAppend, RaftLogException> cause) {
+    for (PendingAppend append = order.first(); append != null; append = order.first()) {
+      endWithout(append, cause.apply(append));
+    }
+    accumulator.takeInto(arriving, Long.MAX_VALUE);
+    for (AppendBatch batch : arriving) {
+      for (PendingAppend append : batch.appends()) {
+        if (append.state() != State.ENDED) {
+          fail(append, cause.apply(append));
+        }
+      }
+    }
+    arriving.clear();
+    tally.report();
+  }
+
+  /**
+   * Ends all appends because the node is closed. Those that were never handed to a leader are not
+   * in the log, and fail with {@code neverHanded}.
+   */
+  public void failClosed(RaftLogException neverHanded) {
+    failAll(append -> append.attempts == 0 ? neverHanded : failures.unknown(append));
+  }
+
+  private void remove(PendingAppend append) {
+    order.remove(append);
+    SubjectCalls calls = bySubject.get(append.subject);
+    if (calls != null) {
+      calls.remove(append);
+      if (calls.isEmpty()) {
+        bySubject.remove(append.subject);
+        refused.remove(append.subject);
+      }
+    }
+    append.end();
+  }
+}

@@ -1,0 +1,69 @@
+package io.raftlog.internal.replica.append;
+
+import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.format.message.Verdict;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** Takes this node's appends to the leader, and applies its answers. Owned by the loop thread. */
+abstract sealed class Route permits LocalRoute, RemoteRoute {
+  final RaftCore core;
+  final PendingAppends pending;
+
+  /** After a refused request nothing is sent until then. */
+  private long pausedUntilNanos;
+
+  private boolean paused;
+
+  Route(RaftCore core, PendingAppends pending) {
+    this.core = core;
+    this.pending = pending;
+  }
+
+  /** Whether an earlier batch is under way. */
+  abstract boolean isBusy();
+
+  abstract boolean hasRoom();
+
+  abstract void send(ByteBuffer draft, List<PendingAppend> appends, long requestId, long nowNanos);
+
+  /** Whether a request may carry only one append. */
+  boolean isProbing() {
+    return false;
+  }
+
+  final boolean maySend() {
+    return !paused && hasRoom();
+  }
+
+  void tick(long nowNanos) {
+    paused &= nowNanos - pausedUntilNanos < 0;
+  }
+
+  /** When {@link #tick} has to be called again, if that is before {@code nextNanos}. */
+  long nextDeadlineNanos(long nextNanos) {
+    return paused ? earlier(nextNanos, pausedUntilNanos) : nextNanos;
+  }
+
+  /** Has all appends without an outcome sent again. */
+  void restart() {
+    pending.rewind();
+  }
+
+  /** Restarts after a pause, which is given in quarters of a heartbeat interval. */
+  final void pauseAndRestart(int quarters, long nowNanos) {
+    restart();
+    paused = true;
+    pausedUntilNanos = nowNanos + core.config().heartbeatNanos() / 4 * quarters;
+  }
+
+  final void decide(List<Verdict> verdicts, long requestId, long nowNanos) {
+    if (!pending.decide(verdicts, requestId)) {
+      pauseAndRestart(1, nowNanos);
+    }
+  }
+
+  static long earlier(long left, long right) {
+    return left - right < 0 ? left : right;
+  }
+}

@@ -1,0 +1,18 @@
+/**
+ * The way of an append, from the caller to its outcome.
+ *
+ * <ol>
+ *   <li>{@code AppendAccumulator} takes it on the caller's thread and encodes it into an {@code
+ *       AppendBatch}.
+ *   <li>{@code AppendDispatcher} sends the batch to the leader, by a {@code LocalRoute} or a {@code
+ *       RemoteRoute}; {@code PendingAppends} holds all appends without an outcome.
+ *   <li>At the leader {@code Admission} checks each producer's sequences and makes the entry; what
+ *       other nodes sent comes through {@code ForwardedAppends}.
+ *   <li>{@code PendingAppends} finds the outcome when this node applies the entry. {@code
+ *       AppendFailures} makes the exceptions for every other end.
+ * </ol>
+ */
+@NullMarked
+package io.raftlog.internal.replica.append;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,132 @@
+package io.raftlog.internal.replica.log;
+
+import io.raftlog.internal.core.state.EntryLog.MembershipAt;
+import io.raftlog.internal.format.entry.LogSettings;
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.format.entry.Membership;
+import io.raftlog.internal.format.entry.TrimState;
+import io.raftlog.internal.replica.tables.PositionTable;
+import io.raftlog.internal.replica.tables.PositionTableCodec;
+import io.raftlog.internal.replica.tables.ProducerTable;
+import io.raftlog.internal.replica.tables.ProducerTableCodec;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tables, the membership and the clocks at an applied index. A restart replays only the entries
+ * after it. Format version 2, big-endian: u32 CRC32C of what follows, u8 version, u64 applied
+ * index, u64 end offset, u64 timestamp, u64 log time, u64 membership index (0 for none) and
+ * membership, the position table, and the producer table.
+ *
+ * <p>Version 3 is written once the log has a trim entry; until then an older version can read the
+ * storage. It has the {@link TrimState}, the {@link Marks} and the {@link TimeSteps} before the
+ * position table. A follower that lacks trimmed entries gets such a checkpoint as its snapshot.
+ *
+ * @param appliedIndex the last applied entry
+ * @param endOffset the offset after its records
+ * @param timestamp that of the last applied entry
+ * @param logTimeNanos the highest log time so far; that of a later entry must not be lower
+ * @param membership the newest applied membership, null for none
+ * @param tables shared with the applier, so encoding must begin before the next entry is applied
+ * @param marks shared like the tables
+ * @param timeSteps where timestamps go back
+ */
+public record Checkpoint(
+    long appliedIndex,
+    long endOffset,
+    long timestamp,
+    long logTimeNanos,
+    @Nullable MembershipAt membership,
+    ReplicatedTables tables,
+    Marks marks,
+    TimeSteps timeSteps) {
+  private static final byte UNTRIMMED_VERSION = 2;
+  private static final byte VERSION = 3;
+  private static final int FIXED_BYTES = 4 + 1 + 8 * 5;
+
+  /**
+   * Never used: no append is possible before the first membership entry, which has the settings.
+   */
+  private static final LogSettings UNKNOWN_SETTINGS = new LogSettings(1, Long.MAX_VALUE);
+
+  public static Checkpoint empty() {
+    ReplicatedTables tables =
+        new ReplicatedTables(new ProducerTable(UNKNOWN_SETTINGS), new PositionTable());
+    return new Checkpoint(0, 0, 0, 0, null, tables, new Marks(), TimeSteps.NONE);
+  }
+
+  /** Encodes at once. */
+  public ByteBuffer encode() {
+    return encoder().finish();
+  }
+
+  /** Begins to encode in steps. Entries may be applied between them. */
+  public CheckpointEncoder encoder() {
+    boolean trims = tables.trim().isUsed();
+
+    int bytes =
+        FIXED_BYTES
+            + (membership == null ? 0 : membership.membership().encodedBytes())
+            + (trims
+                ? tables.trim().encodedBytes() + marks.encodedBytes() + timeSteps.encodedBytes()
+                : 0)
+            + PositionTableCodec.encodedBytes(tables.positions());
+    ByteBuffer to = ByteBuffer.allocate(bytes);
+    to.putInt(0).put(trims ? VERSION : UNTRIMMED_VERSION);
+    to.putLong(appliedIndex).putLong(endOffset).putLong(timestamp).putLong(logTimeNanos);
+    to.putLong(membership == null ? 0 : membership.index());
+    if (membership != null) {
+      membership.membership().encode(to);
+    }
+    if (trims) {
+      to.put(tables.trim().encode());
+      marks.encode(to);
+      timeSteps.encode(to);
+    }
+    PositionTableCodec.encode(tables.positions(), to);
+    return new CheckpointEncoder(to.array(), tables.producers().encoder(), marks.base().index());
+  }
+
+  public static Checkpoint decode(ByteBuffer stored) {
+    try {
+      ByteBuffer from = stored.slice();
+      if (from.getInt() != crc(from.duplicate().position(0))) {
+        throw new MalformedEntryException("the checkpoint's checksum does not match");
+      }
+      byte version = from.get();
+      if (version != VERSION && version != UNTRIMMED_VERSION) {
+        throw new MalformedEntryException(
+            "checkpoint format version " + version + ", this version reads up to " + VERSION);
+      }
+      long appliedIndex = from.getLong();
+      long endOffset = from.getLong();
+      long timestamp = from.getLong();
+      long logTime = from.getLong();
+      long membershipIndex = from.getLong();
+      MembershipAt membership =
+          membershipIndex == 0 ? null : new MembershipAt(membershipIndex, Membership.decode(from));
+      boolean trims = version == VERSION;
+      TrimState trim = trims ? TrimState.decode(from) : TrimState.NONE;
+      Marks marks =
+          trims ? Marks.decode(from) : Marks.unmeasuredUpTo(appliedIndex, endOffset, logTime);
+      TimeSteps steps = trims ? TimeSteps.decode(from) : TimeSteps.NONE;
+      PositionTable positions = PositionTableCodec.decode(from);
+      ReplicatedTables tables =
+          new ReplicatedTables(ProducerTableCodec.decode(from, appliedIndex), positions);
+      tables.setTrim(trim);
+      return new Checkpoint(
+          appliedIndex, endOffset, timestamp, logTime, membership, tables, marks, steps);
+    } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
+      throw new MalformedEntryException("the checkpoint is cut off: " + e);
+    }
+  }
+
+  /** The checksum of everything after the first four bytes. */
+  public static int crc(ByteBuffer checkpoint) {
+    CRC32C crc = new CRC32C();
+    crc.update(checkpoint.duplicate().position(4));
+    return (int) crc.getValue();
+  }
+}

@@ -1,0 +1,40 @@
+package io.raftlog.internal.replica.log;
+
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The stored entries that are damaged and could not be repaired yet. Owned by the loop thread. */
+public final class DamagedEntries {
+  /** The most entries that are remembered. A forgotten one is found again by the next read. */
+  private static final int MAX_ENTRIES = 1024;
+
+  /** By index: what is wrong and what to do, in words for an operator. */
+  private final TreeMap<Long, String> problems = new TreeMap<>();
+
+  public void add(long index, String problem) {
+    if (problems.size() == MAX_ENTRIES) {
+      problems.pollLastEntry();
+    }
+    problems.put(index, problem);
+  }
+
+  /** Forgets entries that were repaired or deleted; both ends are inclusive. */
+  public void remove(long fromIndex, long toIndex) {
+    problems.subMap(fromIndex, true, toIndex, true).clear();
+  }
+
+  public boolean isEmpty() {
+    return problems.isEmpty();
+  }
+
+  /** Describes an entry's damage; empty if none is known. */
+  public Optional<String> problem(long index) {
+    return Optional.ofNullable(problems.get(index));
+  }
+
+  /** The first damaged entry after an index, or {@link Long#MAX_VALUE} if there is none. */
+  public long firstAfter(long index) {
+    Long first = problems.higherKey(index);
+    return first == null ? Long.MAX_VALUE : first;
+  }
+}

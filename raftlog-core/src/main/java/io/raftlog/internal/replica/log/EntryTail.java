@@ -1,0 +1,167 @@
+package io.raftlog.internal.replica.log;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.core.state.WantedControl;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.EntryDraft;
+import io.raftlog.internal.format.entry.EntryHeader;
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.entry.Membership;
+import io.raftlog.internal.format.entry.TrimState;
+import io.raftlog.internal.replica.port.ReplicaConfig;
+import java.nio.ByteBuffer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the end of the log: the entries in memory, the next offset, and the two clocks of entries,
+ * timestamp and log time. Owned by the loop thread; readers see only its cache.
+ */
+public final class EntryTail {
+  private final TailCache cache;
+  private final Timestamps timestamps;
+
+  /** Log time advances by no more than this between two rounds of the loop. */
+  private final long mostNanosOfRound;
+
+  /** The end offset of the last applied entry. */
+  private long appliedEndOffset;
+
+  /** The highest log time of all entries seen, including those that were replaced. */
+  private long lastLogTime;
+
+  /** While leading: log time is this much ahead of the steady clock. */
+  private long logTimeMinusSteady;
+
+  private long nowNanos;
+
+  public EntryTail(
+      ReplicaConfig config,
+      TailCache cache,
+      LongSupplier wallMillis,
+      ReplicaLogger log,
+      Checkpoint from) {
+    this.cache = cache;
+    this.timestamps = new Timestamps(wallMillis, log, from.timestamp());
+    // A leader runs a round at least once in an election timeout.
+    this.mostNanosOfRound = 2 * config.core().electionTimeoutNanos();
+    this.appliedEndOffset = from.endOffset();
+    this.lastLogTime = from.logTimeNanos();
+  }
+
+  public TailCache cache() {
+    return cache;
+  }
+
+  /**
+   * Sets the time of this round. A long pause between rounds does not count as log time: if all
+   * processes stand still together, no producer can append, so none may expire because of the
+   * pause.
+   */
+  public void setNow(long now) {
+    logTimeMinusSteady -= Math.max(0, now - nowNanos - mostNanosOfRound);
+    nowNanos = now;
+  }
+
+  /** Counts time as log time in which the node ran, but had no work for this replica. */
+  public void slept(long nanos) {
+    nowNanos += nanos;
+  }
+
+  /** Continues log time from the last leader's; it does not advance while there is no leader. */
+  public void beginToLead() {
+    logTimeMinusSteady = lastLogTime - nowNanos;
+  }
+
+  public long nextLogTime() {
+    return Math.max(lastLogTime, nowNanos + logTimeMinusSteady);
+  }
+
+  public long nextTimestamp() {
+    return timestamps.next(nowNanos);
+  }
+
+  /** The offset that the next record gets. */
+  public long endOffset() {
+    LogEntry last = cache.get(cache.toIndex());
+    return last == null ? appliedEndOffset : last.header().endOffset();
+  }
+
+  void applied(LogEntry entry) {
+    appliedEndOffset = entry.header().endOffset();
+  }
+
+  /** Drops all entries, and continues after an entry that a snapshot covers. */
+  void restartAfter(Mark place, Checkpoint snapshot) {
+    cache.restartAt(place.index() + 1);
+    appliedEndOffset = place.endOffset();
+    timestamps.appended(snapshot.timestamp());
+    lastLogTime = Math.max(lastLogTime, snapshot.logTimeNanos());
+  }
+
+  public long appliedEndOffset() {
+    return appliedEndOffset;
+  }
+
+  long lastLogTime() {
+    return lastLogTime;
+  }
+
+  public void append(LogEntry entry) {
+    cache.append(entry);
+    timestamps.appended(entry.header().timestamp());
+    lastLogTime = Math.max(lastLogTime, entry.header().logTimeNanos());
+  }
+
+  /**
+   * Warns if a leader's clock is far ahead of this node's, by an entry that the leader has made.
+   */
+  public void compareClocks(NodeId leader, LogEntry entry) {
+    timestamps.received(leader, entry.header().timestamp(), nowNanos);
+  }
+
+  /** Makes the control entry that the core asks for. */
+  public LogEntry control(WantedControl wanted, long index, long term) {
+    Membership membership = wanted.membership();
+    int bodyBytes = membership == null ? 0 : membership.encodedBytes();
+    ByteBuffer entry = ByteBuffer.allocate(EntryLayout.HEADER_BYTES + bodyBytes);
+    if (membership != null) {
+      membership.encode(entry.duplicate().position(EntryLayout.HEADER_BYTES));
+    }
+    return seal(membership == null ? EntryKind.NO_OP : EntryKind.MEMBERSHIP, entry, index, term);
+  }
+
+  /** Makes the first entry of a founded log. It has no time, so it is equal on all nodes. */
+  public static LogEntry founding(Membership founders) {
+    ByteBuffer entry = ByteBuffer.allocate(EntryLayout.HEADER_BYTES + founders.encodedBytes());
+    founders.encode(entry.duplicate().position(EntryLayout.HEADER_BYTES));
+    return LogEntry.seal(
+        new EntryHeader(EntryKind.MEMBERSHIP, entry.limit(), 0, 1, 1, 0, 0, 0), entry);
+  }
+
+  /** Makes a trim entry. */
+  public LogEntry trim(TrimState state, long index, long term) {
+    ByteBuffer entry = ByteBuffer.allocate(EntryLayout.HEADER_BYTES + state.encodedBytes());
+    entry.duplicate().position(EntryLayout.HEADER_BYTES).put(state.encode());
+    return seal(EntryKind.TRIM, entry, index, term);
+  }
+
+  /** Makes an entry of the leader's own with one run, which has no records. */
+  public LogEntry single(ControlRun run, long index, long term) {
+    EntryDraft draft = new EntryDraft(0);
+    draft.append(run);
+    return seal(EntryKind.RECORDS, draft.finish(), index, term);
+  }
+
+  private LogEntry seal(EntryKind kind, ByteBuffer entry, long index, long term) {
+    return LogEntry.seal(
+        new EntryHeader(
+            kind, entry.limit(), 0, index, term, endOffset(), nextTimestamp(), nextLogTime()),
+        entry);
+  }
+
+  public @Nullable LogEntry get(long index) {
+    return cache.get(index);
+  }
+}

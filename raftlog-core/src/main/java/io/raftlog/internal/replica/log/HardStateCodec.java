@@ -1,0 +1,83 @@
+package io.raftlog.internal.replica.log;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.core.state.HardState;
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
+import java.util.zip.CRC32C;
+
+/**
+ * Encodes the hard state for the storage, together with the commit index at the time of the write.
+ * Format version 1, big-endian: u32 CRC32C of what follows, u8 version, u64 term, u64 commit index,
+ * two u64 formation, u8 length of votedFor (0 for none), votedFor; and if there are any, u8 number
+ * of time steps, u64 each. A reader ignores bytes after the fields that it knows.
+ */
+final class HardStateCodec {
+  private static final byte VERSION = 1;
+
+  /**
+   * The stored values.
+   *
+   * @param hardState term, vote and formation
+   * @param commitIndex all entries up to it are committed, and durable on this node
+   * @param timeSteps where timestamps go back, at least up to the checkpoint
+   */
+  record Stored(HardState hardState, long commitIndex, TimeSteps timeSteps) {}
+
+  private HardStateCodec() {}
+
+  static ByteBuffer encode(Stored stored) {
+    HardState state = stored.hardState();
+    NodeId votedFor = state.votedFor();
+    byte[] vote =
+        votedFor == null ? new byte[0] : votedFor.value().getBytes(StandardCharsets.US_ASCII);
+    TimeSteps steps = stored.timeSteps();
+    int stepsBytes = steps.offsets().isEmpty() ? 0 : steps.encodedBytes();
+    ByteBuffer to = ByteBuffer.allocate(4 + 1 + 8 + 8 + 16 + 1 + vote.length + stepsBytes);
+    to.putInt(0).put(VERSION).putLong(state.term()).putLong(stored.commitIndex());
+    to.putLong(state.formation().getMostSignificantBits());
+    to.putLong(state.formation().getLeastSignificantBits());
+    to.put((byte) vote.length).put(vote);
+    if (stepsBytes > 0) {
+      steps.encode(to);
+    }
+    to.flip();
+    return to.putInt(0, crc(to));
+  }
+
+  static Stored decode(ByteBuffer stored) {
+    try {
+      ByteBuffer from = stored.slice();
+      if (from.getInt() != crc(from.duplicate().position(0))) {
+        throw new MalformedEntryException("the hard state's checksum does not match");
+      }
+      byte version = from.get();
+      if (version != VERSION) {
+        throw new MalformedEntryException(
+            "hard state format version " + version + ", this version reads " + VERSION);
+      }
+      long term = from.getLong();
+      long commitIndex = from.getLong();
+      UUID formation = new UUID(from.getLong(), from.getLong());
+      byte[] vote = new byte[from.get() & 0xff];
+      from.get(vote);
+      NodeId votedFor =
+          vote.length == 0 ? null : new NodeId(new String(vote, StandardCharsets.US_ASCII));
+      TimeSteps steps = from.hasRemaining() ? TimeSteps.decode(from) : TimeSteps.NONE;
+      HardState state = new HardState(term, votedFor, formation);
+      return new Stored(state, commitIndex, steps);
+    } catch (BufferUnderflowException | IllegalArgumentException e) {
+      throw new MalformedEntryException("not a hard state: " + e);
+    }
+  }
+
+  /** The checksum of everything after the first four bytes. */
+  static int crc(ByteBuffer state) {
+    CRC32C crc = new CRC32C();
+    crc.update(state.duplicate().position(4));
+    return (int) crc.getValue();
+  }
+}

@@ -1,0 +1,53 @@
+package io.raftlog.internal.replica.log;
+
+import io.raftlog.NodeStartException;
+import io.raftlog.internal.core.state.HardState;
+import io.raftlog.spi.StoredState;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/** Reads and makes the hard states that an export and an import need. */
+public final class ImportState {
+  private ImportState() {}
+
+  /** Takes the hard state's place from an import's first write until its last. */
+  public static ByteBuffer incomplete() {
+    return StandardCharsets.US_ASCII.encode("incomplete import");
+  }
+
+  /** The hard state of an imported log; see {@link HardState#imported}. */
+  public static ByteBuffer complete(Checkpoint checkpoint, long term, long origin) {
+    return HardStateCodec.encode(
+        new HardStateCodec.Stored(
+            HardState.imported(term, origin), checkpoint.appliedIndex(), checkpoint.timeSteps()));
+  }
+
+  /** Throws {@link NodeStartException} if an import has begun and not ended. */
+  public static void checkComplete(String logId, StoredState stored) {
+    if (incomplete().equals(stored.hardState())) {
+      throw new NodeStartException(
+          NodeStartException.Reason.OTHER,
+          "log " + logId + ": its import was interrupted; import the file again",
+          null);
+    }
+  }
+
+  /** Whether an import would overwrite nothing but an interrupted import. */
+  public static boolean isVacant(StoredState stored) {
+    ByteBuffer hardState = stored.hardState();
+    if (incomplete().equals(hardState)) {
+      return true;
+    }
+    return stored.lastIndex() == 0
+        && stored.checkpoint() == null
+        && (hardState == null || !HardStateCodec.decode(hardState).hardState().isFormed());
+  }
+
+  /** The last entry that the storage knows to be committed. */
+  public static long commitIndex(StoredState stored) {
+    ByteBuffer hardState = stored.hardState();
+    long index = hardState == null ? 0 : HardStateCodec.decode(hardState).commitIndex();
+    // An index beyond the end only marks an outdated copy: see Journal.stopped.
+    return index <= stored.lastIndex() ? index : 0;
+  }
+}

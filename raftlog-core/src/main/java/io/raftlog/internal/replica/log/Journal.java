@@ -1,0 +1,224 @@
+package io.raftlog.internal.replica.log;
+
+import io.raftlog.internal.core.Effects;
+import io.raftlog.internal.core.ForgottenEntriesException;
+import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.core.state.HardState;
+import io.raftlog.internal.replica.port.Probe;
+import io.raftlog.spi.LogStorage;
+import io.raftlog.spi.StorageException;
+import io.raftlog.spi.StorageListener;
+import io.raftlog.spi.StorageWrite;
+import io.raftlog.spi.StoredEntry;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes a replica's entries, hard state and checkpoints to its storage. Owned by the loop thread;
+ * the storage reports from any thread.
+ */
+public final class Journal implements StorageListener {
+  /**
+   * A write that is not yet known to be durable: its id for the storage, its id for the core (0 for
+   * a checkpoint), and when it began.
+   */
+  private record InFlight(long storageWriteId, long coreWriteId, long sinceNanos) {}
+
+  /** Bytes of entries that must come before the next checkpoint, for each byte of the last one. */
+  private static final int ENTRIES_PER_CHECKPOINT = 2;
+
+  /**
+   * The same from {@link #LARGE_BYTES} on, where writing a checkpoint delays the entries behind it.
+   */
+  private static final int ENTRIES_PER_LARGE_CHECKPOINT = 12;
+
+  private static final int LARGE_BYTES = 4 << 20;
+
+  private final Runnable wakeUp;
+  private final AtomicLong durable = new AtomicLong();
+  private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+  private final ArrayDeque<InFlight> inFlight = new ArrayDeque<>();
+  private long lastWriteId;
+  private long lastCheckpointWriteId;
+  private long lastCheckpointBytes;
+  private long nowNanos;
+  private long writingNanos;
+  private volatile @Nullable Probe probe;
+
+  public Journal(Runnable wakeUp) {
+    this.wakeUp = wakeUp;
+  }
+
+  @Override
+  public void onDurable(long writeId) {
+    durable.accumulateAndGet(writeId, Math::max);
+    wakeUp.run();
+  }
+
+  @Override
+  public void onFailure(long writeId, Throwable cause) {
+    Throwable known =
+        cause == null
+            ? new StorageException("write " + writeId + " failed, no cause was given", null)
+            : cause;
+    failure.compareAndSet(null, known);
+    wakeUp.run();
+  }
+
+  /** Sets the time of this round of the loop. */
+  public void setNow(long now) {
+    if (!inFlight.isEmpty()) {
+      writingNanos += now - nowNanos;
+    }
+    nowNanos = now;
+  }
+
+  /** See {@link Probe#writingNanos}. */
+  public long writingNanos() {
+    return writingNanos;
+  }
+
+  /** Sets the port to the log's observers; null if there are none. Any thread. */
+  public void observe(@Nullable Probe newProbe) {
+    probe = newProbe;
+  }
+
+  /**
+   * How long the oldest write that is not durable has taken, in nanoseconds; 0 if all are durable.
+   */
+  public long delayNanos() {
+    InFlight oldest = inFlight.peek();
+    return oldest == null ? 0 : nowNanos - oldest.sinceNanos();
+  }
+
+  /** Writes the entries and the hard state that the core wants stored, with the commit index. */
+  public void write(
+      LogStorage storage,
+      Effects.Write write,
+      long commitIndex,
+      TimeSteps timeSteps,
+      EntryTail tail) {
+    List<StoredEntry> entries = new ArrayList<>();
+    for (long index = write.fromIndex(); index <= write.toIndex(); index++) {
+      LogEntry entry = tail.get(index);
+      if (entry == null) {
+        throw new IllegalStateException("entry " + index + " is not in memory to be written");
+      }
+      entries.add(entry.stored());
+    }
+    lastWriteId++;
+    inFlight.add(new InFlight(lastWriteId, write.writeId(), nowNanos));
+    storage.write(
+        new StorageWrite(
+            lastWriteId,
+            HardStateCodec.encode(
+                new HardStateCodec.Stored(write.hardState(), commitIndex, timeSteps)),
+            write.truncateFrom(),
+            entries,
+            null,
+            0));
+  }
+
+  /**
+   * Writes a checkpoint, and trims the entries up to its base. The hard state goes with it, so that
+   * the stored commit index is as new as the checkpoint.
+   */
+  public void writeCheckpoint(
+      LogStorage storage, ByteBuffer tables, long base, RaftCore core, TimeSteps timeSteps) {
+    lastWriteId++;
+    lastCheckpointWriteId = lastWriteId;
+    inFlight.add(new InFlight(lastWriteId, 0, nowNanos));
+
+    lastCheckpointBytes = tables.remaining();
+    HardStateCodec.Stored state =
+        new HardStateCodec.Stored(core.hardState(), core.commitIndex(), timeSteps);
+    storage.write(
+        new StorageWrite(
+            lastWriteId,
+            HardStateCodec.encode(state),
+            0,
+            List.of(),
+            tables,
+            base == 0 ? 0 : base + 1));
+  }
+
+  /** Replaces all entries by a snapshot, in one atomic write; the log continues after its base. */
+  public void writeSnapshot(
+      LogStorage storage,
+      long coreWriteId,
+      ByteBuffer snapshot,
+      LogApplier applier,
+      HardState hardState) {
+    long base = applier.marks().base().index();
+    lastWriteId++;
+    inFlight.add(new InFlight(lastWriteId, coreWriteId, nowNanos));
+    ByteBuffer state =
+        HardStateCodec.encode(new HardStateCodec.Stored(hardState, base, applier.timeSteps()));
+    storage.write(new StorageWrite(lastWriteId, state, base + 1, List.of(), snapshot, base + 1));
+  }
+
+  /**
+   * Makes every later start refuse the storage, if the replica has stopped because the storage is
+   * an older copy. Otherwise a supervisor might restart the node at once, and it would vote until
+   * it hears from a leader. For this the stored commit index is set beyond the end of the log.
+   */
+  public void stopped(LogStorage storage, HardState hardState, Throwable cause) {
+    if (cause instanceof ForgottenEntriesException forgotten) {
+      lastWriteId++;
+      HardStateCodec.Stored state =
+          new HardStateCodec.Stored(hardState, forgotten.indexBeyondEnd(), TimeSteps.NONE);
+      storage.write(
+          new StorageWrite(lastWriteId, HardStateCodec.encode(state), 0, List.of(), null, 0));
+    }
+  }
+
+  /** The id of the core's last write that has become durable since the last call, 0 for none. */
+  public long takeDurable() {
+    long durableId = durable.get();
+    if (durableId > lastWriteId) {
+      throw new IllegalStateException(
+          "the storage reported write " + durableId + ", the last one is " + lastWriteId);
+    }
+    long coreWriteId = 0;
+    while (!inFlight.isEmpty() && inFlight.peek().storageWriteId() <= durableId) {
+      InFlight done = inFlight.remove();
+      coreWriteId = Math.max(coreWriteId, done.coreWriteId());
+      Probe observed = probe;
+      if (observed != null) {
+        observed.written(nowNanos - done.sinceNanos());
+      }
+    }
+    return coreWriteId;
+  }
+
+  /**
+   * Whether the next checkpoint is due. Large tables are written less often, because a storage may
+   * keep an old checkpoint for as long as the entries beside it.
+   *
+   * @param since bytes of entries applied since the last checkpoint
+   * @param interval least bytes of entries between two checkpoints
+   */
+  public boolean isCheckpointDue(long since, long interval) {
+    int ratio = areCheckpointsLarge() ? ENTRIES_PER_LARGE_CHECKPOINT : ENTRIES_PER_CHECKPOINT;
+    return since >= Math.max(interval, ratio * lastCheckpointBytes)
+        && durable.get() >= lastCheckpointWriteId;
+  }
+
+  public boolean areCheckpointsLarge() {
+    return lastCheckpointBytes >= LARGE_BYTES;
+  }
+
+  /** Why a write has failed; null as long as none has. */
+  public @Nullable Throwable failure() {
+    return failure.get();
+  }
+
+  public boolean isWriting() {
+    return !inFlight.isEmpty();
+  }
+}

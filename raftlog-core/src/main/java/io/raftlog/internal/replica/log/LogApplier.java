@@ -1,0 +1,245 @@
+package io.raftlog.internal.replica.log;
+
+import io.raftlog.internal.core.state.EntryLog;
+import io.raftlog.internal.core.state.InvariantViolation;
+import io.raftlog.internal.core.state.Invariants;
+import io.raftlog.internal.format.entry.Membership;
+import io.raftlog.internal.format.entry.RunCursor;
+import io.raftlog.internal.replica.port.MachineLink;
+import io.raftlog.internal.replica.tables.HiddenRanges;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies committed entries to the tables, each once and in order, and notifies the appends that
+ * wait for them. Owned by the loop thread; readers see {@link #view}.
+ *
+ * <p>The tables of a snapshot are newer than the retained entries that follow it. Those entries
+ * only become readable as they arrive. The snapshot's tables replace the own ones when the log has
+ * reached their index.
+ */
+public final class LogApplier {
+  private final EntryTail tail;
+  private final ReplicatedTables tables;
+  private final MachineLink machine = new MachineLink();
+  private final HiddenRanges hidden;
+  private volatile Runnable onHidden = () -> {};
+  private volatile Runnable onProducerTurnover = () -> {};
+  private volatile Marks marks;
+
+  /** Whether internal records were applied since the view was published. */
+  private boolean hasNewHidden;
+
+  /** A snapshot whose index the log has not reached yet. */
+  private @Nullable Checkpoint awaited;
+
+  private long appliedIndex;
+  private long appliedTimestamp;
+  private TimeSteps timeSteps;
+  private EntryLog.@Nullable MembershipAt membership;
+  private long appliedBytes;
+  private volatile CommittedRange view;
+
+  public LogApplier(EntryTail tail, Checkpoint from, TimeSteps timeSteps) {
+    this.tail = tail;
+    this.tables = from.tables();
+    this.hidden = new HiddenRanges(tables::positions);
+    this.marks = from.marks();
+    this.appliedIndex = from.appliedIndex();
+    this.appliedTimestamp = from.timestamp();
+    this.timeSteps = timeSteps;
+    this.membership = from.membership();
+    this.view = new CommittedRange(tables.trim().startOffset(), tail.appliedEndOffset(), timeSteps);
+  }
+
+  /** Applies all entries up to an index; they must be in the tail. */
+  public void applyTo(long commitIndex, CommitListener listener) {
+    if (appliedIndex < commitIndex) {
+      while (appliedIndex < commitIndex) {
+        LogEntry entry = tail.get(appliedIndex + 1);
+        if (entry == null) {
+          throw new IllegalStateException(
+              "committed entry " + (appliedIndex + 1) + " is not in memory");
+        }
+        apply(entry, listener);
+      }
+      publish();
+    }
+    if (awaited == null) {
+      listener.applied(appliedIndex);
+    }
+  }
+
+  private void publish() {
+    long start = Math.max(view.startOffset(), tables.trim().startOffset());
+    view = new CommittedRange(start, Math.max(start, tail.appliedEndOffset()), timeSteps);
+    machine.applied(appliedBytes);
+    if (hasNewHidden) {
+      hasNewHidden = false;
+      onHidden.run();
+    }
+    if (tables.producers().takeTurnover()) {
+      onProducerTurnover.run();
+    }
+  }
+
+  /** Continues from a snapshot, of whose entries the storage has those up to a place. */
+  public void restore(Checkpoint snapshot, Mark reached) {
+    awaited = snapshot;
+    marks = snapshot.marks();
+    membership = snapshot.membership();
+    timeSteps = snapshot.timeSteps();
+    appliedTimestamp = snapshot.timestamp();
+    tables.setTrim(snapshot.tables().trim());
+    publish(); // first: a reader that misses an entry must find that it is trimmed
+    appliedIndex = reached.index();
+    tail.restartAfter(reached, snapshot);
+    publish();
+    takeTablesIfReached();
+  }
+
+  private void takeTablesIfReached() {
+    if (awaited != null && appliedIndex == awaited.appliedIndex()) {
+      tables.replaceWith(awaited.tables());
+      awaited = null;
+    }
+  }
+
+  /** Whether the tables are outdated, since the log has not reached the last snapshot's index. */
+  public boolean isRestoring() {
+    return awaited != null;
+  }
+
+  /** Applies the next entry. */
+  void apply(LogEntry entry, CommitListener listener) {
+    if (entry.index() != appliedIndex + 1
+        || entry.header().firstOffset() != tail.appliedEndOffset()) {
+      throw new InvariantViolation(
+          "entry "
+              + entry.index()
+              + " with first offset "
+              + entry.header().firstOffset()
+              + " follows entry "
+              + appliedIndex
+              + " with end offset "
+              + tail.appliedEndOffset());
+    }
+    if (awaited == null) {
+      feed(entry, listener);
+    }
+    if (entry.holdsRecords() && (awaited != null || tables.positions().hasMachine())) {
+      noteHidden(entry);
+    }
+    appliedIndex = entry.index();
+    tail.applied(entry);
+    takeTablesIfReached();
+  }
+
+  private void noteHidden(LogEntry entry) {
+    long offset = entry.header().firstOffset();
+    for (RunCursor run = entry.runs(); run.nextRun(); offset += run.count()) {
+      if (run.count() > 0 && run.producer().isInternal()) {
+        hidden.add(offset, offset + run.count());
+        hasNewHidden = true;
+      }
+    }
+  }
+
+  private void feed(LogEntry entry, CommitListener listener) {
+    Membership said = entry.extent().membership();
+    if (said != null) {
+      membership = new EntryLog.MembershipAt(entry.index(), said);
+    }
+    if (entry.header().timestamp() < appliedTimestamp) {
+      timeSteps = timeSteps.with(entry.header().firstOffset());
+    }
+    appliedTimestamp = entry.header().timestamp();
+    tables.feed(entry, listener::settle);
+    marks.add(entry.header());
+    appliedBytes += entry.length();
+  }
+
+  /**
+   * A copy of the tables to which all uncommitted entries are applied; a leader checks appends
+   * against it.
+   */
+  public ReplicatedTables tablesWithTail() {
+    ReplicatedTables withTail = tables.copy();
+    for (long index = appliedIndex + 1; index <= tail.cache().toIndex(); index++) {
+      LogEntry entry = tail.get(index);
+      if (entry == null) {
+        throw new IllegalStateException("uncommitted entry " + index + " is not in memory");
+      }
+      withTail.feed(entry, subject -> {});
+    }
+    return withTail;
+  }
+
+  /** The tables of the committed entries. */
+  public ReplicatedTables tables() {
+    return tables;
+  }
+
+  /** A checkpoint at the last applied entry. */
+  public Checkpoint checkpoint() {
+    Invariants.check(awaited == null, "a checkpoint of outdated tables", appliedIndex);
+    return new Checkpoint(
+        appliedIndex,
+        tail.appliedEndOffset(),
+        appliedTimestamp,
+        tail.lastLogTime(),
+        membership,
+        tables,
+        marks,
+        timeSteps);
+  }
+
+  /** Any thread. */
+  public MachineLink machine() {
+    return machine;
+  }
+
+  /** Any thread. */
+  public HiddenRanges hidden() {
+    return hidden;
+  }
+
+  /** Sets a task that the loop thread runs when more internal records are in the view. */
+  public void onHidden(Runnable task) {
+    onHidden = task;
+  }
+
+  /**
+   * Sets a task that the loop thread runs whenever new producers have taken an eighth of the table.
+   */
+  public void onProducerTurnover(Runnable task) {
+    onProducerTurnover = task;
+  }
+
+  public Marks marks() {
+    return marks;
+  }
+
+  /** Where timestamps go back among the applied entries. */
+  public TimeSteps timeSteps() {
+    return timeSteps;
+  }
+
+  /** The last committed membership, null before the first one. */
+  public @Nullable Membership membership() {
+    return membership == null ? null : membership.membership();
+  }
+
+  public long appliedIndex() {
+    return appliedIndex;
+  }
+
+  /** Bytes of all entries applied since this replica was started. */
+  public long appliedBytes() {
+    return appliedBytes;
+  }
+
+  /** The records that readers may see; any thread. */
+  public CommittedRange view() {
+    return view;
+  }
+}

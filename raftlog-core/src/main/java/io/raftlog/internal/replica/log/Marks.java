@@ -1,0 +1,193 @@
+package io.raftlog.internal.replica.log;
+
+import io.raftlog.internal.format.entry.EntryHeader;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.ToLongFunction;
+
+/**
+ * A sparse index of the applied entries, which finds where to trim without reading the disk. The
+ * first mark is the base: the last entry that was trimmed on this node. Owned by one thread at a
+ * time.
+ *
+ * <p>Marks are dense at the end of the log and thin out towards its beginning. Two neighbours are
+ * one entry apart, or at most a sixteenth of their distance from the end, in bytes and in time. So
+ * every retention is met within a sixteenth, with a number of marks that grows with the logarithm
+ * of the log's size.
+ *
+ * <p>Encoded big-endian: u64 term of the base, u8 whether all is measured, u32 marks, four u64
+ * each.
+ */
+public final class Marks {
+  /** The inverse of the relative precision. */
+  public static final int PRECISION = 16;
+
+  private static final int MIN_THINNED = 64;
+
+  private List<Mark> marks = new ArrayList<>(List.of(Mark.ORIGIN));
+  private long baseTerm;
+
+  /** False while nothing is known of the entries between the first two marks. */
+  private boolean isMeasured = true;
+
+  private int thinAtSize = MIN_THINNED;
+
+  /** Bytes after the base, for other threads; negative if unknown. */
+  private volatile long retainedBytes;
+
+  /** The marks of an untrimmed log whose checkpoint has none. */
+  static Marks unmeasuredUpTo(long index, long endOffset, long logTimeNanos) {
+    Marks made = new Marks();
+    if (index > 0) {
+      made.marks.add(new Mark(index, endOffset, 0, logTimeNanos));
+      made.isMeasured = false;
+      made.publish();
+    }
+    return made;
+  }
+
+  /** Adds the mark after the next entry. */
+  public void add(EntryHeader entry) {
+    marks.add(last().after(entry));
+    if (marks.size() >= thinAtSize) {
+      thin();
+    }
+    publish();
+  }
+
+  private void publish() {
+    retainedBytes = isMeasured && !marks.isEmpty() ? last().bytes() - base().bytes() : -1;
+  }
+
+  /** The bytes of the entries after the base, if all are measured; any thread. */
+  public OptionalLong retainedBytes() {
+    long bytes = retainedBytes;
+    return bytes < 0 ? OptionalLong.empty() : OptionalLong.of(bytes);
+  }
+
+  private void thin() {
+    Mark end = last();
+    List<Mark> kept = new ArrayList<>(marks.subList(0, 2));
+    for (int i = 2; i < marks.size() - 1; i++) {
+      Mark before = kept.get(kept.size() - 1);
+      Mark after = marks.get(i + 1);
+      if (isWide(before.bytes(), after.bytes(), end.bytes())
+          || isWide(before.logTimeNanos(), after.logTimeNanos(), end.logTimeNanos())) {
+        kept.add(marks.get(i));
+      }
+    }
+    kept.add(end);
+    marks = kept;
+    thinAtSize = kept.size() + kept.size() / 4 + MIN_THINNED;
+  }
+
+  private static boolean isWide(long from, long to, long end) {
+    return to - from > (end - to) / PRECISION;
+  }
+
+  public Mark base() {
+    return marks.get(0);
+  }
+
+  public long baseTerm() {
+    return baseTerm;
+  }
+
+  public Mark last() {
+    return marks.get(marks.size() - 1);
+  }
+
+  /** The newest mark with a component of at most a value; the base if there is none. */
+  public Mark floor(ToLongFunction<Mark> component, long value) {
+    int at = 0;
+    while (at + 1 < marks.size() && component.applyAsLong(marks.get(at + 1)) <= value) {
+      at++;
+    }
+    return marks.get(at);
+  }
+
+  /** The oldest mark that is followed by at most this many bytes. */
+  public Mark within(long bytes) {
+    long end = last().bytes();
+    return marks.stream().filter(mark -> end - mark.bytes() <= bytes).findFirst().orElseThrow();
+  }
+
+  /**
+   * The place before an applied entry after the base. Unless a mark is there, its bytes are
+   * estimated from the marks around it.
+   */
+  public Mark before(EntryHeader entry) {
+    long index = entry.index() - 1;
+    Mark low = floor(Mark::index, index);
+    if (low.index() >= index) {
+      return low;
+    }
+    Mark high = marks.get(marks.indexOf(low) + 1);
+    double share = (double) (index - low.index()) / (high.index() - low.index());
+    long bytes = low.bytes() + (long) Math.ceil(share * (high.bytes() - low.bytes()));
+    return new Mark(
+        index, entry.firstOffset(), bytes, Math.max(low.logTimeNanos(), entry.logTimeNanos()));
+  }
+
+  /** Whether entries without marks may lie between an offset and the last mark before it. */
+  public boolean hasGapAt(long offset) {
+    Mark low = floor(Mark::endOffset, offset);
+    return low.endOffset() < offset
+        && low.index() < last().index()
+        && floor(Mark::index, low.index() + 1).equals(low);
+  }
+
+  /** Makes a later place the base. */
+  public void trimTo(Mark base, long term) {
+    marks.removeIf(mark -> mark.index() <= base.index());
+    marks.add(0, base);
+    baseTerm = term;
+    isMeasured = true;
+    publish();
+  }
+
+  /** The last of the entries from index 1 on that have no marks; 0 if there are none. */
+  public long unmeasuredIndex() {
+    return isMeasured ? 0 : marks.get(1).index();
+  }
+
+  /** Adds the marks of the entries up to {@link #unmeasuredIndex}; damaged ones may lack. */
+  public void prepend(Marks measured) {
+    long shift = marks.get(1).bytes() - measured.last().bytes();
+    List<Mark> all = new ArrayList<>();
+    for (Mark mark : measured.marks) {
+      all.add(new Mark(mark.index(), mark.endOffset(), mark.bytes() + shift, mark.logTimeNanos()));
+    }
+    boolean hasLast = measured.last().index() == marks.get(1).index();
+    all.addAll(marks.subList(hasLast ? 2 : 1, marks.size()));
+    marks = all;
+    isMeasured = true;
+    publish();
+  }
+
+  int encodedBytes() {
+    return Long.BYTES + 1 + Integer.BYTES + marks.size() * 4 * Long.BYTES;
+  }
+
+  void encode(ByteBuffer to) {
+    to.putLong(baseTerm).put((byte) (isMeasured ? 1 : 0)).putInt(marks.size());
+    for (Mark mark : marks) {
+      to.putLong(mark.index()).putLong(mark.endOffset());
+      to.putLong(mark.bytes()).putLong(mark.logTimeNanos());
+    }
+  }
+
+  static Marks decode(ByteBuffer from) {
+    Marks read = new Marks();
+    read.baseTerm = from.getLong();
+    read.isMeasured = from.get() != 0;
+    read.marks.clear();
+    for (int count = from.getInt(); count > 0; count--) {
+      read.marks.add(new Mark(from.getLong(), from.getLong(), from.getLong(), from.getLong()));
+    }
+    read.publish();
+    return read;
+  }
+}

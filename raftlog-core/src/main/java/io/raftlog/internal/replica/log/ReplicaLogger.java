@@ -1,0 +1,225 @@
+package io.raftlog.internal.replica.log;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.core.Effects;
+import io.raftlog.internal.core.Standing;
+import io.raftlog.internal.replica.port.LogDroppedException;
+import io.raftlog.internal.replica.port.ReplicaConfig;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes a replica's log lines. Owned by the loop thread. */
+public final class ReplicaLogger {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaLogger.class);
+
+  /**
+   * Most lines about role changes in an interval: enough to follow what happens, without a flood.
+   */
+  private static final int MOST_LINES = 20;
+
+  private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final NodeId node;
+  private final String logId;
+  private final List<NodeId> members;
+  private Effects.@Nullable RoleChange lastChange;
+
+  /** When the interval began, and how many lines were written in it. */
+  private long sinceNanos;
+
+  private int lines;
+  private int withheld;
+
+  public ReplicaLogger(ReplicaConfig config, long nowNanos) {
+    this.sinceNanos = nowNanos;
+    this.node = config.core().self();
+    this.logId = config.logId();
+    this.members = config.core().plan().voters();
+  }
+
+  public void recovered(Recovery recovery, long endOffset) {
+    LOG.info(
+        "node={} log={} recovered: term={} lastIndex={} commitIndex={} endOffset={}"
+            + " replayedEntries={}",
+        node,
+        logId,
+        recovery.core().hardState().term(),
+        recovery.core().lastIndex(),
+        recovery.core().commitIndex(),
+        endOffset,
+        recovery.committed().size() + recovery.uncommitted().size());
+    if (recovery.core().lastIndex() == 0) {
+      LOG.info(
+          "node={} log={} is empty: it is formed when all members run, or brought up to date"
+              + " by the others if they have it already members={}",
+          node,
+          logId,
+          members);
+    }
+  }
+
+  /**
+   * Logs a new role, term or leader, unless the interval has had its lines. An election that is
+   * started again and again is logged once.
+   */
+  public void roleChanged(Effects.RoleChange change, Standing standing, long nowNanos) {
+    if (change.equals(lastChange)) {
+      return;
+    }
+    lastChange = change;
+    if (isIntervalOver(nowNanos)) {
+      beginInterval(nowNanos);
+    }
+    if (lines < MOST_LINES) {
+      tellRole(change, standing);
+    } else {
+      withheld++;
+    }
+  }
+
+  /**
+   * Logs the present role when the interval is over, if lines were withheld. Otherwise the last
+   * line would stay outdated.
+   */
+  public void tellWithheld(Standing standing, long nowNanos) {
+    if (withheld > 0 && lastChange != null && isIntervalOver(nowNanos)) {
+      beginInterval(nowNanos);
+      tellRole(lastChange, standing);
+    }
+  }
+
+  private boolean isIntervalOver(long nowNanos) {
+    return nowNanos - sinceNanos >= INTERVAL_NANOS;
+  }
+
+  private void beginInterval(long nowNanos) {
+    if (withheld > 0) {
+      LOG.warn(
+          "node={} log={} changed its role {} times more within a minute: is its election timeout"
+              + " too short for the leader's heartbeat interval, or for the network? Configure the"
+              + " same options on every node",
+          node,
+          logId,
+          withheld);
+    }
+    withheld = 0;
+    sinceNanos = nowNanos;
+    lines = 0;
+  }
+
+  private void tellRole(Effects.RoleChange change, Standing standing) {
+    lines++;
+    LOG.info(
+        "node={} log={} role={} term={} leader={} standing={}",
+        node,
+        logId,
+        change.role(),
+        change.term(),
+        change.leader(),
+        standing);
+  }
+
+  /** Logs a rare event. The caller limits how often. */
+  public void info(String event) {
+    LOG.info("node={} log={} {}", node, logId, event);
+  }
+
+  /** Logs a rare problem. The caller limits how often. */
+  public void warn(String problem) {
+    LOG.warn("node={} log={} {}", node, logId, problem);
+  }
+
+  /** Something that an operator must act on. */
+  public void error(String problem) {
+    LOG.error("node={} log={} {}", node, logId, problem);
+  }
+
+  public void notice(Effects.Notice notice) {
+    switch (notice.kind()) {
+      case AWAITING_READMISSION ->
+          LOG.warn(
+              "node={} log={} peer={}: this node's storage is not the one that the cluster knows"
+                  + " (it was emptied or replaced); it neither votes nor counts until it has been"
+                  + " brought up to date and re-admitted by the others, which happens by itself",
+              node,
+              logId,
+              notice.peer());
+      case FOREIGN_FORMATION ->
+          LOG.error(
+              "node={} log={} peer={}: belongs to another formation of this cluster and is ignored;"
+                  + " one of the two has old or foreign data: stop that one, and start it with its"
+                  + " own directory or an empty one. To form an imported log, import the same file"
+                  + " for every member",
+              node,
+              logId,
+              notice.peer());
+      case MEMBERS_DIFFER ->
+          LOG.error(
+              "node={} log={} peer={}: was configured with other members, so the cluster cannot be"
+                  + " formed; configure the same members on every node, unless both wait to be added",
+              node,
+              logId,
+              notice.peer());
+    }
+  }
+
+  /** Warns that this node leads while its clock is far behind the time of the last entry. */
+  void behindLastEntry(long millis, boolean isClockSet) {
+    LOG.warn(
+        "node={} log={} lastEntryIsAheadBy={}: the clock of the leader that made the log's last"
+            + " entry was ahead, or this node's clock is behind; check the clocks of all nodes. {}",
+        node,
+        logId,
+        Duration.ofMillis(millis),
+        isClockSet
+            ? "New records get the time of this node's clock"
+            : "This node's clock has not been set, so new records get the last entry's time");
+  }
+
+  /** Warns that the leader's clock is far ahead of that of this node, a follower. */
+  void leaderIsAhead(NodeId leader, long millis) {
+    LOG.warn(
+        "node={} log={} leader={} leaderIsAheadBy={}: the leader's clock is ahead, or this node's"
+            + " is behind; check the clocks of all nodes. New records get the time of the leader's"
+            + " clock",
+        node,
+        logId,
+        leader,
+        Duration.ofMillis(millis));
+  }
+
+  /**
+   * Logs why the replica has stopped. Never throws, although there may be no memory, and the cause
+   * may be any exception.
+   */
+  public void failed(Throwable cause) {
+    if (cause instanceof LogDroppedException) {
+      closed();
+      return;
+    }
+    try {
+      LOG.error(
+          "node={} log={} stopped for good: neither votes nor acknowledges any more; the other"
+              + " nodes go on. See the cause, usually this node's disk or its memory; unless it"
+              + " says otherwise, start the node again",
+          node,
+          logId,
+          cause);
+    } catch (Throwable e) {
+      // The callers' futures have failed already, and the status shows the failure.
+    }
+  }
+
+  /** Logs that the replica is closed. Never throws. */
+  public void closed() {
+    try {
+      LOG.info("node={} log={} closed", node, logId);
+    } catch (Throwable e) {
+      // The node logs that it is closed, too.
+    }
+  }
+}

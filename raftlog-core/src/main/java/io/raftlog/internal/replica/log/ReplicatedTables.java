@@ -1,0 +1,148 @@
+package io.raftlog.internal.replica.log;
+
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.format.entry.Membership;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RunCursor;
+import io.raftlog.internal.format.entry.Subject;
+import io.raftlog.internal.format.entry.TrimState;
+import io.raftlog.internal.replica.tables.Check;
+import io.raftlog.internal.replica.tables.PositionTable;
+import io.raftlog.internal.replica.tables.ProducerTable;
+import io.raftlog.internal.replica.tables.Subscribed;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tables that result from all entries up to an index. Every replica keeps those of the
+ * committed entries. The leader also has a copy that includes its uncommitted entries. Owned by the
+ * loop thread.
+ */
+public final class ReplicatedTables {
+  private ProducerTable producers;
+  private volatile PositionTable positions;
+  private volatile TrimState trim = TrimState.NONE;
+
+  public ReplicatedTables(ProducerTable producers, PositionTable positions) {
+    this.producers = producers;
+    this.positions = positions;
+  }
+
+  /** Which sequences are in the log. */
+  public ProducerTable producers() {
+    return producers;
+  }
+
+  /** See {@link ProducerTable#registration}. */
+  public long registration(ProducerId producer) {
+    return producers.registration(producer);
+  }
+
+  /** The positions of the durable subscriptions; any thread. */
+  public PositionTable positions() {
+    return positions;
+  }
+
+  /** Where the log begins, and its retention; any thread. */
+  public TrimState trim() {
+    return trim;
+  }
+
+  public void setTrim(TrimState newTrim) {
+    trim = newTrim;
+  }
+
+  /** An independent copy. */
+  ReplicatedTables copy() {
+    ReplicatedTables copy = new ReplicatedTables(producers.copy(), positions.copy());
+    copy.trim = trim;
+    return copy;
+  }
+
+  /** Takes over the producers and positions of a snapshot. */
+  void replaceWith(ReplicatedTables snapshot) {
+    producers = snapshot.producers;
+    positions = snapshot.positions;
+  }
+
+  /**
+   * Applies the next entry.
+   *
+   * @param afterRun gets the subject of each run when the run has been applied
+   */
+  public void feed(LogEntry entry, Consumer<Subject> afterRun) {
+    control(entry);
+    if (!entry.holdsRecords()) {
+      return;
+    }
+    long offset = entry.header().firstOffset();
+    for (RunCursor run = entry.runs(); run.nextRun(); ) {
+      if (run.isControl()) {
+        ControlRun control = run.control();
+        apply(control, entry.index());
+        afterRun.accept(control.subject());
+      } else {
+        producers.apply(run, offset, entry.header().timestamp());
+        afterRun.accept(run.producer());
+      }
+      offset += run.count();
+    }
+  }
+
+  /**
+   * Applies what does not depend on runs: the entry's log time, the settings of a membership entry,
+   * and the state of a trim entry.
+   */
+  public void control(LogEntry entry) {
+    Membership said = entry.extent().membership();
+    if (said != null) {
+      producers.limitTo(said.settings());
+    }
+    if (entry.header().kind() == EntryKind.TRIM) {
+      trim = entry.trim();
+    }
+    producers.advanceTo(entry.header().logTimeNanos(), entry.index());
+  }
+
+  /** Applies a control run that has no outcome yet. */
+  public void apply(ControlRun run, long index) {
+    if (run instanceof ControlRun.Registration registration) {
+      producers.register(
+          registration.producer(), registration.replaces(), registration.nonce(), index);
+    } else if (run instanceof ControlRun.Precedence) {
+      producers.givePrecedence();
+    } else {
+      positions.apply((ControlRun.OfSubscription) run, index);
+    }
+  }
+
+  /** The outcome of a control run; null while it may still get into the log. */
+  public @Nullable ControlOutcome outcome(ControlRun run) {
+    return run instanceof ControlRun.Registration registration
+        ? outcome(registration)
+        : outcome((ControlRun.OfSubscription) run);
+  }
+
+  private @Nullable ControlOutcome outcome(ControlRun.Registration run) {
+    Check check = producers.checkRegistration(run.producer(), run.replaces(), run.nonce());
+    long inForce = producers.registration(run.producer());
+    return switch (check.kind()) {
+      case NEXT -> null;
+      case DUPLICATE ->
+          new ControlOutcome(PositionTable.Answer.DONE, inForce, check.sequence(), check.offset());
+      default -> new ControlOutcome(PositionTable.Answer.FENCED, inForce, 0, -1);
+    };
+  }
+
+  private @Nullable ControlOutcome outcome(ControlRun.OfSubscription run) {
+    PositionTable.Answer answer = positions.check(run);
+    if (answer == PositionTable.Answer.NEXT) {
+      return null;
+    }
+    Subscribed known = positions.get(run.subscription());
+    return known == null
+        ? new ControlOutcome(answer, 0, 0, -1)
+        : new ControlOutcome(answer, known.generation(), known.position(), -1);
+  }
+}

@@ -1,0 +1,128 @@
+package io.raftlog.internal.replica.log;
+
+import io.raftlog.DiskSpace;
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.spi.LogStorage;
+import io.raftlog.spi.StorageWrite;
+import io.raftlog.spi.StoredEntry;
+import io.raftlog.spi.StoredState;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Lets a log jump forward to the base of a snapshot, on any storage. The SPI has no gaps in indexes
+ * and offsets. So the storage continues its own numbering, and this class translates. Threads as in
+ * {@link LogStorage}.
+ *
+ * <p>After a jump, the differences are stored before the hard state, as its format version 2: u32
+ * CRC32C of what follows, u8 version, u64 difference of indexes, u64 difference of offsets, the
+ * hard state of version 1.
+ */
+public final class ShiftedStorage implements LogStorage {
+  private static final byte VERSION = 2;
+  private static final int PREFIX_BYTES = 4 + 1 + 8 + 8;
+
+  /** How far the log's numbers are ahead of the storage's. */
+  private record Shift(long indexes, long offsets) {}
+
+  private final LogStorage storage;
+  private volatile Shift shift = new Shift(0, 0);
+
+  public ShiftedStorage(LogStorage storage) {
+    this.storage = storage;
+  }
+
+  @Override
+  public StoredState storedState() {
+    StoredState stored = storage.storedState();
+    ByteBuffer hardState = stored.hardState() == null ? null : stored.hardState().slice();
+    if (hardState == null || hardState.limit() < PREFIX_BYTES || hardState.get(4) != VERSION) {
+      return stored;
+    }
+    if (hardState.getInt(0) != HardStateCodec.crc(hardState)) {
+      throw new MalformedEntryException("the hard state's checksum does not match");
+    }
+    long by = hardState.position(5).getLong();
+    shift = new Shift(by, hardState.getLong());
+    return new StoredState(
+        hardState.slice(),
+        stored.checkpoint(),
+        stored.firstIndex() + by,
+        stored.lastIndex() + by,
+        stored.terms().stream()
+            .map(start -> new StoredState.TermStart(start.term(), start.index() + by))
+            .toList());
+  }
+
+  @Override
+  public void write(StorageWrite write) {
+    Shift by = shift;
+    if (by.indexes() == 0) {
+      storage.write(write);
+      return;
+    }
+    List<StoredEntry> entries = new ArrayList<>(write.entries().size());
+    for (StoredEntry entry : write.entries()) {
+      entries.add(
+          new StoredEntry(
+              entry.index() - by.indexes(),
+              entry.term(),
+              entry.firstOffset() - by.offsets(),
+              entry.recordCount(),
+              entry.bytes()));
+    }
+    storage.write(
+        new StorageWrite(
+            write.writeId(),
+            write.hardState() == null ? null : prefixed(write.hardState(), by),
+            Math.max(0, write.truncateFrom() - by.indexes()),
+            entries,
+            write.checkpoint(),
+            Math.max(0, write.trimBefore() - by.indexes())));
+  }
+
+  private static ByteBuffer prefixed(ByteBuffer hardState, Shift by) {
+    ByteBuffer to = ByteBuffer.allocate(PREFIX_BYTES + hardState.remaining());
+    to.putInt(0).put(VERSION).putLong(by.indexes()).putLong(by.offsets());
+    to.put(hardState.duplicate()).flip();
+    return to.putInt(0, HardStateCodec.crc(to));
+  }
+
+  /**
+   * Renumbers the stored entries. The next write must remove them all, and have a hard state. Until
+   * it is durable, a read before the new base may find other entries than it asks for.
+   */
+  public void jump(long indexes, long offsets) {
+    Shift before = shift;
+    shift = new Shift(before.indexes() + indexes, before.offsets() + offsets);
+  }
+
+  @Override
+  public List<ByteBuffer> read(long fromIndex, int maxBytes) {
+    return storage.read(fromIndex - shift.indexes(), maxBytes);
+  }
+
+  @Override
+  public Optional<DiskSpace> space() {
+    return storage.space();
+  }
+
+  @Override
+  public long indexOf(long offset) {
+    Shift by = shift;
+    long index = storage.indexOf(offset - by.offsets());
+    return index == 0 ? 0 : index + by.indexes();
+  }
+
+  @Override
+  public boolean canRepair() {
+    return storage.canRepair();
+  }
+
+  @Override
+  public void repair(long fromIndex, List<ByteBuffer> entries) {
+    storage.repair(fromIndex - shift.indexes(), entries);
+  }
+}

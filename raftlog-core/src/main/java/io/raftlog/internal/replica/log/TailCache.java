@@ -1,0 +1,206 @@
+package io.raftlog.internal.replica.log;
+
+import io.raftlog.internal.replica.memory.CacheDemand;
+import io.raftlog.internal.replica.memory.CacheRoom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the newest entries in memory: all that are not both applied and durable, and as many others
+ * as fit into this log's capacity and into the memory that all logs share, if there is {@link
+ * CacheDemand demand} for them. The loop thread changes it; any thread may look up entries.
+ *
+ * <p>A lookup may run while the loop evicts or truncates. It returns no entry, or one with the
+ * index that was asked for. A committed and applied record is missing only if its entry is before
+ * {@link #fromIndex} by then. That entry is durable, so the storage has it.
+ */
+public final class TailCache {
+  private static final int INITIAL_SLOTS = 256;
+
+  /** Least bytes that an entry counts for in the capacity: its objects need heap too. */
+  static final int MIN_ENTRY_BYTES = 1 << 10;
+
+  private record Range(AtomicReferenceArray<@Nullable LogEntry> slots, long from, long to) {
+    @Nullable LogEntry get(long index) {
+      if (index < from || index > to) {
+        return null;
+      }
+      LogEntry entry = slots.get((int) (index & (slots.length() - 1)));
+      return entry != null && entry.index() == index ? entry : null;
+    }
+  }
+
+  private final long capacityBytes;
+  private final CacheRoom room;
+  private final CacheDemand demand;
+  private volatile Range range;
+
+  /** The age of each entry in {@link CacheRoom}, in the same slots. Loop thread only. */
+  private long[] ages = new long[INITIAL_SLOTS];
+
+  private final AtomicLong bytes = new AtomicLong();
+
+  /** What the entries count for in the capacity. Loop thread only. */
+  private long countedBytes;
+
+  public TailCache(long capacityBytes, CacheRoom room, long nextIndex) {
+    this.capacityBytes = capacityBytes;
+    this.room = room;
+    this.demand = new CacheDemand(capacityBytes, room);
+    this.range = new Range(new AtomicReferenceArray<>(INITIAL_SLOTS), nextIndex, nextIndex - 1);
+  }
+
+  /** Adds an entry at the end. First removes the entries that it replaces. Loop thread only. */
+  void append(LogEntry entry) {
+    truncate(entry.index());
+    Range now = range;
+    if (entry.index() != now.to() + 1) {
+      throw new IllegalStateException(
+          "entry " + entry.index() + " does not continue the cache, which ends at " + now.to());
+    }
+    AtomicReferenceArray<@Nullable LogEntry> slots = now.slots();
+    if (now.to() - now.from() + 1 == slots.length()) {
+      slots = new AtomicReferenceArray<>(slots.length() * 2);
+      long[] agesBefore = ages;
+      ages = new long[slots.length()];
+      for (long i = now.from(); i <= now.to(); i++) {
+        slots.set((int) (i & (slots.length() - 1)), now.get(i));
+        ages[(int) (i & (ages.length - 1))] = agesBefore[(int) (i & (agesBefore.length - 1))];
+      }
+    }
+    slots.set((int) (entry.index() & (slots.length() - 1)), entry);
+    ages[(int) (entry.index() & (ages.length - 1))] = room.add(entry.length());
+    bytes.addAndGet(entry.length());
+    countedBytes += counted(entry);
+    demand.added(entry.header().firstOffset());
+    range = new Range(slots, now.from(), entry.index());
+  }
+
+  private static int counted(LogEntry entry) {
+    return Math.max(MIN_ENTRY_BYTES, entry.length());
+  }
+
+  /** Removes all entries; the next one has this index. Loop thread only. */
+  void restartAt(long nextIndex) {
+    truncate(range.from());
+    range = new Range(range.slots(), nextIndex, nextIndex - 1);
+  }
+
+  private void truncate(long fromIndex) {
+    Range now = range;
+    for (long i = now.to(); i >= Math.max(fromIndex, now.from()); i--) {
+      remove(now, i);
+    }
+    if (fromIndex <= now.to()) {
+      long from = Math.min(now.from(), fromIndex);
+      range = new Range(now.slots(), from, fromIndex - 1);
+    }
+  }
+
+  /**
+   * Removes the oldest entries while a limit is exceeded, but none after {@code keepAfter}. Loop
+   * thread only.
+   */
+  public void evict(long keepAfter) {
+    evict(keepAfter, keepAfter);
+  }
+
+  /** The same on a leader: entries after {@code replicatedIndex} stay without readers too. */
+  public void evict(long keepAfter, long replicatedIndex) {
+    Range now = range;
+    long from = now.from();
+    long left = countedBytes;
+    while (from <= keepAfter
+        && from <= now.to()
+        && (left > capacityBytes || !isWorthKeeping(from, replicatedIndex))) {
+      LogEntry oldest = now.get(from);
+      left -= oldest == null ? 0 : counted(oldest);
+      from++;
+    }
+    if (from != now.from()) {
+      // Before the slots are emptied: a reader that finds an empty slot looks up the new first
+      // index.
+      range = new Range(now.slots(), from, now.to());
+      for (long i = now.from(); i < from; i++) {
+        remove(now, i);
+      }
+    }
+  }
+
+  /**
+   * Whether a leader should accept no more appends: the logs of this node hold too many entries
+   * that are not written or not committed. That happens when its disk hangs and the followers
+   * commit without it.
+   */
+  public boolean isRoomOverfull() {
+    return room.isOverfull();
+  }
+
+  private boolean isWorthKeeping(long index, long replicatedIndex) {
+    long age = ages[(int) (index & (ages.length - 1))];
+    return !room.isStale(age) && (index > replicatedIndex || demand.wants(age));
+  }
+
+  private void remove(Range now, long index) {
+    LogEntry removed = now.slots().getAndSet((int) (index & (now.slots().length() - 1)), null);
+    if (removed != null) {
+      bytes.addAndGet(-removed.length());
+      countedBytes -= counted(removed);
+      room.remove(removed.length());
+    }
+  }
+
+  @Nullable LogEntry get(long index) {
+    return range.get(index);
+  }
+
+  /**
+   * The entry that holds a record, or null if it is not in memory.
+   *
+   * @param offset of a record that is committed and applied
+   */
+  public @Nullable LogEntry holding(long offset) {
+    Range now = range;
+    long low = now.from();
+    long high = now.to();
+    while (low <= high) {
+      long middle = (low + high) >>> 1;
+      LogEntry entry = now.get(middle);
+      if (entry == null) {
+        long from = range.from();
+        if (from > middle) {
+          low = from; // it was evicted meanwhile
+        } else {
+          high = middle - 1; // it was removed, so it was not committed
+        }
+        continue;
+      }
+      if (offset < entry.header().firstOffset()) {
+        high = middle - 1;
+      } else if (offset >= entry.header().endOffset()) {
+        low = middle + 1;
+      } else {
+        return entry;
+      }
+    }
+    demand.missed(offset);
+    return null;
+  }
+
+  public long bytes() {
+    return bytes.get();
+  }
+
+  public long fromIndex() {
+    return range.from();
+  }
+
+  public long toIndex() {
+    return range.to();
+  }
+
+  public CacheRoom room() {
+    return room;
+  }
+}

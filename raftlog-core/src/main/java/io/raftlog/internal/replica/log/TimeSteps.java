@@ -1,0 +1,50 @@
+package io.raftlog.internal.replica.log;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The places in the log where timestamps go back, because a clock was wrong. Between two of them
+ * timestamps never decrease, so that a binary search by time works there. Immutable.
+ *
+ * @param offsets the first offset after each step, ascending
+ */
+public record TimeSteps(List<Long> offsets) {
+  public static final TimeSteps NONE = new TimeSteps(List.of());
+
+  /** Most steps that are kept, because they are stored with every write. The oldest go first. */
+  static final int MAX_STEPS = 32;
+
+  public TimeSteps {
+    offsets = List.copyOf(offsets);
+  }
+
+  /** Adds a step, unless it is known already, since a restart replays entries. */
+  public TimeSteps with(long offset) {
+    if (!offsets.isEmpty() && offset <= offsets.get(offsets.size() - 1)) {
+      return this;
+    }
+    List<Long> more = new ArrayList<>(offsets);
+    more.add(offset);
+    return new TimeSteps(more.subList(Math.max(0, more.size() - MAX_STEPS), more.size()));
+  }
+
+  int encodedBytes() {
+    return 1 + Long.BYTES * offsets.size();
+  }
+
+  /** Writes u8 number of steps, and u64 for each. */
+  void encode(ByteBuffer to) {
+    to.put((byte) offsets.size());
+    offsets.forEach(to::putLong);
+  }
+
+  static TimeSteps decode(ByteBuffer from) {
+    List<Long> steps = new ArrayList<>();
+    for (int count = from.get(); count > 0; count--) {
+      steps.add(from.getLong());
+    }
+    return new TimeSteps(steps);
+  }
+}

@@ -1,0 +1,85 @@
+package io.raftlog.internal.replica.log;
+
+import io.raftlog.NodeId;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Makes the timestamps of entries from the leader's wall clock. Owned by the loop thread.
+ *
+ * <p>Timestamps do not go back when a clock is corrected a little, or when the next leader's clock
+ * is a little behind the last one's. A large difference means that one of the clocks is wrong. Then
+ * the present leader's clock counts, and timestamps may go back. Otherwise a single leader with a
+ * clock in the future would determine the timestamps of all records until that time is reached.
+ */
+final class Timestamps {
+  /**
+   * Largest clock difference that is taken for a small one: 10 s. Synchronised clocks differ by
+   * less, and a timestamp that is wrong by less does not disturb users.
+   */
+  static final long MAX_DIFFERENCE_MILLIS = 10_000;
+
+  /** Start of 2024. A clock with an earlier time has not been set since the machine was started. */
+  static final long EARLIEST_MILLIS = 1_704_067_200_000L;
+
+  /** Time between two warnings: 10 minutes, because clocks differ until an operator acts. */
+  private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+  private final LongSupplier wallMillis;
+  private final ReplicaLogger log;
+
+  /** The timestamp of the last entry. */
+  private long last;
+
+  private boolean hasTold;
+  private long toldNanos;
+
+  /**
+   * Continues the timestamps of a log.
+   *
+   * @param last the timestamp of its last entry, 0 if there is none
+   */
+  Timestamps(LongSupplier wallMillis, ReplicaLogger log, long last) {
+    this.wallMillis = wallMillis;
+    this.log = log;
+    this.last = last;
+  }
+
+  /** Notes the timestamp of an appended entry, made by this leader or another one. */
+  void appended(long timestamp) {
+    last = timestamp;
+  }
+
+  /** The timestamp for the leader's next entry. */
+  long next(long nowNanos) {
+    long wall = wallMillis.getAsLong();
+    if (last - wall <= MAX_DIFFERENCE_MILLIS) {
+      return Math.max(last, wall);
+    }
+    boolean isSet = wall >= EARLIEST_MILLIS;
+    if (mayTell(nowNanos)) {
+      log.behindLastEntry(last - wall, isSet);
+    }
+    return isSet ? wall : last;
+  }
+
+  /**
+   * Warns if the timestamp that a leader has given to its own entry is far ahead of this node's
+   * clock.
+   */
+  void received(NodeId leader, long timestamp, long nowNanos) {
+    long ahead = timestamp - wallMillis.getAsLong();
+    if (ahead > MAX_DIFFERENCE_MILLIS && mayTell(nowNanos)) {
+      log.leaderIsAhead(leader, ahead);
+    }
+  }
+
+  private boolean mayTell(long nowNanos) {
+    if (hasTold && nowNanos - toldNanos < INTERVAL_NANOS) {
+      return false;
+    }
+    hasTold = true;
+    toldNanos = nowNanos;
+    return true;
+  }
+}

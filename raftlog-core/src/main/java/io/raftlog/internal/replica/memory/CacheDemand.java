@@ -1,0 +1,59 @@
+package io.raftlog.internal.replica.memory;
+
+import io.raftlog.LogOptions;
+
+/**
+ * Finds out whether readers use a log's newest entries in memory. Under load the garbage collector
+ * copies a full cache at each young collection, and G1 answers that by growing the heap. So a cache
+ * that has turned over twice keeps only its newest entries, until a reader misses one. Owned by the
+ * loop thread, except {@link #missed}.
+ */
+public final class CacheDemand {
+  /** An entry is kept for readers until the node's logs have grown by this much after it. */
+  private static final long MIN_BYTES = 2L << 20;
+
+  private static final int TURNS_AFTER_START = 2;
+  private static final int TURNS_AFTER_MISS = 32;
+
+  private final long turnBytes;
+  private final CacheRoom room;
+
+  /** When the present turn began, as an age in {@link #room}, and its first record. */
+  private long turnAge;
+
+  private long turnOffset;
+
+  /** The first record of the turn before. A full cache would not have older records either. */
+  private volatile long reachableOffset;
+
+  /** The age until which the cache keeps all that fits. */
+  private volatile long wantedUntilAge;
+
+  public CacheDemand(long capacityBytes, CacheRoom room) {
+    this.turnBytes = Math.min(capacityBytes, LogOptions.DEFAULT_CACHE_BYTES);
+    this.room = room;
+    this.turnAge = room.now();
+    boolean isEnlarged = capacityBytes > LogOptions.DEFAULT_CACHE_BYTES;
+    this.wantedUntilAge = isEnlarged ? Long.MAX_VALUE : turnAge + TURNS_AFTER_START * turnBytes;
+  }
+
+  public void added(long firstOffset) {
+    if (room.now() - turnAge >= turnBytes) {
+      turnAge = room.now();
+      reachableOffset = turnOffset;
+      turnOffset = firstOffset;
+    }
+  }
+
+  /** Notes that a reader has not found a record. Any thread. */
+  public void missed(long offset) {
+    if (offset >= reachableOffset) {
+      wantedUntilAge = Math.max(wantedUntilAge, room.now() + TURNS_AFTER_MISS * turnBytes);
+    }
+  }
+
+  /** Whether a reader is expected for an entry of this age. */
+  public boolean wants(long age) {
+    return room.now() - age < MIN_BYTES || room.now() < wantedUntilAge;
+  }
+}

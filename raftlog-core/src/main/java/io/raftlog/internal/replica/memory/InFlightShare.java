@@ -1,0 +1,87 @@
+package io.raftlog.internal.replica.memory;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Limits the bytes that one log has in flight. The log has a part of its own, so that no other log
+ * can keep it from appending, and borrows from a part that all logs share. Any thread.
+ *
+ * <p>It borrows and gives back in pieces of {@link #PIECE_BYTES}, so that appends of different logs
+ * do not contend for a counter.
+ */
+public final class InFlightShare {
+  /** 1 MiB: about a batch under load. */
+  static final long PIECE_BYTES = 1 << 20;
+
+  private final AtomicLong ownBytes;
+  private final AtomicLong lendableBytes;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /** Changed under the lock. */
+  private volatile long borrowedBytes;
+
+  /**
+   * A log's share.
+   *
+   * @param ownBytes bytes that only this log may use
+   * @param lendableBytes bytes that are left of the shared part; one counter for all logs
+   */
+  InFlightShare(AtomicLong ownBytes, AtomicLong lendableBytes) {
+    this.ownBytes = ownBytes;
+    this.lendableBytes = lendableBytes;
+  }
+
+  /** Whether the log may have this many bytes in flight; borrows if its own part is too small. */
+  public boolean admits(long inFlightBytes) {
+    return inFlightBytes - ownBytes.get() <= borrowedBytes || borrow(inFlightBytes);
+  }
+
+  private boolean borrow(long inFlightBytes) {
+    lock.lock();
+    try {
+      long before = borrowedBytes;
+      long missing = inFlightBytes - ownBytes.get() - before;
+      while (missing > 0) {
+        long left = lendableBytes.get();
+        if (left < missing) {
+          return false;
+        }
+        long borrowed = Math.min(left, Math.max(missing, PIECE_BYTES));
+        if (lendableBytes.compareAndSet(left, left - borrowed)) {
+          borrowedBytes = before + borrowed;
+          return true;
+        }
+      }
+      return true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Gives back borrowed bytes that the appends in flight do not need; all of them when the log's
+   * own part is enough.
+   */
+  public void giveBack(AtomicLong inFlightBytes) {
+    if (borrowedBytes == 0) {
+      return;
+    }
+    lock.lock();
+    try {
+      long before = borrowedBytes;
+      borrowedBytes = needed(inFlightBytes.get(), before);
+      // Read again: an append that was admitted under the old limit has counted itself by now.
+      long after = Math.max(borrowedBytes, needed(inFlightBytes.get(), before));
+      borrowedBytes = after;
+      lendableBytes.addAndGet(before - after);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private long needed(long inFlightBytes, long borrowed) {
+    long beyondOwn = inFlightBytes - ownBytes.get();
+    return beyondOwn <= 0 ? 0 : Math.min(borrowed, beyondOwn + PIECE_BYTES);
+  }
+}

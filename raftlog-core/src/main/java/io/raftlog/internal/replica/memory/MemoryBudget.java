@@ -1,0 +1,83 @@
+package io.raftlog.internal.replica.memory;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Limits the memory that all logs of a node use together. Each log has limits of its own, but with
+ * many logs these add up to more than the heap. Any thread.
+ */
+public final class MemoryBudget {
+  /** A quarter of the bytes in flight is divided among the logs; the rest is shared, and lent. */
+  private static final int OWN_PARTS = 4;
+
+  /**
+   * Number of nodes whose appends in flight fit into the caches. In a larger cluster the limits of
+   * each log apply first.
+   */
+  private static final int NODES = 4;
+
+  private final AtomicLong ownInFlightBytes = new AtomicLong();
+  private final AtomicLong lendableInFlightBytes = new AtomicLong();
+  private final CacheRoom newest = new CacheRoom(0, 0);
+  private final CacheRoom cold = new CacheRoom(0, 0);
+  private final ReadBudget reads;
+  private long sharedInFlightBytes;
+
+  /**
+   * A node's budget.
+   *
+   * @param inFlightBytes most bytes of appends called on this node and without an outcome
+   * @param cacheBytes most bytes of the newest entries in memory, and as much again of older ones
+   *     that were read from the storage
+   * @param readBytes most bytes held for readers
+   */
+  public MemoryBudget(int logs, long inFlightBytes, long cacheBytes, long readBytes) {
+    this.reads = new ReadBudget(readBytes);
+    resize(logs, inFlightBytes, cacheBytes);
+  }
+
+  /** Changes the budget; one thread at a time. What is in use beyond it is not taken away. */
+  public void resize(int logs, long inFlightBytes, long cacheBytes) {
+    long own = inFlightBytes / OWN_PARTS / logs;
+    long shared = inFlightBytes - own * logs;
+    ownInFlightBytes.set(own);
+    lendableInFlightBytes.addAndGet(shared - sharedInFlightBytes);
+    sharedInFlightBytes = shared;
+    newest.resize(cacheBytes, saturated(cacheBytes, inFlightBytes));
+    cold.resize(cacheBytes, cacheBytes);
+  }
+
+  /**
+   * Most bytes of the newest entries with those that must be kept. Each node's cache gets what all
+   * nodes have in flight, so this counts the appends of {@link #NODES} nodes. Does not overflow.
+   */
+  private static long saturated(long cacheBytes, long inFlightBytes) {
+    long most = Long.MAX_VALUE / 2;
+    return Math.min(cacheBytes, most) + Math.min(inFlightBytes, most / NODES) * NODES;
+  }
+
+  /** A budget without limits: only those of each log apply. */
+  public static MemoryBudget unlimited() {
+    return new MemoryBudget(1, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
+  }
+
+  /** Makes the share of one log in the bytes in flight; to be called once for each log. */
+  public InFlightShare inFlightShare() {
+    return new InFlightShare(ownInFlightBytes, lendableInFlightBytes);
+  }
+
+  /** Memory for the newest entries. */
+  public CacheRoom newest() {
+    return newest;
+  }
+
+  /** Memory for entries that were read from the storage. */
+  public CacheRoom cold() {
+    return cold;
+  }
+
+  /** Memory for records that are held for readers. */
+  public ReadBudget reads() {
+    return reads;
+  }
+}

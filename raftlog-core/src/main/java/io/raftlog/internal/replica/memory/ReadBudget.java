@@ -1,0 +1,274 @@
+package io.raftlog.internal.replica.memory;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the bytes that a node holds for its readers: results on their way to the caller, and
+ * records that subscribers have not finished with. Any thread, under a lock.
+ *
+ * <p>A record is a view of its entry, and keeps the whole entry in memory. Such results may take
+ * half of the budget. Beyond that, results are short. They go into one of three pools:
+ *
+ * <ul>
+ *   <li>The common pool is for all readers.
+ *   <li>When that is full, the reserve is for prompt subscribers and for small results. So
+ *       subscribers that block or are slow with large records do not stop these.
+ *   <li>Callers of {@code read} have a pool beside the budget instead, so that no subscriber stops
+ *       them.
+ * </ul>
+ *
+ * <p>A pool takes a result of any size until it is full. The first two leave a sixteenth of the
+ * budget each for their last result. A subscriber that finds no room waits for its turn.
+ */
+public final class ReadBudget {
+  /** A result of copies gets this part of the free bytes, so that some are left for the next. */
+  private static final int COPY_PARTS = 64;
+
+  /** A result is small if it takes this part of the budget at most: 8 KiB of 16 MiB. */
+  private static final int SMALL_PARTS = 2_048;
+
+  /** An entry that several results may refer to, and that counts once. Equal only to itself. */
+  public record Shared(Object entry, long bytes) {}
+
+  /** What a result keeps in memory. */
+  public record Cost(List<Shared> shared, long ownBytes) {
+    public static Cost of(long ownBytes) {
+      return new Cost(List.of(), ownBytes);
+    }
+
+    long bytes() {
+      return ownBytes + shared.stream().mapToLong(Shared::bytes).sum();
+    }
+  }
+
+  /** What a lease holds. It has no result yet if the bytes were set aside for it after a wait. */
+  record Hold(Pool pool, Cost cost) {}
+
+  /** A lease that waits for its turn. */
+  record Waiter(ReadLease lease, long bytes, Runnable resume) {}
+
+  /**
+   * Bytes with a limit, and those who wait for them in order. Has waiters only while it is full.
+   */
+  static final class Pool {
+    private final long fullBytes;
+    private final Map<Object, Integer> holders = new HashMap<>();
+    private final Set<Waiter> waiters = new LinkedHashSet<>();
+    private long heldBytes;
+
+    private Pool(long fullBytes) {
+      this.fullBytes = fullBytes;
+    }
+
+    private long freeBytes() {
+      return Math.max(0, fullBytes - heldBytes);
+    }
+
+    /** Whether a result is taken. A full pool takes one whose entries it counts already. */
+    private boolean takes(Cost cost) {
+      return freeBytes() > 0 || (!cost.shared().isEmpty() && addedBytes(cost) == cost.ownBytes());
+    }
+
+    private long addedBytes(Cost cost) {
+      long bytes = cost.ownBytes();
+      for (Shared shared : cost.shared()) {
+        bytes += holders.containsKey(shared.entry()) ? 0 : shared.bytes();
+      }
+      return bytes;
+    }
+
+    private void add(Cost cost) {
+      heldBytes += addedBytes(cost);
+      cost.shared().forEach(shared -> holders.merge(shared.entry(), 1, Integer::sum));
+    }
+
+    private void remove(Cost cost) {
+      for (Shared shared : cost.shared()) {
+        holders.computeIfPresent(shared.entry(), (entry, count) -> count == 1 ? null : count - 1);
+      }
+      heldBytes -= addedBytes(cost);
+    }
+  }
+
+  private final long capacityBytes;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Pool common;
+  private final Pool reserve;
+  private final Pool ofCallers;
+
+  public ReadBudget(long capacityBytes) {
+    this.capacityBytes = capacityBytes;
+    this.common = new Pool(Math.max(1, capacityBytes / 16 * 11));
+    this.reserve = new Pool(capacityBytes / 16 * 3);
+    this.ofCallers = new Pool(capacityBytes);
+  }
+
+  /**
+   * Counts a result of any length until the lease is released, if it fits into the first half. A
+   * subscriber that is not known to be prompt gets no more bytes than a short result has.
+   */
+  public boolean tryHoldEntries(ReadLease lease, Cost cost) {
+    return changing(
+        () -> {
+          long bytes = common.addedBytes(cost);
+          boolean fits =
+              common.heldBytes + bytes <= capacityBytes / 2
+                  && (lease.kind() != ReadLease.Kind.SLOW
+                      || bytes <= common.freeBytes() / COPY_PARTS);
+          return hold(lease, fits ? common : null, cost);
+        });
+  }
+
+  /** The most bytes of a short result. Its first record may exceed that. */
+  public long copyBytes(ReadLease lease) {
+    lock.lock();
+    try {
+      long inReserve = lease.kind() == ReadLease.Kind.PROMPT ? reserve.freeBytes() : 0;
+      return lease.hold != null ? 0 : Math.max(common.freeBytes(), inReserve) / COPY_PARTS;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Counts a short result until the lease is released, if there is room or the lease has waited.
+   */
+  public boolean tryHold(ReadLease lease, Cost cost) {
+    return changing(
+        () -> {
+          Hold setAside = lease.hold;
+          if (setAside != null) {
+            return hold(lease, setAside.pool(), cost);
+          }
+          Pool pool = common.takes(cost) ? common : secondPool(lease, cost.bytes());
+          return hold(lease, pool.takes(cost) ? pool : null, cost);
+        });
+  }
+
+  private Pool secondPool(ReadLease lease, long bytes) {
+    return switch (lease.kind()) {
+      case CALLER -> ofCallers;
+      case PROMPT -> reserve;
+      case SLOW -> bytes <= capacityBytes / SMALL_PARTS ? reserve : common;
+    };
+  }
+
+  private boolean hold(ReadLease lease, @Nullable Pool pool, Cost cost) {
+    if (!lease.joins(this)) {
+      return true; // its reader has ended, and drops the result
+    }
+    if (pool != null) {
+      Hold hold = new Hold(pool, cost);
+      giveBack(lease);
+      pool.add(cost);
+      lease.hold = hold;
+    }
+    return pool != null;
+  }
+
+  /**
+   * Lets a subscriber wait for room for one record.
+   *
+   * @param resume runs when the bytes are set aside or the lease is released; must not block
+   */
+  public void await(ReadLease lease, long bytes, Runnable resume) {
+    Waiter waiter = new Waiter(lease, bytes, resume);
+    boolean isQueued =
+        changing(
+            () -> {
+              if (!lease.joins(this)) {
+                return false;
+              }
+              lease.waiter = waiter;
+              common.waiters.add(waiter);
+              secondPool(lease, bytes).waiters.add(waiter);
+              return true;
+            });
+    if (isQueued) {
+      lease.onWait.accept(this);
+    } else {
+      resume.run();
+    }
+  }
+
+  void release(ReadLease lease) {
+    List<Runnable> ended = new ArrayList<>(0);
+    var unused =
+        changing(
+            () -> {
+              giveBack(lease);
+              Waiter waiter = lease.waiter;
+              return waiter != null && ended.add(dequeue(waiter));
+            });
+    ended.forEach(Runnable::run);
+  }
+
+  private static void giveBack(ReadLease lease) {
+    Hold hold = lease.hold;
+    if (hold != null) {
+      lease.hold = null;
+      hold.pool().remove(hold.cost());
+    }
+  }
+
+  /** Makes a change under the lock, and then resumes the waiters for whom there is room. */
+  private boolean changing(BooleanSupplier change) {
+    List<Runnable> resumed = new ArrayList<>(0);
+    lock.lock();
+    try {
+      boolean result = change.getAsBoolean();
+      setAside(common, resumed);
+      setAside(reserve, resumed);
+      return result;
+    } finally {
+      lock.unlock();
+      resumed.forEach(Runnable::run);
+    }
+  }
+
+  private void setAside(Pool pool, List<Runnable> resumed) {
+    while (pool.freeBytes() > 0 && !pool.waiters.isEmpty()) {
+      Waiter first = pool.waiters.iterator().next();
+      resumed.add(dequeue(first));
+      var unused = hold(first.lease(), pool, Cost.of(first.bytes()));
+    }
+  }
+
+  private Runnable dequeue(Waiter waiter) {
+    common.waiters.remove(waiter);
+    reserve.waiters.remove(waiter);
+    waiter.lease().waiter = null;
+    return waiter.resume();
+  }
+
+  public long capacityBytes() {
+    return capacityBytes;
+  }
+
+  public long heldBytes() {
+    lock.lock();
+    try {
+      return common.heldBytes + reserve.heldBytes + ofCallers.heldBytes;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** How many subscribers wait for room. */
+  public int waiting() {
+    lock.lock();
+    try {
+      return common.waiters.size();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,101 @@
+package io.raftlog.internal.replica.port;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.format.message.AppendRequest;
+import io.raftlog.internal.format.message.Envelope;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * Knows which kinds of entries and messages the other members understand. A leader uses a feature
+ * for the first time only when all members have its level. Changed by the loop thread; any thread
+ * may ask.
+ *
+ * <p>Each message has its sender's level. Append requests have the lowest level of all members
+ * instead, so that the next leader knows it even if a member is down by then.
+ */
+public final class FeatureLevels {
+  /** The level that every version has; assumed of a member that has not been heard. */
+  public static final int BASIC = 1;
+
+  /** Trim entries, snapshots, and checkpoints of version 3. */
+  public static final int TRIMMING = 2;
+
+  /** Internal records and snapshots of state machines, and commits with results. */
+  public static final int STATE_MACHINES = 3;
+
+  /** The catalog, and memberships with a plan version. */
+  public static final int MEMBERS = 4;
+
+  /** Rebuilds of a state, and request ids that expire each at its own time. */
+  public static final int REBUILDS = 5;
+
+  /** A retention with a ceiling, in a log or in the catalog. */
+  public static final int CEILINGS = 6;
+
+  /** The precedence of registered producers, and producer tables of version 2. */
+  public static final int PRECEDENCE = 6;
+
+  /** The level of this version. */
+  public static final int OWN = CEILINGS;
+
+  /** Each peer's level; 0 for a version that sends none. */
+  private final Map<NodeId, Integer> levels = new ConcurrentSkipListMap<>();
+
+  /** The level that all peers must have, whether they were heard or not. */
+  private volatile int floor;
+
+  /** The lowest of {@link #levels}, and whether all are equal to it. */
+  private int lowest = OWN;
+
+  private boolean areEqual = true;
+
+  /** Sets the peers. In a cluster with a catalog, all of them have at least {@link #MEMBERS}. */
+  public void setPeers(List<NodeId> peers, boolean hasCatalog) {
+    floor = hasCatalog ? MEMBERS : 0;
+    peers.forEach(peer -> levels.putIfAbsent(peer, BASIC));
+    levels.keySet().retainAll(peers);
+    summarize();
+  }
+
+  /** Notes the level in a message that is not of an earlier term. */
+  public void received(Envelope envelope) {
+    int level = envelope.featureLevel();
+    if ((areEqual && level == lowest) || !levels.containsKey(envelope.from())) {
+      return;
+    }
+    if (envelope.message() instanceof AppendRequest) {
+      levels.replaceAll((peer, old) -> Math.max(BASIC, level));
+    }
+    levels.put(envelope.from(), level);
+    summarize();
+  }
+
+  private void summarize() {
+    lowest = levels.isEmpty() ? OWN : Collections.min(levels.values());
+    areEqual = Collections.frequency(levels.values(), lowest) == levels.size();
+  }
+
+  /** The lowest level of all members, this node included. Loop thread. */
+  public int common() {
+    return Math.min(OWN, Math.max(Math.max(BASIC, floor), lowest));
+  }
+
+  /** Adds the level to a message that leaves. */
+  public Envelope stamp(Envelope envelope) {
+    return envelope.with(
+        envelope.message(), envelope.message() instanceof AppendRequest ? common() : OWN);
+  }
+
+  /**
+   * The members that are not known to have a level. Below {@link #BASIC} are those that send none.
+   */
+  public List<NodeId> below(int level) {
+    return levels.entrySet().stream()
+        .filter(peer -> Math.max(floor, peer.getValue()) < level)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+}

@@ -1,0 +1,46 @@
+package io.raftlog.internal.replica.port;
+
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Hands work from other threads to a replica's loop. Any thread.
+ *
+ * @param always runs a task, even if the replica has stopped, so that it can fail its caller
+ * @param isRunning whether the replica has not stopped; asked on the loop
+ * @param stop stops the replica for good; called on the loop
+ * @param repairs handles a failed read; called on the loop
+ */
+public record LoopTasks(
+    Executor always,
+    BooleanSupplier isRunning,
+    Consumer<Throwable> stop,
+    Consumer<FailedRead> repairs) {
+  /** Runs a task on the loop, unless the replica has stopped by then. */
+  public void execute(Runnable task) {
+    always.execute(() -> runIfRunning(task));
+  }
+
+  /** Makes the loop run another round soon. */
+  public void wakeUp() {
+    always.execute(() -> {});
+  }
+
+  /** Runs a task now, unless the replica has stopped. Loop thread only. */
+  public void runIfRunning(Runnable task) {
+    if (isRunning.getAsBoolean()) {
+      task.run();
+    }
+  }
+
+  /** Stops the replica, because of a failure on another thread. */
+  public void fail(Throwable cause) {
+    execute(() -> stop.accept(cause));
+  }
+
+  /** Has a failed read repaired or given up. */
+  public void readFailed(FailedRead read) {
+    execute(() -> repairs.accept(read));
+  }
+}

@@ -1,0 +1,13 @@
+package io.raftlog.internal.replica.port;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.format.message.RaftMessage;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** Sends a message of the replica, rather than of its Raft core, to another node. */
+@FunctionalInterface
+public interface MessageSender {
+  /** Sends the message or drops it. The body's buffers are shared and must not change any more. */
+  void send(NodeId to, RaftMessage message, List<ByteBuffer> body);
+}

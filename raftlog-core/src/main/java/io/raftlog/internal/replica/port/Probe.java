@@ -1,0 +1,24 @@
+package io.raftlog.internal.replica.port;
+
+import io.raftlog.spi.LogObserver;
+
+/**
+ * A replica's port to its observers. A replica without observers has none. Nothing that a probe
+ * returns affects a decision, so the replica stays deterministic. Any thread; never throws.
+ */
+public interface Probe extends LogObserver {
+  /** Whether to time the next append. */
+  boolean shouldTime();
+
+  /**
+   * Reports an {@link io.raftlog.spi.AppendTiming}. Does not throw even if there is no memory for
+   * it.
+   */
+  void timed(long waitingNanos, long diskNanos, long networkNanos, long callbackNanos);
+
+  /** The steady clock. */
+  long nowNanos();
+
+  /** A running total of the time in which the replica had a write under way. Loop thread. */
+  long writingNanos();
+}

@@ -1,0 +1,113 @@
+package io.raftlog.internal.replica.read;
+
+import io.raftlog.Header;
+import io.raftlog.LogRecord;
+import io.raftlog.ReadResult;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.memory.ReadBudget;
+import io.raftlog.internal.replica.memory.ReadBudget.Cost;
+import io.raftlog.internal.replica.memory.ReadBudget.Shared;
+import io.raftlog.internal.replica.memory.ReadLease;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Counts a result in the readers' budget, and makes it short when the budget is tight. */
+final class BudgetedResults {
+  /** About what the objects of one record take on the heap. */
+  private static final int RECORD_OVERHEAD_BYTES = 128;
+
+  /** Smaller entries count once for each result, which is cheaper than to look them up. */
+  private static final int MIN_SHARED_BYTES = 64 << 10;
+
+  /** Thrown when the budget has no room for one record. */
+  static final class NoRoomException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+    final transient ReadLease lease;
+    final long bytes;
+
+    NoRoomException(ReadLease lease, long bytes) {
+      super(null, null, false, false);
+      this.lease = lease;
+      this.bytes = bytes;
+    }
+  }
+
+  private BudgetedResults() {}
+
+  /**
+   * Returns the whole result, or its first records.
+   *
+   * @param whole has one record at least
+   * @param entries those that the records are views of, in order
+   * @throws NoRoomException when not even one record may be held
+   */
+  static ReadResult hold(
+      ReadResult whole, List<LogEntry> entries, ReadBudget budget, ReadLease lease) {
+    List<LogRecord> records = whole.records();
+    if (budget.tryHoldEntries(lease, costOfViews(entries, records.size()))) {
+      return whole;
+    }
+    long mostBytes = budget.copyBytes(lease);
+    long bytes = bytes(records.get(0));
+    int count = 1;
+    while (count < records.size() && bytes + bytes(records.get(count)) <= mostBytes) {
+      bytes += bytes(records.get(count++));
+    }
+    // A large record that is nearly all of its entry is not copied, so that its readers share it.
+    LogEntry first = entries.get(0);
+    boolean isView =
+        count == 1 && first.length() >= MIN_SHARED_BYTES && 8 * bytes >= 7L * first.length();
+    if (!budget.tryHold(lease, isView ? costOfViews(List.of(first), 1) : Cost.of(bytes))) {
+      throw new NoRoomException(lease, bytes);
+    }
+    return new ReadResult(
+        records.stream().limit(count).map(record -> isView ? record : copy(record)).toList(),
+        count < records.size() ? records.get(count).offset() : whole.nextOffset(),
+        whole.startOffset(),
+        whole.endOffset());
+  }
+
+  private static Cost costOfViews(List<LogEntry> entries, int records) {
+    List<Shared> shared = new ArrayList<>(0);
+    long ownBytes = (long) records * RECORD_OVERHEAD_BYTES;
+    for (LogEntry entry : entries) {
+      if (entry.length() >= MIN_SHARED_BYTES) {
+        shared.add(new Shared(entry, entry.length()));
+      } else {
+        ownBytes += entry.length();
+      }
+    }
+    return new Cost(shared, ownBytes);
+  }
+
+  private static long bytes(LogRecord record) {
+    ByteBuffer key = record.key();
+    long bytes = RECORD_OVERHEAD_BYTES;
+    bytes += record.payload().remaining();
+    bytes += key == null ? 0 : key.remaining();
+    for (Header header : record.headers()) {
+      bytes += RECORD_OVERHEAD_BYTES;
+      bytes += header.value().remaining();
+    }
+    return bytes;
+  }
+
+  private static LogRecord copy(LogRecord record) {
+    ByteBuffer key = record.key();
+    return new LogRecord(
+        record.offset(),
+        record.timestamp(),
+        record.producerId(),
+        record.sequence(),
+        key == null ? null : copy(key),
+        record.headers().stream()
+            .map(header -> new Header(header.name(), copy(header.value())))
+            .toList(),
+        copy(record.payload()));
+  }
+
+  private static ByteBuffer copy(ByteBuffer view) {
+    return ByteBuffer.allocate(view.remaining()).put(view).flip().asReadOnlyBuffer();
+  }
+}

@@ -1,0 +1,77 @@
+package io.raftlog.internal.replica.read;
+
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.memory.CacheRoom;
+import io.raftlog.internal.replica.port.ReadPauses;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Slows readers that catch up from the storage while the node's logs grow quickly. Each is held to
+ * one and a half times the rate of appends, so it still catches up. A reader is recognised by a
+ * load that begins where an earlier one has ended. Any reading thread.
+ */
+final class CatchUpPacer {
+  /** Below this rate of appends, in bytes per nanosecond, no reader waits: 8 MB/s. */
+  private static final double BUSY_RATE = 0.008;
+
+  private static final double LEAD = 1.5;
+
+  /** A reader keeps at least an eighth of its speed, so a fast machine stays fast. */
+  private static final int MAX_PAUSE_FACTOR = 7;
+
+  private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final int MAX_READERS = 64;
+
+  private record Load(long beganNanos, long bytes) {}
+
+  private record Sample(long nanos, long appendedBytes, double rate) {}
+
+  private final CacheRoom appended;
+  private final ReadPauses pauses;
+  private final Map<Long, Load> byEndOffset = new ConcurrentHashMap<>();
+  private volatile Sample sample;
+
+  CatchUpPacer(CacheRoom appended, ReadPauses pauses) {
+    this.appended = appended;
+    this.pauses = pauses;
+    this.sample = new Sample(pauses.nowNanos(), appended.now(), 0);
+  }
+
+  /** Loads at least one entry from an offset on, after a pause if the reader is too fast. */
+  List<LogEntry> load(long offset, Supplier<List<LogEntry>> storage) {
+    Load last = byEndOffset.remove(offset);
+    double rate = appendRate();
+    if (last != null && rate >= BUSY_RATE) {
+      long busy = pauses.nowNanos() - last.beganNanos();
+      long early = (long) (last.bytes() / (LEAD * rate)) - busy;
+      if (early > 0) {
+        pauses.pause(Math.min(early, Math.min(MAX_PAUSE_FACTOR * busy, MAX_PAUSE_NANOS)));
+      }
+    }
+    long began = pauses.nowNanos();
+    List<LogEntry> entries = storage.get();
+    if (byEndOffset.size() >= MAX_READERS) {
+      byEndOffset.clear(); // most of them have stopped reading
+    }
+    byEndOffset.put(
+        entries.get(entries.size() - 1).header().endOffset(),
+        new Load(began, entries.stream().mapToLong(LogEntry::length).sum()));
+    return entries;
+  }
+
+  private double appendRate() {
+    Sample last = sample;
+    long now = pauses.nowNanos();
+    if (now - last.nanos() >= WINDOW_NANOS) {
+      long bytes = appended.now();
+      sample =
+          new Sample(now, bytes, (double) (bytes - last.appendedBytes()) / (now - last.nanos()));
+    }
+    return sample.rate();
+  }
+}

@@ -1,0 +1,534 @@
+package io.raftlog.internal.replica.read;
+
+import io.raftlog.BackpressureException;
+import io.raftlog.CorruptedLogException;
+import io.raftlog.LogFailedException;
+import io.raftlog.LogRecord;
+import io.raftlog.OffsetOutOfRangeException;
+import io.raftlog.OffsetTrimmedException;
+import io.raftlog.RaftLogException;
+import io.raftlog.ReadResult;
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.replica.append.AppendAccumulator;
+import io.raftlog.internal.replica.append.AppendFailures;
+import io.raftlog.internal.replica.log.CommittedRange;
+import io.raftlog.internal.replica.log.LogApplier;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.log.TailCache;
+import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.replica.port.FailedRead;
+import io.raftlog.internal.replica.port.LoopTasks;
+import io.raftlog.internal.replica.port.ReplicaConfig;
+import io.raftlog.internal.replica.port.ReplicaPorts;
+import io.raftlog.internal.replica.read.BudgetedResults.NoRoomException;
+import io.raftlog.spi.LogUsage;
+import io.raftlog.spi.StorageException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the records that are committed and applied here: from memory on the calling thread, from
+ * the storage on the reading executor. Any thread.
+ */
+final class CommittedRecords {
+  /**
+   * Most bytes of records in one result, with their headers: 4 MiB. A result has one record at
+   * least.
+   */
+  static final long MAX_RESULT_BYTES = 4L << 20;
+
+  /** Bytes that are read from the storage at once, so that the next reads find them in memory. */
+  private static final int READ_AHEAD_BYTES = 1 << 20;
+
+  /** In place of an offset: wherever the log ends when the read is served. */
+  static final long END = -1;
+
+  private final ReplicaConfig config;
+  private final TailCache cache;
+  private final LogApplier applier;
+  private final ReplicaPorts ports;
+  private final LoopTasks loop;
+  private final StoredEntryCache cold;
+  private final CatchUpPacer pacer;
+
+  /**
+   * Reads that the reading executor has not finished. A disk that hangs may block its threads for
+   * ever, so {@link #close} fails these reads.
+   */
+  private final Set<StorageRead<?>> storageReads = ConcurrentHashMap.newKeySet();
+
+  private volatile @Nullable RaftLogException closed;
+
+  /** A read from the storage, with the caller's future. */
+  private final class StorageRead<T> {
+    final CompletableFuture<T> future = new CompletableFuture<>();
+
+    /** Made in advance, for when nothing can be allocated. */
+    final Runnable withoutMemory = this::failWithoutMemory;
+
+    /** Whether the log's state machine needs the entry, so that the replica stops without it. */
+    final boolean isVital;
+
+    StorageRead(boolean isVital) {
+      this.isVital = isVital;
+    }
+
+    private void failWithoutMemory() {
+      future.completeExceptionally(noMemory());
+    }
+  }
+
+  /** Thrown for a damaged entry whose index is known. */
+  private static final class DamagedEntryException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+    final long index;
+    final RuntimeException damage;
+
+    DamagedEntryException(long index, RuntimeException damage) {
+      super(damage);
+      this.index = index;
+      this.damage = damage;
+    }
+  }
+
+  CommittedRecords(
+      ReplicaConfig config,
+      TailCache cache,
+      LogApplier applier,
+      ReplicaPorts ports,
+      LoopTasks loop) {
+    this.config = config;
+    this.cache = cache;
+    this.applier = applier;
+    this.ports = ports;
+    this.loop = loop;
+    this.pacer = new CatchUpPacer(cache.room(), ports.readPauses());
+    this.cold = new StoredEntryCache(ports.memory().cold());
+  }
+
+  /** The records that are committed and applied here by now. */
+  CommittedRange view() {
+    return applier.view();
+  }
+
+  /** Why nothing can be read any more, or null. */
+  @Nullable RaftLogException closed() {
+    return closed;
+  }
+
+  /** Refuses all reads from now on, and fails those that wait for the storage. */
+  void close(RaftLogException cause) {
+    closed = cause;
+    cold.close();
+    List<Runnable> outcomes = new ArrayList<>();
+    storageReads.forEach(read -> outcomes.add(() -> read.future.completeExceptionally(cause)));
+    if (!outcomes.isEmpty()) {
+      ports.callbacks().executeAll(outcomes);
+    }
+  }
+
+  /**
+   * Reads from an offset on; at the end of the log the result is empty.
+   *
+   * @param lease counts the result in the node's budget, and the read waits for room; null if the
+   *     records are the caller's own as soon as the future completes
+   */
+  CompletableFuture<ReadResult> read(long offset, int maxRecords, @Nullable ReadLease lease) {
+    RaftLogException cause = closed;
+    if (cause != null) {
+      return CompletableFuture.failedFuture(cause);
+    }
+    CommittedRange view = applier.view();
+    if (offset == END) {
+      return CompletableFuture.completedFuture(result(view.endOffset(), List.of(), view));
+    }
+    // Before the check: a reader misses nothing if only internal records were trimmed.
+    long from = afterInternal(offset, view);
+    if (from < view.startOffset()) {
+      return CompletableFuture.failedFuture(new OffsetTrimmedException(offset, view.startOffset()));
+    }
+    if (offset > view.endOffset()) {
+      return CompletableFuture.failedFuture(
+          new OffsetOutOfRangeException(offset, view.startOffset(), view.endOffset()));
+    }
+    if (from == view.endOffset()) {
+      return CompletableFuture.completedFuture(result(from, List.of(), view));
+    }
+    ReadResult found;
+    try {
+      found = collect(inMemory(from), from, maxRecords, view, lease);
+    } catch (OutOfMemoryError e) {
+      return CompletableFuture.failedFuture(noMemory());
+    } catch (NoRoomException e) {
+      return readStored(from, maxRecords, view, e.lease); // which can wait for room
+    }
+    if (!needsStorage(found)) {
+      return CompletableFuture.completedFuture(found);
+    }
+    if (lease != null) {
+      return readStored(found.nextOffset(), maxRecords, view, lease);
+    }
+    ReadLease untilTold = new ReadLease(ReadLease.Kind.CALLER);
+    CompletableFuture<ReadResult> read =
+        readStored(found.nextOffset(), maxRecords, view, untilTold);
+    var unused = read.whenComplete((result, thrown) -> untilTold.release());
+    return read;
+  }
+
+  /** The end of the internal records from an offset on, as far as it is known without a read. */
+  long afterInternal(long offset, CommittedRange view) {
+    return Math.max(offset, Math.min(applier.hidden().endOf(offset), view.endOffset()));
+  }
+
+  void onInternalRecords(Runnable task) {
+    applier.onHidden(task);
+  }
+
+  private static boolean needsStorage(ReadResult found) {
+    return found.records().isEmpty() && found.nextOffset() < found.endOffset();
+  }
+
+  /**
+   * The entry with an applied record; also before the start offset, while the storage has it. If it
+   * is damaged and not repaired, the replica stops.
+   */
+  CompletableFuture<LogEntry> entry(long offset) {
+    LogEntry known = inMemory(offset);
+    return known == null
+        ? onReadingThread("offset " + offset, true, () -> loaded(offset, false))
+        : CompletableFuture.completedFuture(known);
+  }
+
+  /**
+   * Collects records from an offset of the first entry on, and from the next entries as far as they
+   * are in memory.
+   */
+  private ReadResult collect(
+      @Nullable LogEntry first,
+      long offset,
+      int maxRecords,
+      CommittedRange view,
+      @Nullable ReadLease lease) {
+    int most = (int) Math.min(maxRecords, view.endOffset() - offset);
+    List<LogRecord> records = new ArrayList<>(Math.min(most, 64));
+    long bytes = 0;
+    List<LogEntry> viewed = new ArrayList<>();
+    long next = offset;
+    LogEntry entry = first;
+    while (entry != null) {
+      int before = records.size();
+      long from = next;
+      bytes += entry.collect(from, most, MAX_RESULT_BYTES - bytes, records);
+      if (records.size() > before && (before == 0 || viewed.get(viewed.size() - 1) != entry)) {
+        viewed.add(entry);
+      }
+      next = entry.firstVisible(from + records.size() - before);
+      boolean hasRoom = records.size() < most && bytes < MAX_RESULT_BYTES;
+      entry = hasRoom && next > from && next < view.endOffset() ? inMemory(next) : null;
+    }
+    applier.hidden().add(offset, records.isEmpty() ? next : records.get(0).offset());
+    ReadResult whole = result(next, records, view);
+    return lease == null || records.isEmpty()
+        ? whole
+        : BudgetedResults.hold(whole, viewed, ports.memory().reads(), lease);
+  }
+
+  private @Nullable LogEntry inMemory(long offset) {
+    LogEntry entry = cache.holding(offset);
+    return entry == null ? cold.holding(offset) : entry;
+  }
+
+  private CompletableFuture<ReadResult> readStored(
+      long offset, int maxRecords, CommittedRange view, ReadLease lease) {
+    return onReadingThread(
+        "offset " + offset,
+        false,
+        () -> {
+          ReadResult found = collectStored(offset, maxRecords, view, lease);
+          return needsStorage(found)
+              ? collectStored(firstVisible(found.nextOffset(), view), maxRecords, view, lease)
+              : found;
+        });
+  }
+
+  private ReadResult collectStored(
+      long offset, int maxRecords, CommittedRange view, ReadLease lease) {
+    return collect(
+        offset < view.endOffset() ? loaded(offset, true) : null, offset, maxRecords, view, lease);
+  }
+
+  /** Passes a long series of internal records. An empty result would mean the end of the log. */
+  private long firstVisible(long offset, CommittedRange view) {
+    LongFunction<LogEntry> entries =
+        at -> {
+          checkOpen();
+          return entryHolding(at);
+        };
+    long visible =
+        new InternalRecordSearch(entries, view.endOffset())
+            .firstVisible(afterInternal(offset, view));
+    applier.hidden().add(offset, visible);
+    return visible;
+  }
+
+  private void checkOpen() {
+    RaftLogException cause = closed;
+    if (cause != null) {
+      throw cause;
+    }
+  }
+
+  private LogEntry loaded(long offset, boolean isPaced) {
+    LogEntry known = inMemory(offset); // a read before this one may have loaded it
+    if (known != null) {
+      return known;
+    }
+    Supplier<List<LogEntry>> load = () -> stored(offset, READ_AHEAD_BYTES);
+    List<LogEntry> stored = isPaced ? pacer.load(offset, load) : load.get();
+    stored.forEach(cold::add);
+    return stored.get(0);
+  }
+
+  /**
+   * Finds the offset for a time; see {@link io.raftlog.RaftLog#offsetAt}.
+   *
+   * @param epochMillis milliseconds since 1970
+   */
+  CompletableFuture<Long> offsetAt(long epochMillis) {
+    RaftLogException cause = closed;
+    if (cause != null) {
+      return CompletableFuture.failedFuture(cause);
+    }
+    return onReadingThread("the first offset at " + epochMillis, false, () -> firstAt(epochMillis));
+  }
+
+  private long firstAt(long epochMillis) {
+    while (true) {
+      try {
+        return firstAt(epochMillis, ports.wallMillis().getAsLong(), applier.view());
+      } catch (OffsetTrimmedException e) {
+        // The log was trimmed during the search, which begins again.
+      }
+    }
+  }
+
+  /**
+   * Finds the first record from a time on. A timestamp in the future was made by a clock that was
+   * ahead. Such a record counts as appended just before the next record whose timestamp is not in
+   * the future.
+   */
+  private long firstAt(long epochMillis, long nowMillis, CommittedRange view) {
+    List<Long> ends = new ArrayList<>(view.timeSteps().offsets());
+    ends.removeIf(step -> step < view.startOffset() || step > view.endOffset());
+    ends.add(view.endOffset());
+    long from = view.startOffset();
+    long first = -1;
+    for (long end : ends) {
+      long found = firstBetween(from, end, epochMillis);
+      if (found > from) {
+        first = -1; // there is an older record, so what was found before is older too
+      }
+      if (found < end) {
+        first = first < 0 ? found : first;
+        if (entryHolding(found).header().timestamp() <= nowMillis) {
+          return first;
+        }
+      }
+      from = end;
+    }
+    return first < 0 ? view.endOffset() : first;
+  }
+
+  /**
+   * Finds the first record between two offsets whose timestamp is not before a time, by binary
+   * search. Returns the second offset if there is none.
+   */
+  private long firstBetween(long from, long end, long epochMillis) {
+    long low = from;
+    long high = end;
+    while (low < high) {
+      LogEntry entry = entryHolding(low + (high - low) / 2);
+      if (entry.header().timestamp() < epochMillis) {
+        low = entry.header().endOffset();
+      } else {
+        high = Math.max(low, entry.header().firstOffset());
+      }
+    }
+    return low;
+  }
+
+  /**
+   * The entry that holds an offset. It is not kept in memory if it was not there, because a search
+   * reads single entries all over the log.
+   */
+  private LogEntry entryHolding(long offset) {
+    LogEntry known = inMemory(offset);
+    return known == null ? stored(offset, 1).get(0) : known;
+  }
+
+  private <T> CompletableFuture<T> onReadingThread(String what, boolean isVital, Supplier<T> read) {
+    StorageRead<T> waiting = new StorageRead<>(isVital);
+    storageReads.add(waiting);
+    boolean refused = false;
+    try {
+      ports.blockingReads().execute(() -> complete(waiting, what, read));
+    } catch (RejectedExecutionException e) {
+      refused = true;
+    }
+    RaftLogException cause = closed; // close() may have missed this read
+    if (refused || cause != null) {
+      storageReads.remove(waiting);
+      waiting.future.completeExceptionally(cause == null ? tooManyReads() : cause);
+    }
+    return waiting.future;
+  }
+
+  private <T> void complete(StorageRead<T> waiting, String what, Supplier<T> read) {
+    CompletableFuture<T> future = waiting.future;
+    Runnable outcome;
+    try {
+      checkOpen(); // after close() no read begins
+      T found = read.get();
+      outcome = () -> future.complete(found);
+      storageReads.remove(waiting);
+    } catch (OffsetTrimmedException e) {
+      outcome = () -> future.completeExceptionally(e);
+      storageReads.remove(waiting);
+    } catch (OutOfMemoryError e) {
+      // A read changes nothing, so the replica goes on.
+      outcome = waiting.withoutMemory;
+      storageReads.remove(waiting);
+    } catch (NoRoomException e) {
+      if (e.lease.kind() != ReadLease.Kind.CALLER) {
+        ports.memory().reads().await(e.lease, e.bytes, () -> readAgain(waiting, what, read));
+        return;
+      }
+      outcome = waiting.withoutMemory;
+      storageReads.remove(waiting);
+    } catch (DamagedEntryException e) {
+      loop.readFailed(
+          new FailedRead(
+              e.index,
+              e.damage,
+              () -> readAgain(waiting, what, read),
+              cause -> fail(waiting, what, cause)));
+      return;
+    } catch (Throwable e) {
+      fail(waiting, what, e);
+      return;
+    }
+    // User code must not run on a reading thread, which other reads need.
+    ports.callbacks().execute(outcome);
+  }
+
+  private <T> void readAgain(StorageRead<T> waiting, String what, Supplier<T> read) {
+    try {
+      ports.blockingReads().execute(() -> complete(waiting, what, read));
+    } catch (RejectedExecutionException e) {
+      storageReads.remove(waiting);
+      ports.callbacks().execute(() -> waiting.future.completeExceptionally(tooManyReads()));
+    }
+  }
+
+  /** Fails a read, and stops the replica if its disk has failed or the read is vital. */
+  private void fail(StorageRead<?> waiting, String what, Throwable failure) {
+    boolean stops = waiting.isVital || !LogEntry.isDamage(failure);
+    RaftLogException known = closed;
+    Runnable outcome;
+    try {
+      RaftLogException cause = known == null ? unreadable(what, failure, stops) : known;
+      outcome = () -> waiting.future.completeExceptionally(cause);
+      storageReads.remove(waiting); // first, so that the caller gets this failure
+    } finally {
+      if (known == null && stops) {
+        loop.fail(failure);
+      }
+    }
+    ports.callbacks().execute(outcome);
+  }
+
+  /**
+   * Reads the entry that holds an offset, which was not in memory, and some after it. Returns only
+   * entries from before the cache, which are applied and durable. A pending write may be about to
+   * replace later ones.
+   */
+  private List<LogEntry> stored(long offset, int maxBytes) {
+    try {
+      return load(offset, maxBytes);
+    } catch (StorageException | MalformedEntryException | DamagedEntryException e) {
+      long start = applier.view().startOffset();
+      throw offset < start ? new OffsetTrimmedException(offset, start) : e;
+    }
+  }
+
+  private List<LogEntry> load(long offset, int maxBytes) {
+    long cachedFrom = cache.fromIndex();
+    long index = ports.storage().indexOf(offset);
+    List<LogEntry> entries = new ArrayList<>();
+    try {
+      for (ByteBuffer bytes : ports.storage().read(index, maxBytes)) {
+        if (index < cachedFrom) {
+          entries.add(LogEntry.parse(bytes).mustBe(index).checkBody());
+        }
+        index++;
+      }
+    } catch (StorageException | MalformedEntryException e) {
+      if (entries.isEmpty()) { // otherwise only an entry that was read ahead is damaged
+        throw index > 0 && LogEntry.isDamage(e) ? new DamagedEntryException(index, e) : e;
+      }
+    }
+    if (entries.isEmpty() || !entries.get(0).holds(offset)) {
+      throw StorageException.corrupted("the storage does not hold offset " + offset, null);
+    }
+    return entries;
+  }
+
+  private RaftLogException unreadable(String what, Throwable cause, boolean stops) {
+    String message =
+        "log "
+            + config.logId()
+            + ": "
+            + what
+            + " cannot be read on this node, whose replica "
+            + (stops ? "stops" : "goes on")
+            + "; read it on another: "
+            + AppendFailures.reason(cause);
+    return LogEntry.isDamage(cause)
+        ? new CorruptedLogException(message, cause)
+        : new LogFailedException(RaftLogException.Fate.NOT_APPENDED, message, cause);
+  }
+
+  private RaftLogException tooManyReads() {
+    return new BackpressureException(
+        "log "
+            + config.logId()
+            + ": too many reads wait already, or no thread could be started for this one; read"
+            + " again when some are done");
+  }
+
+  private RaftLogException noMemory() {
+    return new BackpressureException(
+        "log " + config.logId() + ": the heap has no room for this read; read again later");
+  }
+
+  LogUsage usage(AppendAccumulator appends) {
+    return new LogUsage(
+        applier.marks().retainedBytes(),
+        cache.bytes(),
+        cold.bytes(),
+        appends.inFlightAppends(),
+        appends.inFlightBytes());
+  }
+
+  private static ReadResult result(long nextOffset, List<LogRecord> records, CommittedRange view) {
+    return new ReadResult(records, nextOffset, view.startOffset(), view.endOffset());
+  }
+}

@@ -1,0 +1,58 @@
+package io.raftlog.internal.replica.read;
+
+import io.raftlog.LogRecord;
+import io.raftlog.internal.replica.log.LogEntry;
+import java.util.function.LongFunction;
+
+/**
+ * Finds the end of a series of internal records, and reads few of them. Used by one thread.
+ *
+ * <p>A producer's sequences grow by one. So if two of its records are as many offsets apart as
+ * sequences, all records between them are that producer's too.
+ */
+final class InternalRecordSearch {
+  private final LongFunction<LogEntry> entryHolding;
+  private final long endOffset;
+
+  /** Searches the records before an offset, whose entries the function reads. */
+  InternalRecordSearch(LongFunction<LogEntry> entryHolding, long endOffset) {
+    this.entryHolding = entryHolding;
+    this.endOffset = endOffset;
+  }
+
+  /** The first record from an offset on that readers see, or the end offset. */
+  long firstVisible(long offset) {
+    long next = offset;
+    while (next < endOffset) {
+      LogEntry entry = entryHolding.apply(next);
+      long visible = entry.firstVisible(next);
+      if (entry.holds(visible)) {
+        return visible;
+      }
+      next = endOfSeries(entry.record(visible - 1));
+    }
+    return endOffset;
+  }
+
+  /**
+   * The offset after the records of one producer that follow an internal record directly. Doubles
+   * its step until it meets another record, then halves the rest.
+   */
+  private long endOfSeries(LogRecord first) {
+    long inside = first.offset();
+    long outside = endOffset;
+    for (long step = 1; outside - inside > 1; step = Math.min(2 * step, endOffset)) {
+      long probe = inside + Math.min(step, (outside - inside) / 2);
+      LogEntry entry = entryHolding.apply(probe);
+      LogRecord record = entry.record(probe);
+      if (entry.isInternal(probe)
+          && record.producerId().equals(first.producerId())
+          && record.sequence() - first.sequence() == probe - first.offset()) {
+        inside = probe;
+      } else {
+        outside = probe;
+      }
+    }
+    return outside;
+  }
+}

@@ -1,0 +1,313 @@
+package io.raftlog.internal.replica.read;
+
+import io.raftlog.BackpressureException;
+import io.raftlog.Consistency;
+import io.raftlog.NoLeaderException;
+import io.raftlog.RaftLogException;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.StaleReadException;
+import io.raftlog.internal.replica.append.AppendAccumulator;
+import io.raftlog.internal.replica.log.CommittedRange;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.replica.port.ReplicaConfig;
+import io.raftlog.spi.LogUsage;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Accepts the callers' reads: serves a read at once if it can, and otherwise lets it wait. Any
+ * thread.
+ */
+public final class LogReader {
+  /** Longest wait: 146 years, so that deadlines can be compared without overflow. */
+  private static final long MAX_WAIT_NANOS = Long.MAX_VALUE / 2;
+
+  private final ReplicaConfig config;
+  private final CommittedRecords records;
+  private final ReadRounds rounds;
+  private final WaitingReads queue;
+
+  /** Number of reads that wait, or are on their way to the loop. */
+  private final AtomicInteger waiting = new AtomicInteger();
+
+  LogReader(ReplicaConfig config, CommittedRecords records, ReadRounds rounds, WaitingReads queue) {
+    this.config = config;
+    this.records = records;
+    this.rounds = rounds;
+    this.queue = queue;
+  }
+
+  /**
+   * Reads; see {@link io.raftlog.RaftLog#read}.
+   *
+   * @param offset the first record's offset, at least 0
+   * @param options how many, what must be seen, and how long it may take
+   * @param nowNanos when it was called, steady clock
+   * @return the records
+   */
+  public CompletableFuture<ReadResult> read(long offset, ReadOptions options, long nowNanos) {
+    return read(offset, options, nowNanos, null);
+  }
+
+  /** The same; the records count in the node's budget until the lease, if any, is released. */
+  public CompletableFuture<ReadResult> read(
+      long offset, ReadOptions options, long nowNanos, @Nullable ReadLease lease) {
+    RaftLogException cause = records.closed();
+    if (cause != null) {
+      return CompletableFuture.failedFuture(cause);
+    }
+    boolean confirmed = !mustBeConfirmed(options, nowNanos);
+    CommittedRange view = records.view();
+    if (confirmed && options.atLeast() <= view.endOffset() && !waits(offset, options, view)) {
+      return records.read(offset, options.maxRecords(), lease);
+    }
+    if (waiting.incrementAndGet() > config.maxWaitingReads()) {
+      waiting.decrementAndGet();
+      return CompletableFuture.failedFuture(
+          new BackpressureException(
+              "log "
+                  + config.logId()
+                  + ": "
+                  + config.maxWaitingReads()
+                  + " reads wait already; read again when some are done"));
+    }
+    PatientRead read = new PatientRead(offset, options, nowNanos, lease);
+    if (confirmed) {
+      read.awaitKnown(view);
+    } else {
+      read.awaitConfirmed();
+    }
+    return read.result;
+  }
+
+  /** Waits as a read with these options does, and returns the log's end without a record. */
+  public CompletableFuture<ReadResult> readEnd(ReadOptions options, long nowNanos) {
+    return read(CommittedRecords.END, options, nowNanos);
+  }
+
+  /** The entry with a record before {@link #endOffset}, for a state machine. */
+  public CompletableFuture<LogEntry> entry(long offset) {
+    return records.entry(offset);
+  }
+
+  /** The end of the internal records from an offset on, as far as it is known without a read. */
+  public long afterInternal(long offset) {
+    return records.afterInternal(offset, records.view());
+  }
+
+  /** Sets a task that the loop thread runs when more internal records are committed. */
+  public void onInternalRecords(Runnable task) {
+    records.onInternalRecords(task);
+  }
+
+  /**
+   * The first record that can be read.
+   *
+   * @return the first offset that is retained
+   */
+  public long startOffset() {
+    return records.view().startOffset();
+  }
+
+  /**
+   * The end of what can be read.
+   *
+   * @return the end of what is committed and applied, exclusive
+   */
+  public long endOffset() {
+    return records.view().endOffset();
+  }
+
+  /**
+   * Finds an offset by time; see {@link io.raftlog.RaftLog#offsetAt}.
+   *
+   * @param epochMillis milliseconds since 1970
+   * @return the offset
+   */
+  public CompletableFuture<Long> offsetAt(long epochMillis) {
+    return records.offsetAt(epochMillis);
+  }
+
+  /** The space that the log takes, with the appends in flight. */
+  public LogUsage usage(AppendAccumulator appends) {
+    return records.usage(appends);
+  }
+
+  private boolean mustBeConfirmed(ReadOptions options, long nowNanos) {
+    if (options.consistency() == Consistency.LINEARIZABLE) {
+      return true;
+    }
+    Duration bound = options.maxStaleness();
+    return bound != null && !rounds.isFresh(nowNanos, nanos(bound));
+  }
+
+  private static boolean waits(long offset, ReadOptions options, CommittedRange view) {
+    return offset == view.endOffset() && !options.waitFor().isZero();
+  }
+
+  /** A time limit in nanoseconds, short enough for deadlines. */
+  public static long nanos(Duration duration) {
+    return duration.toSeconds() >= MAX_WAIT_NANOS / 1_000_000_000
+        ? MAX_WAIT_NANOS
+        : duration.toNanos();
+  }
+
+  /** A read that has to wait, perhaps for several conditions one after the other. */
+  private final class PatientRead {
+    final CompletableFuture<ReadResult> result = new CompletableFuture<>();
+    private final long offset;
+    private final ReadOptions options;
+    private final long calledNanos;
+    private final @Nullable ReadLease lease;
+
+    /** The condition that it waits for; abandoned when the caller completes the result. */
+    private volatile @Nullable WaitingRead awaited;
+
+    /** Whether it no longer counts as {@link #waiting}. */
+    private final AtomicBoolean left = new AtomicBoolean();
+
+    PatientRead(long offset, ReadOptions options, long calledNanos, @Nullable ReadLease lease) {
+      this.offset = offset;
+      this.options = options;
+      this.calledNanos = calledNanos;
+      this.lease = lease;
+      var unused = result.whenComplete((found, thrown) -> ended());
+    }
+
+    /**
+     * Stops counting this read just before its future completes: the caller may then read again.
+     */
+    private void leave() {
+      if (left.compareAndSet(false, true)) {
+        waiting.decrementAndGet();
+      }
+    }
+
+    private void complete(ReadResult found) {
+      leave();
+      result.complete(found);
+    }
+
+    private void fail(Throwable cause) {
+      leave();
+      result.completeExceptionally(cause);
+    }
+
+    /** Called when the result is complete, perhaps by the caller, who has the future. */
+    private void ended() {
+      leave();
+      WaitingRead last = awaited;
+      if (last != null && !last.future.isDone()) {
+        queue.abandon(last);
+      }
+    }
+
+    void awaitConfirmed() {
+      long deadline = calledNanos + nanos(options.timeout());
+      await(WaitingRead.forConfirmation(deadline), this::awaitKnown);
+    }
+
+    void awaitKnown(CommittedRange view) {
+      if (options.atLeast() <= view.endOffset()) {
+        awaitRecord(view);
+        return;
+      }
+      long patience =
+          options.waitFor().isZero() ? config.appendTimeoutNanos() : nanos(options.waitFor());
+      await(
+          WaitingRead.forEnd(options.atLeast(), calledNanos + patience),
+          reached -> {
+            if (reached.endOffset() < options.atLeast()) {
+              fail(lacking(reached));
+            } else {
+              awaitRecord(reached);
+            }
+          });
+    }
+
+    private void awaitRecord(CommittedRange view) {
+      if (waits(offset, options, view)) {
+        long deadline = calledNanos + nanos(options.waitFor());
+        await(WaitingRead.forEnd(offset + 1, deadline), reached -> read());
+      } else {
+        read();
+      }
+    }
+
+    private void read() {
+      var unused =
+          records
+              .read(offset, options.maxRecords(), lease)
+              .whenComplete(
+                  (found, thrown) -> {
+                    if (thrown == null) {
+                      complete(found);
+                    } else {
+                      fail(thrown);
+                    }
+                  });
+    }
+
+    private void await(WaitingRead read, Consumer<CommittedRange> then) {
+      awaited = read;
+      var unused = read.future.whenComplete((view, thrown) -> goOn(view, thrown, then));
+      queue.add(read);
+      RaftLogException cause = records.closed();
+      if (cause != null) {
+        // The loop may have emptied the queue for the last time before this read was in it.
+        fail(cause);
+      } else if (result.isDone()) {
+        queue.abandon(read);
+      }
+    }
+
+    private void goOn(
+        CommittedRange view, @Nullable Throwable thrown, Consumer<CommittedRange> then) {
+      if (result.isDone()) {
+        return;
+      }
+      try {
+        if (thrown == null) {
+          then.accept(view);
+        } else {
+          fail(asCallerSeesIt(thrown));
+        }
+      } catch (Throwable e) {
+        fail(e);
+      }
+    }
+
+    private Throwable asCallerSeesIt(Throwable thrown) {
+      if (options.consistency() == Consistency.LOCAL && thrown instanceof NoLeaderException) {
+        return new StaleReadException(
+            "log "
+                + config.logId()
+                + ": this node's copy may be older than "
+                + options.maxStaleness()
+                + ", and it could not be brought up to date with a leader within "
+                + options.timeout()
+                + "; read again, here or on another node",
+            records.view().endOffset());
+      }
+      return thrown;
+    }
+
+    private StaleReadException lacking(CommittedRange reached) {
+      return new StaleReadException(
+          "log "
+              + config.logId()
+              + ": this node knows the log up to offset "
+              + reached.endOffset()
+              + ", the read must see it up to "
+              + options.atLeast()
+              + "; read again, here or on another node",
+          reached.endOffset());
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.raftlog.internal.replica.read;
+
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Orders waiting reads by deadline. Owned by the loop thread. Reads that end before their deadline
+ * stay for a while, since removing each would cost a search: they are removed together when they
+ * are the larger part.
+ */
+final class ReadDeadlines {
+  /** Least number of ended reads that are removed together. */
+  private static final int MIN_SWEPT = 1024;
+
+  private final PriorityQueue<WaitingRead> reads =
+      new PriorityQueue<>((left, right) -> Long.signum(left.deadlineNanos - right.deadlineNanos));
+
+  /** How many of the reads have ended. */
+  private int over;
+
+  void add(WaitingRead read) {
+    reads.add(read);
+  }
+
+  void remove(WaitingRead read) {
+    reads.remove(read);
+  }
+
+  /** Notes that further reads have ended. */
+  void ended(int count) {
+    over += count;
+    if (over >= MIN_SWEPT && over > reads.size() / 2) {
+      reads.removeIf(WaitingRead::isOver);
+      over = 0;
+    }
+  }
+
+  /** Removes and returns a read whose deadline has passed; null if there is none. */
+  @Nullable WaitingRead pollDue(long nowNanos) {
+    WaitingRead first = first();
+    return first != null && nowNanos - first.deadlineNanos >= 0 ? reads.poll() : null;
+  }
+
+  /** The earliest deadline, or null if there is none. */
+  @Nullable Long nextNanos() {
+    WaitingRead first = first();
+    return first == null ? null : first.deadlineNanos;
+  }
+
+  /** The read with the earliest deadline, or null if there is none. */
+  @Nullable WaitingRead first() {
+    WaitingRead first = reads.peek();
+    while (first != null && first.isOver()) {
+      reads.poll();
+      over--;
+      first = reads.peek();
+    }
+    return first;
+  }
+}

@@ -1,0 +1,51 @@
+package io.raftlog.internal.replica.read;
+
+import io.raftlog.internal.replica.log.CommittedRange;
+import io.raftlog.internal.support.Completions;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/** Reads that wait for the same condition, and complete together. Owned by the loop thread. */
+final class ReadGroup {
+  private final Set<WaitingRead> reads = new LinkedHashSet<>();
+  private boolean told;
+
+  void add(WaitingRead read) {
+    reads.add(read);
+    read.group = this;
+  }
+
+  void remove(WaitingRead read) {
+    reads.remove(read);
+    read.group = null;
+  }
+
+  /** Moves all reads of another group into this one. */
+  void addAll(ReadGroup other) {
+    other.reads.forEach(this::add);
+    other.reads.clear();
+  }
+
+  int size() {
+    return reads.size();
+  }
+
+  boolean isEmpty() {
+    return reads.isEmpty();
+  }
+
+  boolean isTold() {
+    return told;
+  }
+
+  /** Completes the wait of all reads: they may read now. */
+  void tell(CommittedRange view, Completions completions) {
+    reads.forEach(read -> completions.complete(read.future, view));
+    told = true;
+  }
+
+  void fail(RuntimeException cause, Completions completions) {
+    reads.forEach(read -> completions.fail(read.future, cause));
+    told = true;
+  }
+}

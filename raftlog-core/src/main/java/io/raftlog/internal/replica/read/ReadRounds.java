@@ -1,0 +1,269 @@
+package io.raftlog.internal.replica.read;
+
+import io.raftlog.NodeId;
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.core.Effects.ReadGrant;
+import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.core.Role;
+import io.raftlog.internal.format.message.ReadIndexRequest;
+import io.raftlog.internal.format.message.ReadIndexResponse;
+import io.raftlog.internal.replica.log.CommittedRange;
+import io.raftlog.internal.replica.port.MessageSender;
+import io.raftlog.internal.replica.port.ReadIds;
+import io.raftlog.internal.replica.port.ReplicaConfig;
+import io.raftlog.internal.support.Completions;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets the read index for linearizable reads (thesis §6.4): once this replica has applied it, a
+ * local read is linearizable. Asks this replica's core if it leads, otherwise the leader, and asks
+ * again as long as reads wait. Owned by the loop thread, except {@link #isFresh}.
+ *
+ * <p>One round is under way at a time. Reads that arrive meanwhile share the next one: an answer
+ * counts only for reads that were there when the question was asked.
+ */
+public final class ReadRounds {
+  private static final int MAX_CONFIRMED = 1_000;
+
+  /** A question to a leader, on behalf of all reads of its group. */
+  private static final class Round {
+    final long id;
+    final ReadGroup group;
+    final long askedNanos;
+    final @Nullable NodeId leader;
+    final long term;
+
+    /** Whether the node that was asked has answered that it cannot confirm. */
+    boolean refused;
+
+    /** When the question was last sent. */
+    long sentNanos;
+
+    Round(long id, ReadGroup group, long askedNanos, @Nullable NodeId leader, long term) {
+      this.id = id;
+      this.group = group;
+      this.askedNanos = askedNanos;
+      this.sentNanos = askedNanos;
+      this.leader = leader;
+      this.term = term;
+    }
+  }
+
+  private record Confirmed(ReadGroup group, long askedNanos, long readIndex) {}
+
+  private record Remote(NodeId from, long session, long readId) {}
+
+  private final ReplicaConfig config;
+  private final RaftCore core;
+  private final ReadIds readIds;
+  private final Completions completions;
+  private final MessageSender outbound;
+
+  private ReadGroup next = new ReadGroup();
+  private @Nullable Round asked;
+
+  /**
+   * Groups whose read index is known but not yet applied here. Read indexes never decrease from
+   * round to round. On a node that needs hours to catch up there are no more than {@value
+   * #MAX_CONFIRMED} groups: the last ones are merged, and wait for the latest index.
+   */
+  private final ArrayDeque<Confirmed> confirmed = new ArrayDeque<>();
+
+  /** Questions of other nodes to this leader, by read id. */
+  private final Map<Long, Remote> remote = new TreeMap<>();
+
+  /**
+   * All entries that were committed on any node at this time are applied here; steady clock of this
+   * node, null if there was no round yet.
+   */
+  private volatile @Nullable Long freshAsOfNanos;
+
+  public ReadRounds(
+      ReplicaConfig config,
+      RaftCore core,
+      ReadIds readIds,
+      Completions completions,
+      MessageSender outbound) {
+    this.config = config;
+    this.core = core;
+    this.readIds = readIds;
+    this.completions = completions;
+    this.outbound = outbound;
+  }
+
+  void add(WaitingRead read) {
+    next.add(read);
+  }
+
+  /** Whether a round may be started at once. */
+  boolean mayAsk() {
+    return asked == null && !next.isEmpty();
+  }
+
+  /**
+   * Starts a round if reads wait for one. Repeats the present round if its answer will not come.
+   */
+  void ask(long nowNanos) {
+    Round round = asked;
+    if (round != null && round.group.isEmpty()) {
+      asked = null;
+    } else if (round != null && mustAskAgain(round, nowNanos)) {
+      askAgain(round, nowNanos);
+    }
+    if (mayAsk()) {
+      ReadGroup group = next;
+      next = new ReadGroup();
+      start(group, nowNanos);
+    }
+  }
+
+  /** A far leader's answer takes two round trips, so it still counts after a repetition. */
+  private void askAgain(Round round, long nowNanos) {
+    if (round.refused || hasOtherLeader(round) || core.role().kind() == Role.Kind.LEADER) {
+      round.group.addAll(next);
+      start(round.group, nowNanos);
+    } else {
+      round.sentNanos = nowNanos;
+      send(round);
+    }
+  }
+
+  private void start(ReadGroup group, long nowNanos) {
+    NodeId leader = core.role().leader();
+    Round round = new Round(readIds.next(), group, nowNanos, leader, core.term());
+    asked = round;
+    if (core.role().kind() == Role.Kind.LEADER) {
+      core.requestRead(round.id);
+    } else {
+      send(round);
+    }
+  }
+
+  private void send(Round round) {
+    if (round.leader != null) {
+      outbound.send(
+          round.leader, new ReadIndexRequest(core.term(), config.session(), round.id), List.of());
+    }
+  }
+
+  private boolean mustAskAgain(Round round, long nowNanos) {
+    return core.role().leader() != null
+        && (hasOtherLeader(round) || nowNanos - askAgainNanos(round) >= 0);
+  }
+
+  private boolean hasOtherLeader(Round round) {
+    return core.term() != round.term || !Objects.equals(core.role().leader(), round.leader);
+  }
+
+  private long askAgainNanos(Round round) {
+    long patience =
+        round.refused ? config.core().heartbeatNanos() / 4 : config.core().electionTimeoutNanos();
+    return round.sentNanos + patience;
+  }
+
+  /** Handles another node's question to the leader. */
+  public void onRequest(NodeId from, ReadIndexRequest request) {
+    if (core.role().kind() != Role.Kind.LEADER) {
+      respond(new Remote(from, request.session(), request.readId()), 0);
+      return;
+    }
+    long id = readIds.next();
+    remote.put(id, new Remote(from, request.session(), request.readId()));
+    core.requestRead(id);
+  }
+
+  public void onResponse(ReadIndexResponse response) {
+    if (response.session() == config.session()) {
+      answered(response.readId(), response.readIndex());
+    }
+  }
+
+  /** Handles the core's answer: it has confirmed a read, or given it up. */
+  public void onGrant(ReadGrant grant) {
+    Remote asker = remote.remove(grant.readId());
+    if (asker != null) {
+      respond(asker, Math.max(0, grant.readIndex()));
+    } else {
+      answered(grant.readId(), grant.readIndex());
+    }
+  }
+
+  private void respond(Remote asker, long readIndex) {
+    outbound.send(
+        asker.from(),
+        new ReadIndexResponse(core.term(), asker.session(), asker.readId(), readIndex),
+        List.of());
+  }
+
+  private void answered(long id, long readIndex) {
+    Round round = asked;
+    if (round == null || round.id != id) {
+      return;
+    }
+    if (readIndex > 0) {
+      if (confirmed.size() == MAX_CONFIRMED) {
+        round.group.addAll(confirmed.removeLast().group());
+      }
+      confirmed.add(new Confirmed(round.group, round.askedNanos, readIndex));
+      asked = null;
+    } else {
+      round.refused = true;
+    }
+  }
+
+  /** Completes the wait of the reads whose index is applied; returns their number. */
+  int settle(long appliedIndex, CommittedRange view) {
+    int told = 0;
+    for (Confirmed first = confirmed.peek(); first != null; first = confirmed.peek()) {
+      if (first.readIndex() > appliedIndex) {
+        break;
+      }
+      confirmed.remove();
+      freshAsOfNanos = first.askedNanos();
+      told += first.group().size();
+      first.group().tell(view, completions);
+    }
+    return told;
+  }
+
+  /**
+   * Whether a view that is taken after this call has everything that was committed {@code
+   * maxStalenessNanos} ago. Any thread.
+   */
+  boolean isFresh(long nowNanos, long maxStalenessNanos) {
+    Long asOf = freshAsOfNanos;
+    return asOf != null && nowNanos - asOf <= maxStalenessNanos;
+  }
+
+  boolean isEmpty() {
+    return asked == null && next.isEmpty() && confirmed.isEmpty();
+  }
+
+  /** When to ask again, or the given time if that is earlier. */
+  long nextDeadlineNanos(long otherwiseNanos) {
+    Round round = asked;
+    if (round == null || core.role().leader() == null) {
+      return otherwiseNanos; // no leader to ask; when one appears, the loop runs
+    }
+    long again = askAgainNanos(round);
+    return again - otherwiseNanos < 0 ? again : otherwiseNanos;
+  }
+
+  void failAll(RaftLogException cause) {
+    Round round = asked;
+    if (round != null) {
+      round.group.fail(cause, completions);
+    }
+    next.fail(cause, completions);
+    confirmed.forEach(waiting -> waiting.group().fail(cause, completions));
+    asked = null;
+    next = new ReadGroup();
+    confirmed.clear();
+    remote.clear();
+  }
+}

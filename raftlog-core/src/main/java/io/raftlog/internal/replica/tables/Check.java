@@ -1,0 +1,45 @@
+package io.raftlog.internal.replica.tables;
+
+/**
+ * The producer table's answer about an append or a registration.
+ *
+ * @param sequence for a GAP, the producer's next sequence; for a REUSED, the first sequence that
+ *     has another payload; for a registration that is in the log, the producer's next sequence;
+ *     else 0
+ * @param offset for a DUPLICATE, the first record's offset, or the last record's for a
+ *     registration; -1 if it is no longer remembered. For a REUSED, the offset of the record in the
+ *     log
+ * @param timestamp for a DUPLICATE whose offset is remembered, the entry's timestamp; else 0
+ */
+public record Check(Kind kind, long sequence, long offset, long timestamp) {
+  /** The answers. */
+  public enum Kind {
+    /** The producer's next sequence: append it. */
+    NEXT,
+    /** It is in the log. */
+    DUPLICATE,
+    /** Not the next sequence, or a list that has the next sequence but begins before it. */
+    GAP,
+    /** Its sequence is in the log with another payload. */
+    REUSED,
+    /**
+     * The producer or its registration is not known, and this is not the first append of a new
+     * producer.
+     */
+    UNKNOWN_PRODUCER,
+    /**
+     * A newer registration of the producer is in force: the append or registration will never be in
+     * the log.
+     */
+    FENCED
+  }
+
+  static final Check NEXT = new Check(Kind.NEXT, 0, 0, 0);
+  static final Check UNKNOWN_PRODUCER = new Check(Kind.UNKNOWN_PRODUCER, 0, 0, 0);
+
+  static final Check FENCED = new Check(Kind.FENCED, 0, 0, 0);
+
+  static Check gap(long expected) {
+    return new Check(Kind.GAP, expected, 0, 0);
+  }
+}

@@ -1,0 +1,45 @@
+package io.raftlog.internal.replica.tables;
+
+import io.raftlog.internal.format.entry.ProducerId;
+
+/** What is known of one producer, and its place in the order of last use. Owned by its table. */
+final class ProducerState {
+  final ProducerId id;
+  long lastSequence = -1;
+
+  /** The index of the entry that registered it last, 0 when none has. */
+  long registration;
+
+  /** The random number by which the writer recognises that registration; 0 when there is none. */
+  long nonce;
+
+  /** Log time of its last run. */
+  long lastUsedNanos;
+
+  /** The newest runs, oldest first; empty only while it has no records. */
+  final RememberedRuns runs = new RememberedRuns();
+
+  /** How many of the runs are in the table's queue for forgetting; the others are the oldest. */
+  int orderedRuns;
+
+  /** Whether the table has forgotten this producer. */
+  boolean evicted;
+
+  /** Its place in the {@link UseOrder}. */
+  int slot;
+
+  ProducerState(ProducerId id) {
+    this.id = id;
+  }
+
+  ProducerState copy() {
+    ProducerState copy = new ProducerState(id);
+    copy.lastSequence = lastSequence;
+    copy.registration = registration;
+    copy.nonce = nonce;
+    copy.lastUsedNanos = lastUsedNanos;
+    copy.runs.addAll(runs);
+    copy.orderedRuns = orderedRuns;
+    return copy;
+  }
+}

@@ -1,0 +1,443 @@
+package io.raftlog.internal.replica.tables;
+
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.entry.LogSettings;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RunCursor;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows which sequences of each producer are in the log, and so finds duplicates and gaps. Its
+ * contents depend only on the entries that were applied to it, in order, so all replicas have the
+ * same table at the same index. Owned by the loop thread.
+ *
+ * <p>Every replica has a table of the committed entries, which never rolls back. The leader has a
+ * second one, a copy to which it adds its own uncommitted entries, and checks appends against that.
+ *
+ * <p>The table is bounded. When a new producer would exceed {@link LogSettings#maxProducers}, the
+ * one that has not appended for longest is forgotten. After {@link #givePrecedence} that is a plain
+ * id, unless registered producers take more than half of the table. A producer is also forgotten
+ * after {@link LogSettings#producerExpiryNanos} of log time without an append. Offsets and
+ * checksums are remembered only for the log's last {@value #REMEMBERED_RECORDS} records and for
+ * every producer's last one.
+ *
+ * <p>The table also remembers which producers it forgot last, but only those forgotten since it was
+ * created or read from a checkpoint ({@link #mayHaveForgottenSince}).
+ */
+public final class ProducerTable {
+  /**
+   * How many of the log's last records are remembered. A duplicate of one of them is answered with
+   * its offset, and its payload is compared. That covers what can be in flight; 5 MiB at most.
+   */
+  public static final int REMEMBERED_RECORDS = 65_536;
+
+  private final Map<ProducerId, ProducerState> producers = new HashMap<>();
+  private LogSettings settings;
+  private long logTimeNanos;
+
+  /** The index of the entry that is being applied or created. */
+  private long entryIndex;
+
+  /** New producers since the last turnover. Local: it is not encoded, and decides nothing here. */
+  private long newProducers;
+
+  private boolean hasPrecedence;
+
+  /** How many of the producers are registered. */
+  private int registered;
+
+  private final ForgottenProducers forgotten;
+  private final UseOrder order = new UseOrder();
+
+  /** The encoders that have not finished. */
+  private final List<ProducerTableEncoder> encoders = new ArrayList<>();
+
+  /**
+   * The producer of each remembered run, in the order of the runs' offsets: the first is forgotten
+   * first.
+   */
+  private final ArrayDeque<ProducerState> runOrder = new ArrayDeque<>();
+
+  /** An empty table. */
+  public ProducerTable(LogSettings settings) {
+    this(settings, new ForgottenProducers(0));
+  }
+
+  private ProducerTable(LogSettings settings, ForgottenProducers forgotten) {
+    this.settings = settings;
+    this.forgotten = forgotten;
+  }
+
+  /**
+   * Sets the table's limits, from the next entry on.
+   *
+   * @param settings the settings in the log's membership entry
+   */
+  public void limitTo(LogSettings settings) {
+    this.settings = settings;
+  }
+
+  /**
+   * Forgets the producers that have been idle for too long at an entry's log time. Must be called
+   * for every entry before its runs are applied, and by the leader before it checks appends for a
+   * new entry. Only entries move log time on, so an idle log forgets no producer.
+   *
+   * @param logTime the entry's log time, in nanoseconds; never decreases along the log
+   */
+  public void advanceTo(long logTime, long index) {
+    logTimeNanos = logTime;
+    entryIndex = index;
+    ProducerState idle = order.leastRecent();
+    while (idle != null && logTime - idle.lastUsedNanos >= settings.producerExpiryNanos()) {
+      forget(idle);
+      idle = order.leastRecent();
+    }
+  }
+
+  /**
+   * Checks an append. Changes nothing.
+   *
+   * @param registration the registration under which it appends, 0 for none
+   */
+  public Check check(
+      ProducerId producer, long registration, long firstSequence, int[] payloadCrcs) {
+    ProducerState state = producers.get(producer);
+    if (state == null) {
+      boolean first = firstSequence == 0 && registration == 0;
+      return first ? Check.NEXT : Check.UNKNOWN_PRODUCER;
+    }
+    if (registration != 0 && registration != state.registration) {
+      // The later of two registrations has the higher index. If the one in force is lower, the
+      // append's registration was forgotten with its producer, or is not applied to this table yet.
+      return registration < state.registration ? Check.FENCED : Check.UNKNOWN_PRODUCER;
+    }
+    long last = state.lastSequence;
+    if (firstSequence == last + 1) {
+      return Check.NEXT;
+    }
+    if (firstSequence + payloadCrcs.length - 1 > last) {
+      return Check.gap(last + 1);
+    }
+    return duplicate(state, firstSequence, payloadCrcs);
+  }
+
+  private static Check duplicate(ProducerState state, long firstSequence, int[] payloadCrcs) {
+    RememberedRun first = state.runs.of(firstSequence);
+    for (int i = 0; i < payloadCrcs.length; i++) {
+      RememberedRun run = state.runs.of(firstSequence + i);
+      if (run != null) {
+        int at = (int) (firstSequence + i - run.firstSequence());
+        if (run.crcs()[at] != payloadCrcs[i]) {
+          return new Check(Check.Kind.REUSED, firstSequence + i, run.firstOffset() + at, 0);
+        }
+      }
+    }
+    if (first == null) {
+      return new Check(Check.Kind.DUPLICATE, 0, -1, 0);
+    }
+    long offset = first.firstOffset() + firstSequence - first.firstSequence();
+    return new Check(Check.Kind.DUPLICATE, 0, offset, first.timestamp());
+  }
+
+  /**
+   * Checks a registration. It may replace the one that it names. It may also come into force when
+   * there is none, since the one that it names may have been forgotten. Changes nothing.
+   *
+   * @param replaces the registration that it replaces, 0 for none
+   * @return NEXT if it may come into force; DUPLICATE if it is in force, with the last record's
+   *     offset and the producer's next sequence; FENCED if another one is in force
+   */
+  public Check checkRegistration(ProducerId producer, long replaces, long nonce) {
+    ProducerState state = producers.get(producer);
+    if (state != null && state.nonce == nonce) {
+      RememberedRun last = state.runs.newest();
+      long offset = last == null ? -1 : last.lastOffset();
+      long timestamp = last == null ? 0 : last.timestamp();
+      return new Check(Check.Kind.DUPLICATE, state.lastSequence + 1, offset, timestamp);
+    }
+    return mayReplace(state, replaces) ? Check.NEXT : Check.FENCED;
+  }
+
+  private static boolean mayReplace(@Nullable ProducerState inForce, long replaces) {
+    return inForce == null || inForce.registration == 0 || inForce.registration == replaces;
+  }
+
+  /** The index of the entry with the producer's registration in force, or 0 if there is none. */
+  public long registration(ProducerId producer) {
+    ProducerState state = producers.get(producer);
+    return state == null ? 0 : state.registration;
+  }
+
+  /**
+   * Applies a registration.
+   *
+   * @param replaces the registration that it replaces, 0 for none
+   * @throws IllegalStateException when another registration is in force
+   */
+  public void register(ProducerId producer, long replaces, long nonce, long index) {
+    ProducerState known = producers.get(producer);
+    if (!mayReplace(known, replaces)) {
+      throw new IllegalStateException(
+          "the log holds a registration of producer "
+              + producer
+              + " that replaces "
+              + replaces
+              + " instead of "
+              + registration(producer)
+              + ", in entry "
+              + index);
+    }
+    ProducerState state = known == null ? added(producer) : known;
+    use(state);
+    registered += state.registration == 0 ? 1 : 0;
+    state.registration = index;
+    state.nonce = nonce;
+  }
+
+  /** Whether a producer is known. */
+  public boolean knows(ProducerId producer) {
+    return producers.containsKey(producer);
+  }
+
+  /**
+   * Whether a producer may have been forgotten with an entry after {@code index}. Then an append
+   * from a node that has applied the log only up to {@code index} may be a repeated one that this
+   * table no longer recognises. The producer may be known again since.
+   *
+   * <p>For leaders only: the answer depends also on when this replica was started.
+   *
+   * @return false if it was not; true if it was, or if too many other producers were forgotten
+   *     since
+   */
+  public boolean mayHaveForgottenSince(ProducerId producer, long index) {
+    return forgotten.mayHaveSince(producer, index);
+  }
+
+  /** Whether any producer was forgotten with entry {@code index} or a later one. */
+  public boolean hasForgottenFrom(long index) {
+    return forgotten.hasFrom(index);
+  }
+
+  /** A producer's last sequence in the log, or -1 if the producer is not known. */
+  public long lastSequence(ProducerId producer) {
+    ProducerState state = producers.get(producer);
+    return state == null ? -1 : state.lastSequence;
+  }
+
+  /**
+   * Applies a run. It must be its producer's next: the log never holds a duplicate or a gap.
+   *
+   * @throws IllegalStateException when the log holds a duplicate or a gap
+   */
+  public void apply(RunCursor run, long firstOffset, long timestamp) {
+    apply(run.producer(), run.firstSequence(), run.crcs(), firstOffset, timestamp);
+  }
+
+  /**
+   * Applies consecutive records of a producer; see {@link #apply(RunCursor, long, long)}.
+   *
+   * @param payloadCrcs one checksum per record; kept
+   * @throws IllegalStateException when the log holds a duplicate or a gap
+   */
+  public void apply(
+      ProducerId producer,
+      long firstSequence,
+      int[] payloadCrcs,
+      long firstOffset,
+      long timestamp) {
+    ProducerState known = producers.get(producer);
+    long last = known == null ? -1 : known.lastSequence;
+    if (firstSequence != last + 1) {
+      throw new IllegalStateException(
+          "the log holds a duplicate or a gap: producer "
+              + producer
+              + " has sequence "
+              + firstSequence
+              + " after "
+              + last
+              + " at offset "
+              + firstOffset);
+    }
+    ProducerState state = known == null ? added(producer) : known;
+    use(state);
+    RememberedRun run = new RememberedRun(firstSequence, firstOffset, timestamp, payloadCrcs);
+    if (state.orderedRuns == 0) {
+      state.runs.clear();
+    }
+    state.lastSequence = run.lastSequence();
+    state.runs.add(run);
+    state.orderedRuns++;
+    runOrder.add(state);
+    forgetBefore(run.lastOffset() + 1 - REMEMBERED_RECORDS);
+  }
+
+  private void forgetBefore(long offset) {
+    while (!runOrder.isEmpty()) {
+      ProducerState state = runOrder.getFirst();
+      if (!state.evicted) {
+        RememberedRun oldest = state.runs.oldest();
+        if (oldest.lastOffset() >= offset) {
+          return;
+        }
+        beforeChange(state);
+        state.runs.removeOldest();
+        state.orderedRuns--;
+        if (state.runs.isEmpty()) {
+          state.runs.add(oldest.lastRecordOnly());
+        }
+      }
+      runOrder.removeFirst();
+    }
+  }
+
+  /** Adds a producer. If the table is full, forgets another one. */
+  private ProducerState added(ProducerId producer) {
+    while (producers.size() >= settings.maxProducers()) {
+      boolean sparesRegistered = hasPrecedence && registered <= settings.maxProducers() / 2;
+      forget(
+          Objects.requireNonNull(
+              sparesRegistered ? order.leastRecentPlain() : order.leastRecent()));
+    }
+    ProducerState state = new ProducerState(producer);
+    producers.put(producer, state);
+    order.add(state);
+    newProducers++;
+    return state;
+  }
+
+  /** From now on plain ids are forgotten first when the table is full. */
+  public void givePrecedence() {
+    hasPrecedence = true;
+  }
+
+  boolean hasPrecedence() {
+    return hasPrecedence;
+  }
+
+  /**
+   * Whether the runs of a draft may evict a registered producer for want of {@link
+   * #givePrecedence}. Changes nothing.
+   */
+  public boolean needsPrecedence(ByteBuffer draft) {
+    int free = settings.maxProducers() - producers.size();
+    if (hasPrecedence || registered == 0 || draft.remaining() / EntryLayout.RUN_ID <= free) {
+      return false;
+    }
+    int runs = 0;
+    Set<ProducerId> unknown = new HashSet<>();
+    for (RunCursor run = new RunCursor(draft); run.nextRun(); runs++) {
+      boolean isOfProducer = !run.isControl() || run.control() instanceof ControlRun.Registration;
+      if (isOfProducer && !knows(run.producer())) {
+        unknown.add(run.producer());
+      }
+    }
+    // Each run takes one producer at most from the front of the order: it uses or evicts it.
+    return unknown.size() > free && order.hasRegisteredAmong(runs);
+  }
+
+  /** Whether new producers have taken an eighth of the table since this last returned true. */
+  public boolean takeTurnover() {
+    boolean isDue = 8 * newProducers >= settings.maxProducers();
+    if (isDue) {
+      newProducers = 0;
+    }
+    return isDue;
+  }
+
+  /** Makes a producer the most recently used one. */
+  private void use(ProducerState state) {
+    order.remove(state);
+    order.add(state);
+    beforeChange(state);
+    state.lastUsedNanos = logTimeNanos;
+  }
+
+  private void beforeChange(ProducerState state) {
+    for (int i = 0; i < encoders.size(); i++) {
+      encoders.get(i).preserve(state);
+    }
+  }
+
+  /** Begins to encode the table as it is now. The caller must take the encoder to its end. */
+  public ProducerTableEncoder encoder() {
+    ProducerTableEncoder encoder =
+        new ProducerTableEncoder(
+            ProducerTableCodec.encodeHead(this), order.copyOfSlots(), encoders::remove);
+    encoders.add(encoder);
+    return encoder;
+  }
+
+  private void forget(ProducerState state) {
+    state.evicted = true;
+    registered -= state.registration == 0 ? 0 : 1;
+    forgotten.add(state.id, entryIndex);
+    order.remove(state);
+    producers.remove(state.id);
+  }
+
+  /** A copy, which later changes of this table do not affect. */
+  public ProducerTable copy() {
+    List<ProducerState> copies = new ArrayList<>(producers.size());
+    for (ProducerState state : byLastUse()) {
+      copies.add(state.copy());
+    }
+    return of(settings, hasPrecedence, logTimeNanos, copies, forgotten.copy());
+  }
+
+  /** Creates a table of producers that are given in the order of their last use. */
+  static ProducerTable of(
+      LogSettings settings,
+      boolean hasPrecedence,
+      long logTime,
+      List<ProducerState> byLastUse,
+      ForgottenProducers forgotten) {
+    record Ordered(long offset, ProducerState state) {}
+    ProducerTable table = new ProducerTable(settings, forgotten);
+    table.hasPrecedence = hasPrecedence;
+    table.logTimeNanos = logTime;
+    List<Ordered> order = new ArrayList<>();
+    for (ProducerState state : byLastUse) {
+      table.producers.put(state.id, state);
+      table.order.add(state);
+      table.registered += state.registration == 0 ? 0 : 1;
+      int unordered = state.runs.size() - state.orderedRuns;
+      for (RememberedRun run : state.runs) {
+        if (unordered-- <= 0) {
+          order.add(new Ordered(run.firstOffset(), state));
+        }
+      }
+    }
+    order.sort(Comparator.comparingLong(Ordered::offset));
+    order.forEach(ordered -> table.runOrder.add(ordered.state()));
+    return table;
+  }
+
+  /** The producers, the least recently used first. */
+  List<ProducerState> byLastUse() {
+    return order.toList();
+  }
+
+  LogSettings settings() {
+    return settings;
+  }
+
+  long logTimeNanos() {
+    return logTimeNanos;
+  }
+
+  /** How many producers are known. */
+  public int size() {
+    return producers.size();
+  }
+}

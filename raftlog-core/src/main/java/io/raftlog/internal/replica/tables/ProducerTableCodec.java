@@ -1,0 +1,109 @@
+package io.raftlog.internal.replica.tables;
+
+import io.raftlog.internal.format.entry.LogSettings;
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.format.entry.ProducerId;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Encodes a producer table for checkpoints. Format version 1, big-endian: u8 version, settings, u64
+ * log time, u32 producers, and for each in the order of last use: u16 id length, id, u64 last
+ * sequence, u64 registration, u64 nonce, u64 last use, u32 ordered runs, u32 runs, and for each:
+ * u64 first sequence, u64 first offset, u64 timestamp, u32 records, u32 CRC32C a record. Equal
+ * tables have equal bytes. Version 2 has the same layout, and says that registered producers have
+ * precedence.
+ */
+public final class ProducerTableCodec {
+  private static final byte VERSION = 1;
+  private static final byte VERSION_WITH_PRECEDENCE = 2;
+  private static final int RUN_BYTES = 28;
+
+  private ProducerTableCodec() {}
+
+  /** Encodes what comes before the producers. */
+  static byte[] encodeHead(ProducerTable table) {
+    ByteBuffer head = ByteBuffer.allocate(1 + LogSettings.BYTES + 8 + 4);
+    head.put(table.hasPrecedence() ? VERSION_WITH_PRECEDENCE : VERSION);
+    table.settings().encode(head);
+
+    head.putLong(table.logTimeNanos()).putInt(table.size());
+    return head.array();
+  }
+
+  static byte[] encode(ProducerState state) {
+    int bytes = 2 + state.id.length() + 4 * 8 + 2 * 4;
+    for (RememberedRun run : state.runs) {
+      bytes += RUN_BYTES + 4 * run.crcs().length;
+    }
+    ByteBuffer to = ByteBuffer.allocate(bytes);
+    to.putShort((short) state.id.length());
+    state.id.put(to);
+    to.putLong(state.lastSequence).putLong(state.registration).putLong(state.nonce);
+    to.putLong(state.lastUsedNanos).putInt(state.orderedRuns).putInt(state.runs.size());
+    for (RememberedRun run : state.runs) {
+      to.putLong(run.firstSequence()).putLong(run.firstOffset()).putLong(run.timestamp());
+      to.putInt(run.crcs().length);
+      for (int crc : run.crcs()) {
+        to.putInt(crc);
+      }
+    }
+    return to.array();
+  }
+
+  /**
+   * Reads the encoded form from the buffer's position to its limit. The caller has checked its
+   * checksum, so an error here means a format that this version does not know. The encoded form
+   * does not have the producers that the table had forgotten.
+   *
+   * @param appliedIndex the last entry that was applied to the table
+   * @throws MalformedEntryException when the bytes are not a table
+   */
+  public static ProducerTable decode(ByteBuffer from, long appliedIndex) {
+    byte version = from.get();
+    boolean hasPrecedence = version == VERSION_WITH_PRECEDENCE;
+    if (version != VERSION && !hasPrecedence) {
+      throw new MalformedEntryException(
+          "producer table format version "
+              + version
+              + ", this version reads up to "
+              + VERSION_WITH_PRECEDENCE);
+    }
+    LogSettings settings = LogSettings.decode(from);
+    long logTime = from.getLong();
+    int count = from.getInt();
+    List<ProducerState> states = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      int idLength = from.getShort() & 0xffff;
+      ProducerState state = new ProducerState(ProducerId.copyOf(from, from.position(), idLength));
+      from.position(from.position() + idLength);
+      state.lastSequence = from.getLong();
+      state.registration = from.getLong();
+      state.nonce = from.getLong();
+      state.lastUsedNanos = from.getLong();
+      state.orderedRuns = from.getInt();
+      int runs = from.getInt();
+      for (int r = 0; r < runs; r++) {
+        state.runs.add(decodeRun(from));
+      }
+      states.add(state);
+    }
+    if (from.hasRemaining()) {
+      throw new MalformedEntryException(from.remaining() + " bytes after the producer table");
+    }
+    return ProducerTable.of(
+        settings, hasPrecedence, logTime, states, new ForgottenProducers(appliedIndex));
+  }
+
+  private static RememberedRun decodeRun(ByteBuffer from) {
+    long firstSequence = from.getLong();
+    long firstOffset = from.getLong();
+    long timestamp = from.getLong();
+    int[] crcs = new int[from.getInt()];
+    for (int i = 0; i < crcs.length; i++) {
+      crcs[i] = from.getInt();
+    }
+    return new RememberedRun(firstSequence, firstOffset, timestamp, crcs);
+  }
+}

@@ -1,0 +1,90 @@
+package io.raftlog.internal.replica.tables;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Orders producers by their last use. It is an array with holes, because a checkpoint must copy the
+ * order at once, and a linked list costs one cache miss after the other. Owned by its table.
+ */
+final class UseOrder {
+  private static final int SPARE_SLOTS = 16;
+
+  private final List<@Nullable ProducerState> slots = new ArrayList<>();
+
+  /** All slots before this one are holes. */
+  private int first;
+
+  /** No plain id is before this slot. A registered producer never becomes a plain id. */
+  private int firstPlain;
+
+  private int count;
+
+  /** Adds a producer as the most recently used one. */
+  void add(ProducerState state) {
+    if (slots.size() >= 2 * count + SPARE_SLOTS) {
+      compact();
+    }
+    state.slot = slots.size();
+    slots.add(state);
+    count++;
+  }
+
+  void remove(ProducerState state) {
+    slots.set(state.slot, null);
+    count--;
+  }
+
+  private void compact() {
+    List<ProducerState> states = toList();
+    slots.clear();
+    first = 0;
+    firstPlain = 0;
+    count = 0;
+    states.forEach(this::add);
+  }
+
+  @Nullable ProducerState leastRecent() {
+    while (first < slots.size() && slots.get(first) == null) {
+      first++;
+    }
+    return first < slots.size() ? slots.get(first) : null;
+  }
+
+  @Nullable ProducerState leastRecentPlain() {
+    for (; firstPlain < slots.size(); firstPlain++) {
+      ProducerState state = slots.get(firstPlain);
+      if (state != null && state.registration == 0) {
+        return state;
+      }
+    }
+    return null;
+  }
+
+  /** Whether a registered producer is among this many of the least recently used ones. */
+  boolean hasRegisteredAmong(int leastRecent) {
+    return leastRecent() != null
+        && slots.subList(first, slots.size()).stream()
+            .filter(Objects::nonNull)
+            .limit(leastRecent)
+            .anyMatch(state -> state.registration != 0);
+  }
+
+  /** A copy of the slots, with their holes. It touches no producer, so it is quick. */
+  List<@Nullable ProducerState> copyOfSlots() {
+    return new ArrayList<>(slots);
+  }
+
+  /** The least recently used first. */
+  List<ProducerState> toList() {
+    List<ProducerState> states = new ArrayList<>(count);
+    for (ProducerState state : slots) {
+      if (state != null) {
+        states.add(state);
+      }
+    }
+    return states;
+  }
+}

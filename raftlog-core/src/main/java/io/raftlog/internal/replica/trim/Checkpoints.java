@@ -1,0 +1,220 @@
+package io.raftlog.internal.replica.trim;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.replica.log.CheckpointEncoder;
+import io.raftlog.internal.replica.log.LogApplier;
+import io.raftlog.internal.replica.log.Mark;
+import io.raftlog.internal.replica.log.Marks;
+import io.raftlog.internal.replica.log.ReplicaParts;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes checkpoints, so that a start replays few entries. The same write deletes the entries
+ * before the log's start offset, so no entry goes before the tables that replace it are durable.
+ * Owned by the loop thread.
+ */
+final class Checkpoints {
+  /**
+   * The most trimmed bytes that a leader keeps for a follower, in checkpoint intervals: 256 MiB.
+   */
+  private static final int HELD_INTERVALS = 8;
+
+  /**
+   * After this many election timeouts, entries are deleted even if they are smaller than a
+   * checkpoint.
+   */
+  private static final int PATIENCE_TIMEOUTS = 120;
+
+  /** A log is quiet when it has applied nothing for this many election timeouts. */
+  private static final int QUIET_TIMEOUTS = 2;
+
+  /** A log that is never quiet is treated as quiet after this many election timeouts: 30 s. */
+  private static final int BUSY_TIMEOUTS = 60;
+
+  /** No entry stays without a checkpoint for more election timeouts: an hour by default. */
+  private static final int UNCOVERED_TIMEOUTS = 7200;
+
+  private final ReplicaParts parts;
+  private final RaftCore core;
+  private final LogApplier applier;
+  private final Holds holds;
+  private final StartPlace start;
+
+  /** {@link LogApplier#appliedBytes} at the last checkpoint. */
+  private long writtenBytes;
+
+  private long writtenNanos;
+  private long checkedNanos;
+
+  /** {@link LogApplier#appliedBytes} in the last round, and when it last grew. */
+  private long seenBytes;
+
+  private long grownNanos;
+
+  /** When the first entry after the last checkpoint was applied. */
+  private long uncoveredNanos;
+
+  /** The checkpoint that is being encoded. */
+  private @Nullable CheckpointEncoder encoder;
+
+  Checkpoints(ReplicaParts parts, Holds holds, StartPlace start, long nowNanos) {
+    this.start = start;
+    this.holds = holds;
+    this.parts = parts;
+    this.core = parts.core();
+    this.applier = parts.applier();
+    this.writtenNanos = nowNanos;
+    this.checkedNanos = nowNanos;
+  }
+
+  void writeIfDue(long nowNanos) {
+    long applied = applier.appliedBytes() - writtenBytes;
+    noteGrowth(nowNanos);
+    if (encoder == null
+        && (isDue(applied, parts.config().checkpointBytes())
+            || (!start.isReading()
+                && (isDeletionDue(nowNanos) || isCoverDue(applied, nowNanos))))) {
+      begin(nowNanos);
+    }
+    if (encoder != null) {
+      write(encoder.step(parts), encoder.baseIndex());
+    }
+  }
+
+  private void noteGrowth(long nowNanos) {
+    if (applier.appliedBytes() > seenBytes) {
+      uncoveredNanos = seenBytes > writtenBytes ? uncoveredNanos : nowNanos;
+      seenBytes = applier.appliedBytes();
+      grownNanos = nowNanos;
+    }
+  }
+
+  /**
+   * A start needs every entry after the checkpoint intact, while an earlier one can be repaired. So
+   * a log that becomes quiet, or stays busy, gets a checkpoint too, unless that is large beside the
+   * entries or would take the disk's reserve.
+   */
+  private boolean isCoverDue(long applied, long nowNanos) {
+    long timeout = core.config().electionTimeoutNanos();
+    boolean isOverdue = (nowNanos - uncoveredNanos) / UNCOVERED_TIMEOUTS >= timeout;
+    boolean isBusy =
+        (nowNanos - uncoveredNanos) / BUSY_TIMEOUTS >= timeout
+            && !parts.journal().areCheckpointsLarge(); // members take turns for those
+    return applied > 0
+        && (isOverdue || isBusy || (nowNanos - grownNanos) / QUIET_TIMEOUTS >= timeout)
+        && parts.journal().isCheckpointDue(isOverdue ? Long.MAX_VALUE : applied, 0)
+        && !isDiskFull();
+  }
+
+  private boolean isDiskFull() {
+    return parts.storage().space().filter(space -> space.level().isFull()).isPresent();
+  }
+
+  /** Whether a checkpoint is written as soon as the log has been quiet for long enough. */
+  boolean awaitsQuiet() {
+    long applied = applier.appliedBytes() - writtenBytes;
+    return applied > 0 && parts.journal().isCheckpointDue(applied, 0) && !isDiskFull();
+  }
+
+  /** Writes a checkpoint before the replica closes, if anything was applied since the last. */
+  void writeLast(long nowNanos) {
+    if (applier.appliedBytes() > writtenBytes) {
+      begin(nowNanos);
+    }
+    if (encoder != null) {
+      write(encoder.finish(), encoder.baseIndex());
+    }
+  }
+
+  private boolean isDue(long bytes, long interval) {
+    return parts.journal().isCheckpointDue(bytes, interval)
+        && (!parts.journal().areCheckpointsLarge() || isOwnTurn());
+  }
+
+  /** Members take turns of one checkpoint interval, so that a large checkpoint delays no quorum. */
+  private boolean isOwnTurn() {
+    NodeId self = core.config().self();
+    long rank = core.peers().stream().filter(peer -> peer.compareTo(self) < 0).count();
+    long turn = applier.marks().last().bytes() / parts.config().checkpointBytes();
+    return Math.floorMod(turn, core.peers().size() + 1) == rank;
+  }
+
+  private boolean isDeletionDue(long nowNanos) {
+    long timeout = core.config().electionTimeoutNanos();
+    if (nowNanos - checkedNanos < timeout) {
+      return false;
+    }
+    checkedNanos = nowNanos;
+    Mark base = nextBase(nowNanos);
+    long freed = base.bytes() - applier.marks().base().bytes();
+    boolean isOverdue =
+        (nowNanos - writtenNanos) / PATIENCE_TIMEOUTS >= timeout
+            || parts.damaged().firstAfter(0)
+                <= base.index(); // a follower may wait for this deletion
+    return freed > 0
+        && (isOverdue ? parts.journal().isCheckpointDue(Long.MAX_VALUE, 0) : isDue(freed, 0));
+  }
+
+  private void begin(long nowNanos) {
+    if (applier.isRestoring()) {
+      return;
+    }
+    Mark base = nextBase(nowNanos);
+    if (base.index() > core.baseIndex()) {
+      applier.marks().trimTo(base, core.termAt(base.index()));
+      core.trimTo(base.index());
+    }
+    writtenBytes = applier.appliedBytes();
+    writtenNanos = nowNanos;
+    checkedNanos = nowNanos;
+    encoder = applier.checkpoint().encoder();
+  }
+
+  /** Writes a finished checkpoint, unless a snapshot has replaced the log since it was begun. */
+  private void write(@Nullable ByteBuffer checkpoint, long base) {
+    if (checkpoint == null) {
+      return;
+    }
+    encoder = null;
+    if (base == applier.marks().base().index()) {
+      parts.journal().writeCheckpoint(parts.storage(), checkpoint, base, core, applier.timeSteps());
+    }
+  }
+
+  /**
+   * Up to where entries may be deleted. A leader keeps what an answering follower still lacks, up
+   * to a bound. Otherwise a follower that begins at the base would be behind it again after each
+   * trim. A follower whose disk has no room is not waited for: a snapshot frees its disk. Nor is
+   * one that lacks a damaged entry. This node's state machine is waited for like a follower, since
+   * its callers need the answers.
+   */
+  private Mark nextBase(long nowNanos) {
+    Marks marks = applier.marks();
+    long deletable = holds.deletableIndex(nowNanos);
+    long startOffset = applier.tables().trim().startOffset();
+    if (startOffset == 0) {
+      return marks.base();
+    }
+    Mark base = start.mark();
+    long heldFrom = base.bytes() - HELD_INTERVALS * parts.config().checkpointBytes();
+    for (NodeId member : core.peers()) {
+      if (!core.role().isPaused(member)
+          && core.role().hasHeard(member, nowNanos - 2 * core.config().electionTimeoutNanos())) {
+        long matchIndex = core.role().matchIndex(member);
+        Mark reached = marks.floor(Mark::index, matchIndex);
+        boolean canReach = parts.damaged().firstAfter(matchIndex) > base.index();
+        if (matchIndex < base.index() && canReach && reached.bytes() >= heldFrom) {
+          base = reached;
+        }
+      }
+    }
+    long neededOffset = applier.machine().neededOffset();
+    Mark read = marks.floor(Mark::endOffset, neededOffset);
+    if (neededOffset < base.endOffset() && read.bytes() >= heldFrom) {
+      base = read;
+    }
+    return deletable < base.index() ? marks.floor(Mark::index, deletable) : base;
+  }
+}

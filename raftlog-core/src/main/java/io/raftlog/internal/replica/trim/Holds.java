@@ -1,0 +1,70 @@
+package io.raftlog.internal.replica.trim;
+
+import io.raftlog.internal.replica.log.LogApplier;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.log.ReplicaParts;
+import io.raftlog.internal.replica.port.FailedRead;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/** Keeps entries in the storage for exports. Owned by the loop thread. */
+public final class Holds {
+  private final ReplicaParts parts;
+  private final List<HeldLog> held = new ArrayList<>();
+
+  Holds(ReplicaParts parts) {
+    this.parts = parts;
+  }
+
+  /**
+   * Holds the log at its applied index; any thread. A stopped replica never completes the future.
+   */
+  public CompletableFuture<HeldLog> hold() {
+    CompletableFuture<HeldLog> result = new CompletableFuture<>();
+    parts.loop().execute(() -> begin(result));
+    return result;
+  }
+
+  private void begin(CompletableFuture<HeldLog> result) {
+    LogApplier applier = parts.applier();
+    if (applier.isRestoring() || applier.appliedIndex() == 0) {
+      result.completeExceptionally(
+          new IllegalStateException("the log is not formed, or this node has not caught up"));
+      return;
+    }
+    long durable = Math.min(parts.core().durableIndex(), applier.appliedIndex());
+    durable = Math.max(durable, applier.marks().base().index());
+    List<LogEntry> unwritten = new ArrayList<>();
+    for (long index = durable + 1; index <= applier.appliedIndex(); index++) {
+      unwritten.add(Objects.requireNonNull(parts.tail().get(index)));
+    }
+    HeldLog log = new HeldLog(parts.storage(), applier.checkpoint().encode(), durable, unwritten);
+    held.add(log);
+    result.complete(log);
+  }
+
+  /**
+   * Has a damaged entry fetched from another member; any thread. The future says whether to read
+   * the entry again. A stopped replica never completes it.
+   */
+  public CompletableFuture<Boolean> repair(long index, Throwable damage) {
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    parts
+        .loop()
+        .readFailed(
+            new FailedRead(
+                index, damage, () -> result.complete(true), cause -> result.complete(false)));
+    return result;
+  }
+
+  /** The last entry that no export needs. Forgets the holds that have ended. */
+  long deletableIndex(long nowNanos) {
+    held.removeIf(log -> log.deletableIndex(nowNanos) == Long.MAX_VALUE);
+    return held.stream()
+        .mapToLong(log -> log.deletableIndex(nowNanos))
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+}

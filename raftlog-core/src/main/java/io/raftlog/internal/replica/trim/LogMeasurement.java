@@ -1,0 +1,72 @@
+package io.raftlog.internal.replica.trim;
+
+import io.raftlog.internal.replica.log.BackgroundRead;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.log.Marks;
+import io.raftlog.internal.replica.log.ReplicaParts;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Reads the old entries of a log once, when it gets its first trim entry, to make their {@link
+ * Marks}. The checkpoints before that entry have the format of older versions, without marks. Owned
+ * by the loop thread; the storage is read on the catch-up executor, in steps, so that followers get
+ * their turns.
+ *
+ * <p>A damaged entry gets no mark, and is not repaired here: the trim may be meant to remove it.
+ */
+final class LogMeasurement {
+  private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final ReplicaParts parts;
+  private final BackgroundRead reads;
+  private Marks measured = new Marks();
+
+  private long nextIndex = 1;
+  private long loggedNanos;
+
+  LogMeasurement(ReplicaParts parts, Executor reads, long nowNanos) {
+    this.parts = parts;
+    this.reads = new BackgroundRead(parts, reads, false);
+    this.loggedNanos = nowNanos - PROGRESS_NANOS;
+  }
+
+  void work(long nowNanos) {
+    long toIndex = parts.applier().marks().unmeasuredIndex();
+    if (toIndex == 0 || !parts.applier().tables().trim().isUsed()) {
+      return;
+    }
+    if (nowNanos - loggedNanos >= PROGRESS_NANOS) {
+      loggedNanos = nowNanos;
+      parts.log().info("reads its old entries to trim them: at " + nextIndex + " of " + toIndex);
+    }
+    reads.tryRead(nextIndex, this::add, this::skip);
+  }
+
+  private void add(List<LogEntry> entries) {
+    long toIndex = parts.applier().marks().unmeasuredIndex();
+    entries.stream()
+        .filter(entry -> entry.index() <= toIndex)
+        .forEach(entry -> measured.add(entry.header()));
+    advance(entries.size());
+  }
+
+  private void skip(Throwable cause) {
+    if (LogEntry.isDamage(cause)) {
+      advance(1);
+    } else {
+      parts.loop().fail(cause);
+    }
+  }
+
+  private void advance(int entries) {
+    nextIndex += entries;
+    Marks marks = parts.applier().marks();
+    if (marks.unmeasuredIndex() > 0 && nextIndex > marks.unmeasuredIndex()) {
+      marks.prepend(measured);
+      measured = new Marks();
+      nextIndex = 1;
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package io.raftlog.internal.replica.trim;
+
+import io.raftlog.DiskSpace;
+import io.raftlog.NodeId;
+import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.core.Role;
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.format.message.SnapshotRequest;
+import io.raftlog.internal.format.message.SnapshotResponse;
+import io.raftlog.internal.replica.append.PendingAppends;
+import io.raftlog.internal.replica.log.Checkpoint;
+import io.raftlog.internal.replica.log.LogApplier;
+import io.raftlog.internal.replica.log.Mark;
+import io.raftlog.internal.replica.log.ReplicaParts;
+import io.raftlog.spi.StorageWrite;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the parts of a snapshot in memory, and replaces the follower's log when all have arrived
+ * and the checksum matches. Owned by the loop thread.
+ */
+final class SnapshotReceiver {
+  private final ReplicaParts parts;
+  private final RaftCore core;
+  private final PendingAppends pending;
+
+  /** The newest snapshot that a leader has begun to send. */
+  private long term;
+
+  private long snapshotId;
+
+  /** Its parts so far; null when it is finished. */
+  private @Nullable ByteBuffer bytes;
+
+  SnapshotReceiver(ReplicaParts parts, PendingAppends pending) {
+    this.parts = parts;
+    this.core = parts.core();
+    this.pending = pending;
+  }
+
+  /** Handles a request of the present term. */
+  void onRequest(NodeId from, SnapshotRequest request, ByteBuffer part) {
+    boolean isOutdated = request.term() == term && request.snapshotId() < snapshotId;
+    if (isOutdated
+        || !from.equals(core.role().leader())
+        || request.totalBytes() > StorageWrite.MAX_CHECKPOINT_BYTES) {
+      return;
+    }
+    if (request.term() != term || request.snapshotId() != snapshotId) {
+      term = request.term();
+      snapshotId = request.snapshotId();
+      bytes = ByteBuffer.allocate(request.totalBytes());
+    }
+    if (bytes != null
+        && request.position() == bytes.position()
+        && part.remaining() <= bytes.remaining()) {
+      bytes.put(part);
+    }
+    int received = bytes == null ? request.totalBytes() : bytes.position();
+    parts
+        .outbound()
+        .send(from, new SnapshotResponse(term, request.requestId(), received), List.of());
+  }
+
+  /** Installs a complete snapshot. To be called when the core's effects have been carried out. */
+  void work() {
+    if (term != core.term()) {
+      bytes = null;
+    }
+    if (bytes == null || bytes.hasRemaining() || core.role().kind() != Role.Kind.FOLLOWER) {
+      return;
+    }
+    if (core.nextIndex() == core.baseIndex() + 1 && isDiskExhausted()) {
+      return; // the snapshot would take room, and there is no entry to delete
+    }
+    ByteBuffer whole = bytes.duplicate().flip();
+    Checkpoint snapshot;
+    try {
+      snapshot = Checkpoint.decode(whole);
+    } catch (MalformedEntryException e) {
+      parts.log().warn("received a damaged snapshot, and asks for it again: " + e.getMessage());
+      snapshotId = 0;
+      return;
+    } finally {
+      bytes = null;
+    }
+    install(snapshot, whole);
+  }
+
+  private boolean isDiskExhausted() {
+    return parts
+        .storage()
+        .space()
+        .filter(disk -> disk.level() == DiskSpace.Level.EXHAUSTED)
+        .isPresent();
+  }
+
+  private void install(Checkpoint snapshot, ByteBuffer encoded) {
+    Mark base = snapshot.marks().base();
+    long writeId =
+        core.restartAfter(
+            base.index(),
+            snapshot.marks().baseTerm(),
+            snapshot.appliedIndex(),
+            Objects.requireNonNull(snapshot.membership()));
+    if (writeId == 0) {
+      return;
+    }
+    LogApplier applier = parts.applier();
+    long skippedEntries = base.index() - applier.appliedIndex();
+    long skippedRecords = base.endOffset() - parts.tail().appliedEndOffset();
+    pending.entriesSkipped();
+    applier.restore(snapshot, base);
+    parts.storage().jump(skippedEntries, skippedRecords);
+    parts.journal().writeSnapshot(parts.storage(), writeId, encoded, applier, core.hardState());
+    parts
+        .log()
+        .info(
+            "was behind the log's beginning, and continues from a snapshot: startOffset="
+                + applier.view().startOffset()
+                + " recordsToFetch="
+                + (snapshot.endOffset() - base.endOffset()));
+  }
+}

@@ -1,0 +1,139 @@
+package io.raftlog.internal.replica.trim;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.format.message.SnapshotRequest;
+import io.raftlog.internal.format.message.SnapshotResponse;
+import io.raftlog.internal.replica.log.CheckpointEncoder;
+import io.raftlog.internal.replica.log.ReplicaParts;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the leader's checkpoint to each follower that lacks trimmed entries, one part at a time.
+ * The retained entries follow by normal replication. Owned by the loop thread.
+ *
+ * <p>When a response is late, an empty request asks how much has arrived. So a transfer resumes
+ * where it broke off, and a slow link is not filled with copies.
+ */
+final class SnapshotSender {
+  private static final int FIRST_PART_BYTES = 256 << 10;
+
+  /**
+   * Parts double this often while they are answered quickly, or the log could outrun a transfer.
+   */
+  private static final int MAX_DOUBLINGS = 3;
+
+  /** One checkpoint on its way to one follower. */
+  private static final class Transfer {
+    final long term;
+    final long baseIndex;
+    final long snapshotId;
+    final ByteBuffer bytes;
+
+    /** The last request with a part; responses to earlier ones are outdated. */
+    long partRequestId;
+
+    long partNanos;
+
+    long sentNanos;
+    int doublings;
+
+    Transfer(RaftCore core, long snapshotId, ByteBuffer bytes) {
+      this.term = core.term();
+      this.baseIndex = core.baseIndex();
+      this.snapshotId = snapshotId;
+      this.bytes = bytes;
+    }
+  }
+
+  private final ReplicaParts parts;
+  private final RaftCore core;
+  private final Map<NodeId, Transfer> transfers = new HashMap<>();
+  private long lastRequestId;
+
+  /** The snapshot that is being encoded, for all followers that need one. */
+  private @Nullable CheckpointEncoder encoder;
+
+  SnapshotSender(ReplicaParts parts) {
+    this.parts = parts;
+    this.core = parts.core();
+  }
+
+  void work(long nowNanos) {
+    // An imported log has no membership for a snapshot until its formation is committed.
+    if (core.baseIndex() == 0 || parts.applier().membership() == null) {
+      return;
+    }
+    ByteBuffer snapshot = encodeFurther();
+    transfers.keySet().retainAll(core.peers());
+    for (NodeId member : core.peers()) {
+      Transfer transfer = transfers.get(member);
+      if (!core.role().needsSnapshot(member)) {
+        transfers.remove(member);
+      } else if (transfer == null
+          || transfer.term != core.term()
+          || transfer.baseIndex != core.baseIndex()) {
+        begin(member, snapshot, nowNanos);
+      } else if (nowNanos - transfer.sentNanos >= core.config().heartbeatNanos()) {
+        send(member, transfer, 0, 0, nowNanos);
+      }
+    }
+  }
+
+  /** Returns a snapshot that was finished in this round, if the log still begins at its base. */
+  private @Nullable ByteBuffer encodeFurther() {
+    if (encoder == null) {
+      return null;
+    }
+    ByteBuffer snapshot = encoder.step(parts);
+    boolean isCurrent = encoder.baseIndex() == core.baseIndex();
+    encoder = snapshot == null ? encoder : null;
+    return isCurrent ? snapshot : null;
+  }
+
+  private void begin(NodeId follower, @Nullable ByteBuffer snapshot, long nowNanos) {
+    if (snapshot == null) {
+      encoder = encoder == null ? parts.applier().checkpoint().encoder() : encoder;
+      parts.loop().wakeUp();
+      return;
+    }
+    Transfer transfer = new Transfer(core, lastRequestId + 1, snapshot);
+    transfers.put(follower, transfer);
+    parts.log().info("sends a snapshot: peer=" + follower + " bytes=" + transfer.bytes.limit());
+    sendPart(follower, transfer, 0, nowNanos);
+  }
+
+  void onResponse(NodeId follower, SnapshotResponse response, long nowNanos) {
+    Transfer transfer = transfers.get(follower);
+    if (transfer != null
+        && response.term() == transfer.term
+        && response.requestId() >= transfer.partRequestId
+        && response.receivedBytes() < transfer.bytes.limit()) {
+      boolean isQuick =
+          response.requestId() == transfer.partRequestId
+              && nowNanos - transfer.partNanos < core.config().electionTimeoutNanos() / 2;
+      transfer.doublings = isQuick ? Math.min(MAX_DOUBLINGS, transfer.doublings + 1) : 0;
+      sendPart(follower, transfer, response.receivedBytes(), nowNanos);
+    }
+  }
+
+  private void sendPart(NodeId follower, Transfer transfer, int position, long nowNanos) {
+    int most = Math.min(FIRST_PART_BYTES, core.config().maxAppendBytes()) << transfer.doublings;
+    send(follower, transfer, position, Math.min(most, transfer.bytes.limit() - position), nowNanos);
+    transfer.partRequestId = lastRequestId;
+    transfer.partNanos = nowNanos;
+  }
+
+  private void send(NodeId follower, Transfer transfer, int position, int length, long nowNanos) {
+    lastRequestId++;
+    transfer.sentNanos = nowNanos;
+    SnapshotRequest request =
+        new SnapshotRequest(
+            transfer.term, lastRequestId, transfer.snapshotId, transfer.bytes.limit(), position);
+    parts.outbound().send(follower, request, List.of(transfer.bytes.slice(position, length)));
+  }
+}

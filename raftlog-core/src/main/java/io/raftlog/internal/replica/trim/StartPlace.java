@@ -1,0 +1,89 @@
+package io.raftlog.internal.replica.trim;
+
+import io.raftlog.internal.format.entry.EntryHeader;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.log.Mark;
+import io.raftlog.internal.replica.log.Marks;
+import io.raftlog.internal.replica.log.ReplicaParts;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the place before the entry with the log's first record. The nearest mark may be many
+ * entries earlier. Those would stay, and an empty follower would need them, although the trim may
+ * have been meant to remove a damaged one. Owned by the loop thread; the storage is read on the
+ * catch-up executor.
+ */
+final class StartPlace {
+  private final ReplicaParts parts;
+  private final Executor reads;
+
+  /** The last start offset that was looked up. */
+  private long soughtOffset;
+
+  private boolean isReading;
+  private @Nullable Mark found;
+
+  StartPlace(ReplicaParts parts, Executor reads) {
+    this.parts = parts;
+    this.reads = reads;
+  }
+
+  /** The latest known place that no retained record precedes. */
+  Mark mark() {
+    Mark floor = parts.applier().marks().floor(Mark::endOffset, startOffset());
+    return found != null && found.index() > floor.index() ? found : floor;
+  }
+
+  /** A deletion waits for the result. What it would leave is too little for another checkpoint. */
+  boolean isReading() {
+    return isReading;
+  }
+
+  private long startOffset() {
+    return parts.applier().tables().trim().startOffset();
+  }
+
+  void work() {
+    long offset = startOffset();
+    if (offset == soughtOffset || isReading || !isSettled(offset)) {
+      return;
+    }
+    try {
+      if (parts.applier().marks().hasGapAt(offset)) {
+        reads.execute(() -> read(offset));
+        isReading = true;
+      }
+      soughtOffset = offset;
+    } catch (RejectedExecutionException e) {
+      // The next round tries again.
+    }
+  }
+
+  /** Whether the marks are complete, and the storage has the entries up to an offset. */
+  private boolean isSettled(long offset) {
+    Marks marks = parts.applier().marks();
+    return marks.unmeasuredIndex() == 0
+        && !parts.applier().isRestoring()
+        && marks.floor(Mark::index, parts.core().durableIndex()).endOffset() >= offset;
+  }
+
+  private void read(long offset) {
+    try {
+      EntryHeader header =
+          LogEntry.read(parts.storage(), parts.storage().indexOf(offset), 0).get(0).header();
+      parts.loop().execute(() -> onFound(header));
+    } catch (Throwable e) {
+      // The entry may be damaged, or trimmed by now. The nearest mark has to do.
+      parts.loop().execute(() -> isReading = false);
+    }
+  }
+
+  private void onFound(EntryHeader first) {
+    isReading = false;
+    if (first.firstOffset() <= startOffset() && first.index() <= parts.applier().appliedIndex()) {
+      found = parts.applier().marks().before(first);
+    }
+  }
+}

@@ -1,0 +1,175 @@
+package io.raftlog.internal.replica.trim;
+
+import io.raftlog.AppendOutcomeUnknownException;
+import io.raftlog.BackpressureException;
+import io.raftlog.NoLeaderException;
+import io.raftlog.NodeId;
+import io.raftlog.RaftLogException;
+import io.raftlog.Retention;
+import io.raftlog.internal.format.entry.TrimState;
+import io.raftlog.internal.format.message.TrimRequest;
+import io.raftlog.internal.replica.append.Admission;
+import io.raftlog.internal.replica.log.ReplicaParts;
+import io.raftlog.internal.replica.port.FeatureLevels;
+import io.raftlog.internal.support.Completions;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the trims and changes of retention that were called on this node, and asks the leader for
+ * one at a time until the committed log has it. Owned by the loop thread; any thread may call the
+ * public methods.
+ */
+public final class TrimCalls {
+  /** Most calls that wait. */
+  static final int MAX_CALLS = 10_000;
+
+  private record Call(
+      long offset,
+      @Nullable Retention retention,
+      long deadlineNanos,
+      CompletableFuture<Long> future) {
+    boolean isDone(TrimState state) {
+      return retention == null
+          ? state.startOffset() >= offset
+          : retention.equals(state.retention());
+    }
+  }
+
+  private final ReplicaParts parts;
+  private final Holds holds;
+  private final TrimProposer proposer;
+  private final Completions completions;
+  private final Queue<Call> calls = new LinkedBlockingQueue<>(MAX_CALLS);
+  private volatile @Nullable RaftLogException closed;
+
+  /** Whether a leader was asked for the first call, and when last. */
+  private boolean isAsked;
+
+  private long askedNanos;
+
+  TrimCalls(ReplicaParts parts, TrimProposer proposer, Completions completions) {
+    this.parts = parts;
+    this.proposer = proposer;
+    this.completions = completions;
+    this.holds = new Holds(parts);
+  }
+
+  /** Accepts calls that delay the deletion of trimmed entries; any thread. */
+  public Holds holds() {
+    return holds;
+  }
+
+  /** Trims before a committed offset; the result is the start offset. */
+  public CompletableFuture<Long> trimBefore(long offset, long nowNanos) {
+    return add(offset, null, nowNanos);
+  }
+
+  /**
+   * Sets the retention. This node must have caught up, or it might take an earlier change for this
+   * one.
+   */
+  public CompletableFuture<Long> changeRetention(Retention retention, long nowNanos) {
+    return add(0, retention, nowNanos);
+  }
+
+  public Retention retention() {
+    return parts.applier().tables().trim().retentionOr(parts.config().retention());
+  }
+
+  /** Whether the retention ever trims. */
+  public boolean isLimited() {
+    return TrimProposer.isLimited(retention());
+  }
+
+  private CompletableFuture<Long> add(long offset, @Nullable Retention retention, long nowNanos) {
+    long deadline = nowNanos + parts.config().appendTimeoutNanos();
+    Call call = new Call(offset, retention, deadline, new CompletableFuture<>());
+    if (!calls.offer(call)) {
+      return CompletableFuture.failedFuture(
+          new BackpressureException(message(MAX_CALLS + " trims wait already")));
+    }
+    RaftLogException cause = closed;
+    if (cause != null && calls.remove(call)) {
+      return CompletableFuture.failedFuture(cause);
+    }
+    parts.loop().wakeUp();
+    return call.future();
+  }
+
+  boolean isEmpty() {
+    return calls.isEmpty();
+  }
+
+  void work(@Nullable Admission admission, long nowNanos) {
+    TrimState state = parts.applier().tables().trim();
+    for (Call call = calls.peek(); call != null; call = calls.peek()) {
+      TrimState wanted = new TrimState(call.offset(), state.revision(), call.retention());
+      List<NodeId> tooOld = proposer.tooOldFor(wanted, state);
+      if (call.isDone(state)) {
+        completions.complete(call.future(), state.startOffset());
+      } else if (nowNanos - call.deadlineNanos() >= 0) {
+        completions.fail(call.future(), unanswered(tooOld, admission != null && !state.isUsed()));
+      } else {
+        if (tooOld.isEmpty()) { // an older leader cannot even read the request
+          ask(wanted, admission, nowNanos);
+        }
+        return;
+      }
+      calls.remove();
+      isAsked = false;
+    }
+  }
+
+  private void ask(TrimState wanted, @Nullable Admission admission, long nowNanos) {
+    NodeId leader = parts.core().role().leader();
+    boolean isDue = !isAsked || nowNanos - askedNanos >= parts.core().config().heartbeatNanos();
+    if (leader == null || !isDue || parts.levels().below(FeatureLevels.BASIC).contains(leader)) {
+      return;
+    }
+    isAsked = true;
+    askedNanos = nowNanos;
+    if (admission == null) {
+      parts.outbound().send(leader, new TrimRequest(parts.core().term(), wanted), List.of());
+    } else {
+      proposer.onRequest(wanted, admission, nowNanos);
+    }
+  }
+
+  private RaftLogException unanswered(List<NodeId> tooOld, boolean needsAllMembers) {
+    List<NodeId> awaited =
+        parts.levels().below(needsAllMembers ? FeatureLevels.TRIMMING : FeatureLevels.BASIC);
+    String why =
+        awaited.isEmpty()
+            ? "the trim was not committed in time; a leader logs the members that it waits for"
+            : TrimProposer.waitsFor(awaited);
+    if (!tooOld.isEmpty()) {
+      why =
+          "a retention with maxBytes waits until all members are known to understand it; update or start "
+              + tooOld;
+    }
+    return isAsked
+        ? new AppendOutcomeUnknownException(message(why))
+        : new NoLeaderException(message(why));
+  }
+
+  private String message(String why) {
+    return "log " + parts.config().logId() + ": " + why + "; calling again is safe";
+  }
+
+  /** Refuses all calls from now on, and fails those that wait. */
+  void close(RaftLogException cause) {
+    closed = cause;
+    for (Call call = calls.poll(); call != null; call = calls.poll()) {
+      completions.fail(
+          call.future(),
+          isAsked
+              ? new AppendOutcomeUnknownException(message("this replica stopped during a trim"))
+              : cause);
+      isAsked = false;
+    }
+  }
+}

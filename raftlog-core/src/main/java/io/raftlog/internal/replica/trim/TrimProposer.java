@@ -1,0 +1,171 @@
+package io.raftlog.internal.replica.trim;
+
+import io.raftlog.NodeId;
+import io.raftlog.Retention;
+import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.format.entry.TrimState;
+import io.raftlog.internal.replica.append.Admission;
+import io.raftlog.internal.replica.log.Mark;
+import io.raftlog.internal.replica.log.Marks;
+import io.raftlog.internal.replica.log.ReplicaParts;
+import io.raftlog.internal.replica.log.ReplicatedTables;
+import io.raftlog.internal.replica.port.FeatureLevels;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends trim entries as the leader: by the log's retention, and on request. Owned by the loop
+ * thread.
+ */
+final class TrimProposer {
+  private static final long WARN_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** The most log time that an idle log with an age limit loses when its leader changes. */
+  private static final long MAX_UNRECORDED_NANOS = TimeUnit.HOURS.toNanos(1);
+
+  private final ReplicaParts parts;
+  private final RaftCore core;
+  private long checkedNanos;
+  private long checkedBytes;
+  private long warnedNanos;
+
+  TrimProposer(ReplicaParts parts, long nowNanos) {
+    this.parts = parts;
+    this.core = parts.core();
+    this.checkedNanos = nowNanos - core.config().electionTimeoutNanos();
+    this.warnedNanos = nowNanos - WARN_INTERVAL_NANOS;
+  }
+
+  /** Applies the retention, once in an election timeout or a checkpoint interval. */
+  void applyRetention(@Nullable Admission admission, long nowNanos) {
+    long appliedBytes = parts.applier().appliedBytes();
+    boolean isDue =
+        nowNanos - checkedNanos >= core.config().electionTimeoutNanos()
+            || appliedBytes - checkedBytes >= parts.config().checkpointBytes();
+    if (!isDue || (admission != null && !core.hasCapacity(0))) {
+      return;
+    }
+    checkedNanos = nowNanos;
+    checkedBytes = appliedBytes;
+    ReplicatedTables tables = admission == null ? parts.applier().tables() : admission.tables();
+    TrimState state = tables.trim();
+    Retention retention = state.retentionOr(parts.config().retention());
+    boolean isLimited = isLimited(retention);
+    if (isLimited || state.isUsed()) {
+      warnOf(parts.levels().below(FeatureLevels.BASIC), state, nowNanos);
+    }
+    if (admission == null || !isLimited || !mayTrim(state, nowNanos)) {
+      return;
+    }
+    Marks marks = parts.applier().marks();
+    long logTime = parts.tail().nextLogTime();
+    long position = tables.positions().lowestPosition();
+    long kept = startOffset(retention, marks, logTime, position);
+    TrimState next = state.startingAt(Math.min(kept, tables.positions().trimLimit()));
+    boolean isAgeing = retention.minBytes() < Long.MAX_VALUE;
+    if (!next.equals(state)
+        || (isAgeing && mustRecordTime(retention.age().toNanos(), marks, logTime))) {
+      admission.append(next);
+    }
+    long cappedOffset =
+        Math.min(next.startOffset(), marks.within(retention.maxBytes()).endOffset());
+    if (cappedOffset > Math.max(state.startOffset(), position)) {
+      warn(
+          "trims records that a durable subscription has not committed: maxBytes="
+              + retention.maxBytes()
+              + " startOffset="
+              + next.startOffset(),
+          nowNanos);
+    }
+  }
+
+  /** Whether a retention ever trims. */
+  static boolean isLimited(Retention retention) {
+    return retention.minBytes() < Long.MAX_VALUE || retention.hasMaxBytes();
+  }
+
+  /**
+   * The first record that a retention keeps, given the lowest position of a durable subscription.
+   */
+  static long startOffset(Retention retention, Marks marks, long logTime, long position) {
+    Mark byAge = marks.floor(Mark::logTimeNanos, logTime - retention.age().toNanos());
+    Mark byBytes = bytesBefore(marks, marks.last(), retention.minBytes());
+    Mark unneeded = byAge.index() < byBytes.index() ? byAge : byBytes;
+    long held = Math.max(position, bytesBefore(marks, unneeded, retention.heldBytes()).endOffset());
+    long kept = Math.min(unneeded.endOffset(), held);
+    return retention.hasMaxBytes()
+        ? Math.max(kept, marks.within(retention.maxBytes()).endOffset())
+        : kept;
+  }
+
+  private static Mark bytesBefore(Marks marks, Mark end, long bytes) {
+    return marks.floor(mark -> mark.bytes() - end.bytes(), -bytes);
+  }
+
+  /**
+   * Whether an entry must record the log time. A new leader continues from the last entry's time,
+   * so the records of an idle log that is restarted daily would never become a week old.
+   */
+  private boolean mustRecordTime(long ageNanos, Marks marks, long logTime) {
+    Mark last = marks.last();
+    return last.index() == core.nextIndex() - 1
+        && logTime - last.logTimeNanos()
+            >= Math.min(ageNanos / Marks.PRECISION, MAX_UNRECORDED_NANOS)
+        && marks.floor(Mark::logTimeNanos, logTime - ageNanos).endOffset() < last.endOffset();
+  }
+
+  /** Acts on a request, or drops it: its sender repeats it. A delayed copy has no effect. */
+  void onRequest(TrimState wanted, Admission admission, long nowNanos) {
+    TrimState state = admission.tables().trim();
+    if (!core.hasCapacity(0) || !mayTrim(state, nowNanos) || !tooOldFor(wanted, state).isEmpty()) {
+      return;
+    }
+    Retention retention = wanted.retention();
+    long offset = wanted.startOffset();
+    if (retention != null && wanted.revision() == state.revision()) {
+      admission.append(state.retaining(retention));
+    } else if (offset > state.startOffset()
+        && offset <= parts.tail().endOffset()
+        && offset <= admission.tables().positions().trimLimit()) {
+      admission.append(state.startingAt(offset));
+    }
+  }
+
+  /** The members that a request waits for, because it would store the log's first ceiling. */
+  List<NodeId> tooOldFor(TrimState wanted, TrimState state) {
+    return wanted.hasCeiling() && !state.hasCeiling()
+        ? parts.levels().below(FeatureLevels.CEILINGS)
+        : List.of();
+  }
+
+  private boolean mayTrim(TrimState state, long nowNanos) {
+    List<NodeId> awaited =
+        state.isUsed() ? List.of() : parts.levels().below(FeatureLevels.TRIMMING);
+    if (core.commitIndex() >= core.role().leaderCommitIndex()) {
+      warnOf(awaited, state, nowNanos);
+    }
+    return awaited.isEmpty();
+  }
+
+  private void warnOf(List<NodeId> members, TrimState state, long nowNanos) {
+    if (!members.isEmpty()) {
+      warn(
+          state.isUsed()
+              ? "members " + members + " cannot follow a log that has a trim entry: update them"
+              : waitsFor(members),
+          nowNanos);
+    }
+  }
+
+  private void warn(String message, long nowNanos) {
+    if (nowNanos - warnedNanos >= WARN_INTERVAL_NANOS) {
+      warnedNanos = nowNanos;
+      parts.log().warn(message);
+    }
+  }
+
+  static String waitsFor(List<NodeId> members) {
+    return "trimming waits for members " + members + ": start them with a version that can trim";
+  }
+}

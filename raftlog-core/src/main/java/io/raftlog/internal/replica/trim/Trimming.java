@@ -1,0 +1,122 @@
+package io.raftlog.internal.replica.trim;
+
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.core.Role;
+import io.raftlog.internal.format.entry.TrimState;
+import io.raftlog.internal.format.message.Envelope;
+import io.raftlog.internal.format.message.SnapshotRequest;
+import io.raftlog.internal.format.message.SnapshotResponse;
+import io.raftlog.internal.format.message.TrimRequest;
+import io.raftlog.internal.replica.append.Admission;
+import io.raftlog.internal.replica.append.PendingAppends;
+import io.raftlog.internal.replica.log.Marks;
+import io.raftlog.internal.replica.log.ReplicaParts;
+import io.raftlog.internal.support.Completions;
+import java.nio.ByteBuffer;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a replica's checkpoints, trims and snapshots. Owned by the loop thread. */
+public final class Trimming {
+  /** How often a sleeping leader applies an age limit within that age. */
+  private static final int CHECKS_PER_AGE = 256;
+
+  private final ReplicaParts parts;
+  private final TrimProposer proposer;
+  private final TrimCalls calls;
+  private final StartPlace start;
+  private final Checkpoints checkpoints;
+  private final LogMeasurement measurement;
+  private final SnapshotSender sender;
+  private final SnapshotReceiver receiver;
+
+  public Trimming(
+      ReplicaParts parts,
+      PendingAppends pending,
+      Completions completions,
+      Executor catchUpReads,
+      long nowNanos) {
+    this.parts = parts;
+    proposer = new TrimProposer(parts, nowNanos);
+    calls = new TrimCalls(parts, proposer, completions);
+    start = new StartPlace(parts, catchUpReads);
+    checkpoints = new Checkpoints(parts, calls.holds(), start, nowNanos);
+    measurement = new LogMeasurement(parts, catchUpReads, nowNanos);
+    sender = new SnapshotSender(parts);
+    receiver = new SnapshotReceiver(parts, pending);
+  }
+
+  /** Accepts the callers' trims; any thread. */
+  public TrimCalls calls() {
+    return calls;
+  }
+
+  /** Whether a trim or a state machine's query on this node waits for a commit. */
+  public boolean hasCalls() {
+    return !calls.isEmpty() || parts.applier().machine().awaitsCommits();
+  }
+
+  /** Handles a message of the present term. The admission is null unless this replica leads. */
+  public void receive(
+      Envelope envelope, ByteBuffer body, @Nullable Admission admission, long nowNanos) {
+    if (envelope.message() instanceof TrimRequest request && admission != null) {
+      proposer.onRequest(request.wanted(), admission, nowNanos);
+    } else if (envelope.message() instanceof SnapshotRequest request) {
+      receiver.onRequest(envelope.from(), request, body);
+    } else if (envelope.message() instanceof SnapshotResponse response) {
+      sender.onResponse(envelope.from(), response, nowNanos);
+    }
+  }
+
+  /** Proposes the trims that are due. To be called before the core's effects are taken. */
+  public void propose(@Nullable Admission admission, long nowNanos) {
+    calls.work(admission, nowNanos);
+    proposer.applyRetention(admission, nowNanos);
+  }
+
+  /**
+   * Sends, installs and writes what is due. To be called after the core's effects were carried out.
+   */
+  public void work(long nowNanos) {
+    parts.applier().machine().watch(parts.levels());
+    sender.work(nowNanos);
+    receiver.work();
+    measurement.work(nowNanos);
+    start.work();
+    checkpoints.writeIfDue(nowNanos);
+  }
+
+  /**
+   * How long an idle replica may sleep before a trim or a checkpoint can be due; 0 for not at all.
+   */
+  public long longestSleepNanos() {
+    if (!calls.isEmpty()) {
+      return 0;
+    }
+    long timeout = parts.core().config().electionTimeoutNanos();
+    Marks marks = parts.applier().marks();
+    TrimState state = parts.applier().tables().trim();
+    boolean isDeleting = state.startOffset() > 0 && start.mark().index() > marks.base().index();
+    if (isDeleting
+        || checkpoints.awaitsQuiet()
+        || (state.isUsed() && marks.unmeasuredIndex() > 0)) {
+      return timeout;
+    }
+    long age = state.retentionOr(parts.config().retention()).age().toNanos();
+    boolean isAgeing =
+        age > 0
+            && parts.core().role().kind() == Role.Kind.LEADER
+            && state.startOffset() < parts.tail().endOffset();
+    return isAgeing ? Math.max(timeout, age / CHECKS_PER_AGE) : Long.MAX_VALUE;
+  }
+
+  /** Writes the checkpoint of a replica that closes. */
+  public void writeLastCheckpoint(long nowNanos) {
+    checkpoints.writeLast(nowNanos);
+  }
+
+  /** Refuses all calls from now on, and fails those that wait. */
+  public void close(RaftLogException cause) {
+    calls.close(cause);
+  }
+}

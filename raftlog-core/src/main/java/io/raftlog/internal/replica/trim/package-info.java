@@ -1,0 +1,15 @@
+/**
+ * A log that begins later than 0. {@code Trimming} is the entry point.
+ *
+ * <ul>
+ *   <li>Where the log begins: {@code TrimProposer} decides on the leader, by the retention or for
+ *       {@code TrimCalls}.
+ *   <li>The disk: {@code Checkpoints} deletes entries; {@code LogMeasurement} finds their sizes and
+ *       ages.
+ *   <li>A follower behind the beginning: {@code SnapshotSender} and {@code SnapshotReceiver}.
+ * </ul>
+ */
+@NullMarked
+package io.raftlog.internal.replica.trim;
+
+import org.jspecify.annotations.NullMarked;

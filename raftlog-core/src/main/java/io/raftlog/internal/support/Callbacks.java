@@ -1,0 +1,45 @@
+package io.raftlog.internal.support;
+
+import java.util.List;
+import java.util.concurrent.Executor;
+import org.slf4j.LoggerFactory;
+
+/** Runs the tasks that complete users' futures. Rejects none. Any thread. */
+public interface Callbacks extends Executor {
+  /**
+   * Runs a task. If there is no memory to hand it over, the calling thread runs it, because no
+   * caller submits it again.
+   */
+  @Override
+  default void execute(Runnable task) {
+    try {
+      executeAll(List.of(task));
+    } catch (OutOfMemoryError e) {
+      run(task);
+    }
+  }
+
+  /**
+   * Runs several tasks, started in their order. A task that blocks does not delay the others while
+   * there is a free thread. Throws only when out of memory, and then runs none of them.
+   */
+  void executeAll(List<Runnable> tasks);
+
+  /** Adapts an executor that runs one task at a time, for tests and the simulator. */
+  static Callbacks onOneThread(Executor executor) {
+    return tasks -> executor.execute(() -> tasks.forEach(Runnable::run));
+  }
+
+  /** Runs a task and logs what it throws. Never throws, so that the remaining tasks run. */
+  static void run(Runnable task) {
+    try {
+      task.run();
+    } catch (Throwable e) {
+      try {
+        LoggerFactory.getLogger(Callbacks.class).error("a future could not be completed", e);
+      } catch (Throwable again) {
+        // Out of memory for the log line too.
+      }
+    }
+  }
+}

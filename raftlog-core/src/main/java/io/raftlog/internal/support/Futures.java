@@ -1,0 +1,55 @@
+package io.raftlog.internal.support;
+
+import io.raftlog.BackpressureException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Unwraps failures: a dependent stage wraps them in {@code CompletionException}, but callers shall
+ * get the failure itself.
+ */
+public final class Futures {
+  private Futures() {}
+
+  /** A future with the same result, which fails with the cause itself. */
+  public static <T> CompletableFuture<T> unwrapped(CompletableFuture<T> stage) {
+    return unwrapped(stage, Runnable::run);
+  }
+
+  /** The same, completed by a task of an executor. */
+  public static <T> CompletableFuture<T> unwrapped(CompletableFuture<T> stage, Executor executor) {
+    CompletableFuture<T> future = new CompletableFuture<>();
+    var unused =
+        stage.whenCompleteAsync(
+            (value, thrown) -> {
+              if (thrown == null) {
+                future.complete(value);
+              } else {
+                future.completeExceptionally(cause(thrown));
+              }
+            },
+            executor);
+    return future;
+  }
+
+  /** Whether a call was refused at once because too much is in flight. */
+  public static boolean isRefused(CompletableFuture<?> called) {
+    Throwable failure = failureOf(called);
+    return failure != null && cause(failure) instanceof BackpressureException;
+  }
+
+  /** The failure of a future; null if it has none so far. */
+  public static @Nullable Throwable failureOf(CompletableFuture<?> future) {
+    return future.isCompletedExceptionally()
+        ? future.handle((value, thrown) -> thrown).join()
+        : null;
+  }
+
+  /** The failure without the exception that a stage has wrapped around it. */
+  public static Throwable cause(Throwable thrown) {
+    @Nullable Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+    return cause == null ? thrown : cause;
+  }
+}

@@ -1,0 +1,46 @@
+package io.raftlog.internal.support;
+
+/**
+ * A thread of a node that others wait for: the loop, and those on which futures complete. Code that
+ * waits for a future on such a thread may wait for itself.
+ */
+public final class NonBlockingThread extends Thread {
+  /** Set on a thread of the transport while it runs a round of the loop. */
+  private static final ThreadLocal<Boolean> LENT = new ThreadLocal<>();
+
+  /** Makes a daemon thread. */
+  public NonBlockingThread(Runnable task, String name) {
+    super(task, name);
+    setDaemon(true);
+  }
+
+  /** Whether the calling thread is one of these, or runs a round of the loop. */
+  public static boolean isCurrent() {
+    return Thread.currentThread() instanceof NonBlockingThread || Boolean.TRUE.equals(LENT.get());
+  }
+
+  /**
+   * Checks that the calling thread may wait for a future.
+   *
+   * @throws IllegalStateException when it is one of these
+   */
+  public static void checkMayWait() {
+    if (isCurrent()) {
+      throw new IllegalStateException(
+          "nothing was done: a blocking call on thread "
+              + Thread.currentThread().getName()
+              + ", which futures depend on, may deadlock; use the asynchronous method, or"
+              + " another thread");
+    }
+  }
+
+  /** Notes that the calling thread begins a round of the loop. */
+  public static void lend() {
+    LENT.set(true);
+  }
+
+  /** Notes that the calling thread has ended a round of the loop. */
+  public static void takeBack() {
+    LENT.set(false);
+  }
+}

@@ -1,0 +1,49 @@
+package io.raftlog.internal.support;
+
+import io.raftlog.spi.StorageListener;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** Lets one thread wait for its writes. The storage calls the listener's methods on any thread. */
+public final class WriteWaiter implements StorageListener {
+  private final Semaphore reports = new Semaphore(0);
+  private final AtomicLong durableId = new AtomicLong();
+  private volatile @Nullable IOException failure;
+  private final String advice;
+
+  /** Takes what the user should do after a failure. */
+  public WriteWaiter(String advice) {
+    this.advice = advice;
+  }
+
+  @Override
+  public void onDurable(long writeId) {
+    durableId.accumulateAndGet(writeId, Math::max);
+    reports.release();
+  }
+
+  @Override
+  public void onFailure(long writeId, Throwable cause) {
+    failure =
+        new IOException("the storage failed: " + cause + "; check the disk, and " + advice, cause);
+    reports.release();
+  }
+
+  public void awaitDurable(long writeId) throws IOException {
+    while (durableId.get() < writeId) {
+      IOException failed = failure;
+      if (failed != null) {
+        throw failed;
+      }
+      try {
+        reports.acquire();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("a write was interrupted; " + advice);
+      }
+    }
+  }
+}

@@ -1,0 +1,257 @@
+package io.raftlog.internal.support.threads;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.LogLineLimiter;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Completes a node's futures on its own thread, in order, one at a time. A callback that blocks
+ * there, as with {@code join()}, may wait for a future that is completed behind it. So when a
+ * callback has blocked for some seconds and others wait, another thread takes over the queue. The
+ * blocked thread ends with its callback. Any thread.
+ */
+public final class CallbackQueue implements Callbacks {
+  private static final Logger LOG = LoggerFactory.getLogger(CallbackQueue.class);
+
+  /** Interval at which {@link #watch} is to be called. */
+  public static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** How long a callback may block while others wait. */
+  static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** The same while the node closes, which waits for callbacks. */
+  private static final long CLOSING_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The same while another callback blocks: most likely all wait for the same outcome. */
+  private static final long NEXT_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** Most callbacks that may block at the same time, with a thread each. */
+  static final int MAX_BLOCKED = 256;
+
+  private final NodeId node;
+  private final ThreadPoolExecutor pool;
+  private final RefusedCallbacks refused = new RefusedCallbacks();
+  private final Runnable turn = this::runWaiting;
+  private final Deque<Batch> waiting = new ConcurrentLinkedDeque<>();
+  private final LogLineLimiter warnings = new LogLineLimiter();
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /** The batch that the thread with the queue is running; null when it has nothing to do. */
+  private volatile @Nullable Batch running;
+
+  private volatile boolean closing;
+
+  /**
+   * Number of blocked callbacks whose thread has lost the queue. The lock guards this and the next
+   * three fields.
+   */
+  private int blocked;
+
+  private @Nullable Batch seen;
+  private int seenBegun;
+  private long seenSinceNanos;
+
+  /**
+   * Makes a queue without a thread.
+   *
+   * @param onEnd runs when the queue has been closed and no callback is running any more
+   */
+  public CallbackQueue(NodeId node, Runnable onEnd) {
+    this.node = node;
+    this.pool = NodeThreads.callbacks(node, onEnd);
+  }
+
+  /** Tasks that were handed over together. One thread runs them, until another one takes over. */
+  private static final class Batch {
+    private static final int TAKEN_OVER = -1;
+
+    final List<Runnable> tasks;
+
+    /** How many tasks were begun, one more when all are done, or {@link #TAKEN_OVER}. */
+    private final AtomicInteger begun = new AtomicInteger();
+
+    private volatile @Nullable Thread thread;
+
+    Batch(List<Runnable> tasks) {
+      this.tasks = tasks;
+    }
+
+    /** Runs the tasks. Returns false if another thread has taken over meanwhile. */
+    boolean run() {
+      thread = Thread.currentThread();
+      int count = tasks.size();
+      for (int i = 0; begun.compareAndSet(i, i + 1); i++) {
+        if (i == count) {
+          return true;
+        }
+        Callbacks.run(tasks.get(i));
+      }
+      return false;
+    }
+
+    boolean isRunning(int begunTasks) {
+      return begunTasks > 0 && begunTasks <= tasks.size();
+    }
+
+    /** Ends the batch after the task that was begun last. Returns false if that task has ended. */
+    boolean takeOver(int begunTasks) {
+      return begun.compareAndSet(begunTasks, TAKEN_OVER);
+    }
+  }
+
+  @Override
+  public void executeAll(List<Runnable> tasks) {
+    waiting.add(new Batch(tasks));
+    submitTurn();
+  }
+
+  private void submitTurn() {
+    try {
+      pool.execute(turn);
+    } catch (Throwable e) {
+      refused.execute(turn, pool.isShutdown() ? null : e);
+    }
+  }
+
+  /**
+   * Runs all waiting batches. A call of this is submitted with each batch, so that none is left.
+   */
+  private void runWaiting() {
+    for (Batch next = waiting.poll(); next != null; next = waiting.poll()) {
+      running = next;
+      if (!next.run()) {
+        unblocked();
+        return;
+      }
+    }
+    running = null;
+  }
+
+  /**
+   * Lets another thread take over the queue if a callback blocks while others wait. Never throws.
+   */
+  public void watch(long nowNanos) {
+    lock.lock();
+    try {
+      look(nowNanos);
+    } catch (Throwable e) {
+      // There is no memory or no thread. The next call tries again.
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void look(long now) {
+    Batch batch = running;
+    if (batch == null) {
+      seen = null;
+      if (!waiting.isEmpty()) {
+        submitTurn(); // no thread could be started for it before
+      }
+      return;
+    }
+    int begun = batch.begun.get();
+    if (batch != seen || begun != seenBegun || !batch.isRunning(begun)) {
+      seen = batch;
+      seenBegun = begun;
+      seenSinceNanos = now;
+      return;
+    }
+    boolean othersWait = begun < batch.tasks.size() || !waiting.isEmpty();
+    if (othersWait && now - seenSinceNanos >= patienceNanos()) {
+      takeOver(batch, begun);
+    }
+  }
+
+  private long patienceNanos() {
+    if (blocked > 0) {
+      return NEXT_PATIENCE_NANOS;
+    }
+    return closing ? CLOSING_PATIENCE_NANOS : PATIENCE_NANOS;
+  }
+
+  /**
+   * Lets another thread run the rest of a batch, if its callback waits. A callback that computes,
+   * or waits for a socket, keeps the queue: it ends without the others, and callbacks may rely on
+   * running one at a time. While the node closes, it loses the queue too, since no future may be
+   * left.
+   */
+  private void takeOver(Batch batch, int begun) {
+    Thread thread = batch.thread;
+    if (thread == null) {
+      return;
+    }
+    boolean waits = thread.getState() != Thread.State.RUNNABLE;
+    Throwable stack = new Throwable("stack of " + thread.getName());
+    stack.setStackTrace(thread.getStackTrace());
+    boolean passed = (waits || closing) && blocked < MAX_BLOCKED;
+    if (passed) {
+      Batch rest = new Batch(batch.tasks.subList(begun, batch.tasks.size()));
+      if (!batch.takeOver(begun)) {
+        return; // the callback has ended
+      }
+      blocked++;
+      running = null;
+      waiting.addFirst(rest);
+      submitTurn();
+      allowThreads();
+    }
+    if (warnings.isDue()) {
+      LOG.warn(
+          "node={} a callback blocks thread {} while other futures are due; they {}. In a callback,"
+              + " compose futures (thenCompose) instead of waiting for them, or give the node a"
+              + " callbackExecutor",
+          node,
+          thread.getName(),
+          passed ? "complete on another thread" : "wait for it",
+          stack);
+    }
+  }
+
+  /** Called by a thread that no longer has the queue, when its blocked callback has ended. */
+  private void unblocked() {
+    lock.lock();
+    try {
+      blocked--;
+      allowThreads();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Sizes the pool: one thread for the queue, and one for each blocked callback. A thread too many
+   * ends at once.
+   */
+  private void allowThreads() {
+    int threads = 1 + blocked;
+    if (threads > pool.getMaximumPoolSize()) {
+      pool.setMaximumPoolSize(threads);
+      pool.setCorePoolSize(threads);
+    } else {
+      pool.setCorePoolSize(threads);
+      pool.setMaximumPoolSize(threads);
+    }
+  }
+
+  /** Ends the threads when all tasks have run. Later tasks run on other threads. */
+  public void close() {
+    closing = true;
+    NodeThreads.endWhenDone(pool);
+  }
+
+  /** Waits until the threads have ended, for some seconds at most: see {@link NodeThreads}. */
+  public void awaitEnd() {
+    NodeThreads.awaitEnd(pool, () -> watch(System.nanoTime()));
+  }
+}

@@ -1,0 +1,208 @@
+package io.raftlog.internal.support.threads;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.support.NonBlockingThread;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+
+/** Makes a node's executors. They start their threads when they are first used. */
+public final class NodeThreads {
+  /**
+   * Most reads that wait for a thread. More are refused; a read for a follower is then repeated
+   * later.
+   */
+  private static final int MAX_WAITING_READS = 10_000;
+
+  private static final int READ_THREADS = 2;
+
+  /**
+   * Threads for callbacks that another executor has refused: each may block, and wait for the
+   * others.
+   */
+  private static final int REFUSED_CALLBACK_THREADS = 16;
+
+  /** A thread ends after this time without work. */
+  public static final int IDLE_SECONDS = 10;
+
+  /** How long a closing node waits for reads, and for callbacks: they may block. */
+  private static final int MOST_SECONDS_TO_END = 5;
+
+  /** How often a closing node looks at callbacks that may block. */
+  private static final int MEANWHILE_MILLIS = 100;
+
+  /**
+   * How often a closing executor looks for further tasks. Callbacks may add tasks for ever, by
+   * repeating a call that is refused.
+   */
+  private static final int MOST_ROUNDS_TO_END = 100;
+
+  private NodeThreads() {}
+
+  /**
+   * Completes users' futures, in order, one at a time; the calls in flight bound the queue.
+   *
+   * @param onEnd runs when the executor was shut down and its last thread ends
+   */
+  static ThreadPoolExecutor callbacks(NodeId node, Runnable onEnd) {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            1,
+            1,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            numbered("raftlog-" + node + "-callbacks", NonBlockingThread::new)) {
+          @Override
+          protected void terminated() {
+            onEnd.run();
+          }
+        };
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+
+  /** Completes users' futures when the executor for them refuses. */
+  static ThreadPoolExecutor refusedCallbacks() {
+    return pool(mayBlock("raftlog-callbacks"), REFUSED_CALLBACK_THREADS, Integer.MAX_VALUE);
+  }
+
+  /** Reads entries from the storage for users. */
+  public static ThreadPoolExecutor blockingReads(NodeId node) {
+    return pool("raftlog-" + node + "-reads", READ_THREADS, MAX_WAITING_READS);
+  }
+
+  /**
+   * Reads entries from the storage for followers. Users' reads have other threads, so that
+   * followers catch up however much users read.
+   */
+  public static ThreadPoolExecutor catchUpReads(NodeId node) {
+    return pool("raftlog-" + node + "-catch-up", 1, MAX_WAITING_READS);
+  }
+
+  /** Saves and loads the snapshots of one state machine. */
+  public static ThreadPoolExecutor snapshots(String machine) {
+    return pool(mayBlock(machine + "-snapshots"), 1, Integer.MAX_VALUE);
+  }
+
+  private static ThreadPoolExecutor pool(String name, int threads, int queueCapacity) {
+    return pool(numbered(name, NonBlockingThread::new), threads, queueCapacity);
+  }
+
+  private static ThreadPoolExecutor pool(ThreadFactory factory, int threads, int queueCapacity) {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            threads,
+            threads,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(queueCapacity),
+            factory);
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+
+  /**
+   * Runs a task as soon as the pool can. If no further thread can be started, the task waits for
+   * one that the pool has. If the pool has none, the task is refused, and the caller may try again
+   * later.
+   */
+  public static void executeOrRefuse(ThreadPoolExecutor pool, Runnable task) {
+    try {
+      pool.execute(task);
+    } catch (OutOfMemoryError e) {
+      if (pool.getPoolSize() == 0 || !pool.getQueue().offer(task)) {
+        throw new RejectedExecutionException("no thread could be started", e);
+      }
+    }
+  }
+
+  /** Ends an executor of one thread when it has run all its tasks, and those that they add. */
+  static void endWhenDone(ThreadPoolExecutor pool) {
+    endWhenDone(pool, MOST_ROUNDS_TO_END);
+  }
+
+  private static void endWhenDone(ThreadPoolExecutor pool, int rounds) {
+    try {
+      pool.execute(
+          () -> {
+            if (rounds == 0 || pool.getQueue().isEmpty()) {
+              pool.shutdown();
+            } else {
+              endWhenDone(pool, rounds - 1);
+            }
+          });
+    } catch (Throwable e) {
+      pool.shutdown(); // no memory for a thread, so there is nothing to run either
+    }
+  }
+
+  /**
+   * Waits until an executor that was shut down has ended, for some seconds at most. Does not wait
+   * at all on a thread of a node, which may be one of the executor's own. Does not return early for
+   * an interrupt.
+   */
+  public static void awaitEnd(ExecutorService pool) {
+    awaitEnd(pool, () -> {});
+  }
+
+  /** The same; meanwhile runs a task every {@value #MEANWHILE_MILLIS} ms. */
+  static void awaitEnd(ExecutorService pool, Runnable meanwhile) {
+    if (NonBlockingThread.isCurrent()) {
+      return;
+    }
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(MOST_SECONDS_TO_END);
+    uninterruptibly(
+        () -> {
+          while (!pool.awaitTermination(MEANWHILE_MILLIS, TimeUnit.MILLISECONDS)
+              && System.nanoTime() - end < 0) {
+            meanwhile.run();
+          }
+        });
+  }
+
+  /** A wait that can be interrupted. */
+  public interface Wait {
+    void await() throws InterruptedException;
+  }
+
+  /**
+   * Waits to the end, in spite of interrupts. If there was one, the thread is interrupted
+   * afterwards.
+   */
+  public static void uninterruptibly(Wait wait) {
+    boolean interrupted = false;
+    for (boolean over = false; !over; ) {
+      try {
+        wait.await();
+        over = true;
+      } catch (InterruptedException e) {
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Makes threads for code of the application, which may block. */
+  public static ThreadFactory mayBlock(String name) {
+    return numbered(
+        name,
+        (task, threadName) -> {
+          Thread thread = new Thread(task, threadName);
+          thread.setDaemon(true);
+          return thread;
+        });
+  }
+
+  private static ThreadFactory numbered(String name, BiFunction<Runnable, String, Thread> make) {
+    AtomicInteger number = new AtomicInteger();
+    return task -> make.apply(task, name + "-" + number.incrementAndGet());
+  }
+}

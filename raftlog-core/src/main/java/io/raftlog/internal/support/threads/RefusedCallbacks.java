@@ -1,0 +1,36 @@
+package io.raftlog.internal.support.threads;
+
+import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.LogLineLimiter;
+import java.util.concurrent.ThreadPoolExecutor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Completes futures when their executor refuses, since no future may stay open. Usually the
+ * executor was shut down, or cannot start a thread. Any thread.
+ */
+final class RefusedCallbacks {
+  private static final Logger LOG = LoggerFactory.getLogger(RefusedCallbacks.class);
+
+  private final ThreadPoolExecutor threads = NodeThreads.refusedCallbacks();
+  private final LogLineLimiter warnings = new LogLineLimiter();
+
+  /**
+   * Runs a turn on a spare thread, or on the calling thread if there is none. Never throws.
+   *
+   * @param turn takes tasks from a queue, so it does no harm if the executor runs it too
+   * @param refusal the executor's exception; null if it is expected and needs no warning
+   */
+  void execute(Runnable turn, @Nullable Throwable refusal) {
+    try {
+      if (refusal != null && warnings.isDue()) {
+        LOG.warn("the callback executor refused a task; other threads complete futures", refusal);
+      }
+      NodeThreads.executeOrRefuse(threads, turn);
+    } catch (Throwable e) {
+      Callbacks.run(turn);
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package io.raftlog.internal.support.threads;
+
+import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.LogLineLimiter;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Completes futures on an application's executor, which may have many threads. Each task runs by
+ * itself, so that a callback may wait for a future that another task completes. With one thread the
+ * tasks keep their order.
+ *
+ * <p>A thread that takes a task first makes sure that another turn follows for the next one. So the
+ * log's loop calls the executor once, however many tasks there are; all further calls come from the
+ * executor's own threads. The executor never holds more turns than there are tasks.
+ */
+public final class SharedCallbacks implements Callbacks {
+  private static final Logger LOG = LoggerFactory.getLogger(SharedCallbacks.class);
+
+  private final Executor executor;
+  private final RefusedCallbacks refused = new RefusedCallbacks();
+  private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+
+  /** Turns that were submitted to the executor and have not begun. */
+  private final AtomicInteger turns = new AtomicInteger();
+
+  private final LogLineLimiter warnings = new LogLineLimiter();
+
+  // Used by the watching thread only.
+  private @Nullable Runnable seen;
+  private long seenSinceNanos;
+
+  public SharedCallbacks(Executor executor) {
+    this.executor = executor;
+  }
+
+  @Override
+  public void executeAll(List<Runnable> tasks) {
+    Turn turn = new Turn();
+    waiting.addAll(tasks);
+    if (!turn.handOver()) {
+      runNext();
+    }
+  }
+
+  /**
+   * Logs that futures are due and the executor runs nothing, as when callbacks on all its threads
+   * wait for them. To be called about once a second, by one thread.
+   */
+  public void watch(long nowNanos) {
+    Runnable oldest = waiting.peek();
+    if (oldest == null || oldest != seen) {
+      seen = oldest;
+      seenSinceNanos = nowNanos;
+    } else if (nowNanos - seenSinceNanos >= CallbackQueue.PATIENCE_NANOS && warnings.isDue()) {
+      LOG.warn(
+          "the callbackExecutor has run nothing for {} s though futures are due: all its threads"
+              + " are busy, or blocked by callbacks that wait for these futures. Give it more"
+              + " threads, or compose futures (thenCompose) instead of waiting for them",
+          TimeUnit.NANOSECONDS.toSeconds(nowNanos - seenSinceNanos));
+    }
+  }
+
+  private void runNext() {
+    boolean goesOn = true;
+    while (goesOn) {
+      Runnable next = waiting.poll();
+      if (next == null) {
+        return;
+      }
+      goesOn = !waiting.isEmpty() && turns.get() <= 0 && !handOver();
+      Callbacks.run(next);
+    }
+  }
+
+  private boolean handOver() {
+    try {
+      return new Turn().handOver();
+    } catch (OutOfMemoryError e) {
+      return false;
+    }
+  }
+
+  /**
+   * Runs the next task when the executor runs it. An executor may do that at once, on the
+   * submitting thread. Then the turn only notes it: otherwise each task would run the next one
+   * within itself.
+   */
+  private final class Turn implements Runnable {
+    private final Thread submitter = Thread.currentThread();
+
+    // Used by the submitting thread only.
+    private boolean submitted;
+    private boolean ranAtOnce;
+
+    /** Submits this turn. Returns false if the calling thread has to run the next task itself. */
+    boolean handOver() {
+      turns.incrementAndGet();
+      try {
+        executor.execute(this);
+      } catch (Throwable e) {
+        // An executor that was shut down may have dropped its turns, which must not count any more.
+        turns.set(1);
+        refused.execute(this, e);
+      }
+      submitted = true;
+      return !ranAtOnce;
+    }
+
+    @Override
+    public void run() {
+      turns.decrementAndGet();
+      if (Thread.currentThread() == submitter && !submitted) {
+        ranAtOnce = true;
+      } else {
+        runNext();
+      }
+    }
+  }
+}

@@ -1,0 +1,143 @@
+package io.raftlog.internal.replica.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.internal.format.entry.EntryHeader;
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.replica.memory.CacheRoom;
+import io.raftlog.internal.replica.memory.MemoryBudget;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What a reader finds while the loop appends and evicts, and entries as storages give them. */
+class TailCacheTest {
+  private static final int ENTRIES = 2_000_000;
+  private static final int KEPT = 40;
+
+  /** An entry that claims ten records; these tests do not read them. */
+  private static LogEntry entry(long index) {
+    ByteBuffer body = ByteBuffer.allocate(EntryLayout.HEADER_BYTES);
+    return LogEntry.seal(
+        new EntryHeader(EntryKind.RECORDS, body.limit(), 10, index, 1, (index - 1) * 10, 0, 0),
+        body);
+  }
+
+  private static TailCache cache(int entries, CacheRoom room) {
+    return new TailCache(entries * (long) TailCache.MIN_ENTRY_BYTES, room, 1);
+  }
+
+  private static void append(TailCache cache, int from, int to) {
+    for (long index = from; index <= to; index++) {
+      cache.append(entry(index));
+    }
+  }
+
+  @Test
+  void shouldCountWhatSmallEntriesTakeOnTheHeap() {
+    TailCache cache = cache(10, MemoryBudget.unlimited().newest());
+
+    append(cache, 1, 50);
+    cache.evict(50);
+
+    assertThat(cache.fromIndex()).isEqualTo(41);
+  }
+
+  @Test
+  void shouldShareTheRoomWithOtherLogs() {
+    // given
+    CacheRoom room = new CacheRoom(100L * EntryLayout.HEADER_BYTES, Long.MAX_VALUE);
+    TailCache quiet = cache(1000, room);
+    TailCache busy = cache(1000, room);
+    // when
+    append(quiet, 1, 500);
+    quiet.evict(500);
+    // then: one log by itself may use all of it
+    assertThat(quiet.fromIndex()).isEqualTo(401);
+    // when
+    append(busy, 1, 70);
+    quiet.evict(500);
+    busy.evict(70);
+    // then: the newest of both stay
+    assertThat(quiet.fromIndex()).isEqualTo(471);
+    assertThat(busy.fromIndex()).isEqualTo(1);
+    // when
+    append(busy, 71, 100);
+    quiet.evict(500);
+    busy.evict(100);
+    // then
+    assertThat(quiet.get(500)).isNull();
+    assertThat(busy.fromIndex()).isEqualTo(1);
+  }
+
+  @Test
+  void shouldKeepWhatIsNotWrittenThoughOthersNeedTheRoom() {
+    CacheRoom room = new CacheRoom(10L * EntryLayout.HEADER_BYTES, 30L * EntryLayout.HEADER_BYTES);
+    TailCache cache = cache(1000, room);
+    append(cache, 1, 29);
+    cache.evict(0);
+    assertThat(cache.fromIndex()).isEqualTo(1);
+    assertThat(cache.isRoomOverfull()).isFalse();
+
+    append(cache, 30, 30);
+    assertThat(cache.isRoomOverfull()).isTrue();
+
+    cache.evict(5);
+    assertThat(cache.fromIndex()).isEqualTo(6);
+    assertThat(cache.isRoomOverfull()).isFalse();
+  }
+
+  @Test
+  @Timeout(120)
+  void shouldMissOnlyWhatIsEvicted() throws Exception {
+    // given: entries are evicted one by one and many at once, as when much becomes durable
+    TailCache cache = cache(KEPT, MemoryBudget.unlimited().newest());
+    AtomicLong applied = new AtomicLong();
+    AtomicLong found = new AtomicLong();
+    CompletableFuture<Void> loop =
+        CompletableFuture.runAsync(
+            () -> {
+              for (long index = 1; index <= ENTRIES || found.get() == 0; index++) {
+                cache.append(entry(index));
+                applied.set(index);
+                if (index % 3 == 0 || index % 1000 > 950) {
+                  cache.evict(index);
+                }
+              }
+            });
+    // when
+    while (!loop.isDone()) {
+      long end = applied.get(); // once: what is applied after the look was not there to be found
+      if (end == 0) {
+        continue;
+      }
+      long index = Math.max(1, end - found.get() % (KEPT + 5));
+      LogEntry entry = cache.holding(index * 10 - 5);
+      // then
+      if (entry != null) {
+        assertThat(entry.index()).isEqualTo(index);
+        found.incrementAndGet();
+      } else {
+        assertThat(cache.fromIndex()).isGreaterThan(index);
+      }
+    }
+    loop.get();
+  }
+
+  @Test
+  void shouldParseAnEntryWhateverTheBuffersByteOrder() {
+    LogEntry entry = entry(7);
+    ByteBuffer stored = ByteBuffer.allocate(entry.length() + 3).position(3);
+    stored.put(entry.bytes().duplicate()).position(3);
+
+    LogEntry parsed = LogEntry.parse(stored.order(ByteOrder.LITTLE_ENDIAN));
+
+    assertThat(parsed.index()).isEqualTo(7);
+    assertThat(parsed.bytes().order()).isEqualTo(ByteOrder.BIG_ENDIAN);
+    assertThat(stored.position()).isEqualTo(3);
+  }
+}

@@ -1,0 +1,84 @@
+package io.raftlog.internal.replica.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+class InFlightShareTest {
+  private static final long PIECE = InFlightShare.PIECE_BYTES;
+
+  private final AtomicLong lendable = new AtomicLong(3 * PIECE);
+  private final InFlightShare busy = new InFlightShare(new AtomicLong(PIECE), lendable);
+  private final InFlightShare quiet = new InFlightShare(new AtomicLong(PIECE), lendable);
+
+  @Test
+  void shouldLendOneLogAllThatIsShared() {
+    assertThat(busy.admits(4 * PIECE)).isTrue();
+    assertThat(busy.admits(4 * PIECE + 1)).isFalse();
+    // and: the other log has its own part
+    assertThat(quiet.admits(PIECE)).isTrue();
+    assertThat(quiet.admits(PIECE + 1)).isFalse();
+  }
+
+  @Test
+  void shouldGiveBackWhatIsNoLongerNeeded() {
+    // given
+    assertThat(busy.admits(4 * PIECE)).isTrue();
+    // when
+    busy.giveBack(new AtomicLong(2 * PIECE));
+    // then: a piece is kept for what comes next
+    assertThat(quiet.admits(2 * PIECE)).isTrue();
+    assertThat(quiet.admits(2 * PIECE + 1)).isFalse();
+    // when
+    busy.giveBack(new AtomicLong(0));
+    quiet.giveBack(new AtomicLong(0));
+    // then
+    assertThat(lendable).hasValue(3 * PIECE);
+  }
+
+  @Test
+  @Timeout(60)
+  void shouldNeverHaveMoreInFlightThanThereIs() {
+    // given: callers of two logs, and a loop that gives back all the time
+    AtomicLong[] inFlight = {new AtomicLong(), new AtomicLong()};
+    InFlightShare[] shares = {busy, quiet};
+    AtomicLong admitted = new AtomicLong();
+    AtomicLong most = new AtomicLong();
+    List<CompletableFuture<Void>> callers = new ArrayList<>();
+    for (int caller = 0; caller < 4; caller++) {
+      int log = caller % 2;
+      SplittableRandom random = new SplittableRandom(caller);
+      callers.add(
+          CompletableFuture.runAsync(
+              () -> {
+                for (int i = 0; i < 100_000; i++) {
+                  long bytes = random.nextLong(1, 2 * PIECE);
+                  if (shares[log].admits(inFlight[log].addAndGet(bytes))) {
+                    most.accumulateAndGet(admitted.addAndGet(bytes), Math::max);
+                    admitted.addAndGet(-bytes);
+                  }
+                  inFlight[log].addAndGet(-bytes);
+                }
+              }));
+    }
+    // when
+    CompletableFuture<Void> all =
+        CompletableFuture.allOf(callers.toArray(CompletableFuture[]::new));
+    do {
+      busy.giveBack(inFlight[0]);
+      quiet.giveBack(inFlight[1]);
+    } while (!all.isDone());
+    all.join();
+    // then
+    assertThat(most.get()).isBetween(PIECE, 5 * PIECE);
+    busy.giveBack(inFlight[0]);
+    quiet.giveBack(inFlight[1]);
+    assertThat(lendable).hasValue(3 * PIECE);
+  }
+}

@@ -1,0 +1,57 @@
+package io.raftlog.internal.replica.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.internal.format.entry.EntryHeader;
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.memory.CacheRoom;
+import io.raftlog.internal.replica.memory.MemoryBudget;
+import io.raftlog.internal.replica.port.ReadPauses;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A reader whose storage gives 200 MB/s, in virtual time. */
+class CatchUpPacerTest implements ReadPauses {
+  private final ByteBuffer body = ByteBuffer.allocate(1_000_000);
+  private final CacheRoom appended = MemoryBudget.unlimited().newest();
+  private long now;
+  private int appendedPerMicro;
+
+  @ParameterizedTest(name = "beside {0} MB/s, every {1}. entry is read at {2} MB/s")
+  @CsvSource({"0, 1, 200", "7, 1, 200", "10, 1, 25", "40, 1, 60", "150, 1, 200", "40, 2, 200"})
+  void shouldHoldOnlyASequentialReaderNearTheRateOfAppends(int appends, int step, long reads) {
+    appendedPerMicro = appends;
+    CatchUpPacer pacer = new CatchUpPacer(appended, this);
+    long lastNanos = 0;
+
+    for (long load = 0; load < 100; load++) {
+      long offset = load * step;
+      lastNanos = now;
+      assertThat(pacer.load(offset, () -> read(offset))).hasSize(1);
+    }
+
+    assertThat(Math.round(1e9 / (now - lastNanos))).isEqualTo(reads);
+  }
+
+  private List<LogEntry> read(long offset) {
+    pause(5_000_000);
+    return List.of(
+        LogEntry.seal(
+            new EntryHeader(EntryKind.RECORDS, body.limit(), 1, offset + 1, 1, offset, 0, 0),
+            body));
+  }
+
+  @Override
+  public long nowNanos() {
+    return now;
+  }
+
+  @Override
+  public void pause(long nanos) {
+    now += nanos;
+    appended.add((int) (nanos * appendedPerMicro / 1_000));
+  }
+}

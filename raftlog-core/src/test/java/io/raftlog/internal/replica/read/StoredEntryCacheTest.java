@@ -1,0 +1,57 @@
+package io.raftlog.internal.replica.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.internal.format.entry.EntryHeader;
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.memory.CacheRoom;
+import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Test;
+
+class StoredEntryCacheTest {
+  private static final int BYTES = 1 << 10;
+
+  /** An entry with the one record that has this offset; its content does not matter here. */
+  private static LogEntry entry(long offset) {
+    return LogEntry.seal(
+        new EntryHeader(EntryKind.RECORDS, BYTES, 1, offset + 1, 1, offset, 0, 0),
+        ByteBuffer.allocate(BYTES));
+  }
+
+  private static long kept(StoredEntryCache cold) {
+    long kept = 0;
+    for (long offset = 0; offset < 100; offset++) {
+      kept += cold.holding(offset) == null ? 0 : 1;
+    }
+    return kept;
+  }
+
+  @Test
+  void shouldForgetWhatAnotherLogNeedsTheRoomFor() {
+    // given
+    assertThat(BYTES).isGreaterThan(EntryLayout.HEADER_BYTES);
+    CacheRoom room = new CacheRoom(10 * BYTES, 10 * BYTES);
+    StoredEntryCache quiet = new StoredEntryCache(room);
+    StoredEntryCache busy = new StoredEntryCache(room);
+    for (long offset = 0; offset < 50; offset++) {
+      quiet.add(entry(offset));
+    }
+    assertThat(kept(quiet)).isEqualTo(10);
+    // when
+    for (long offset = 0; offset < 4; offset++) {
+      busy.add(entry(offset));
+    }
+    // then: the newest of both stay
+    assertThat(kept(busy)).isEqualTo(4);
+    assertThat(kept(quiet)).isEqualTo(6);
+    // when
+    for (long offset = 4; offset < 50; offset++) {
+      busy.add(entry(offset));
+    }
+    // then
+    assertThat(kept(busy)).isEqualTo(10);
+    assertThat(kept(quiet)).isZero();
+  }
+}

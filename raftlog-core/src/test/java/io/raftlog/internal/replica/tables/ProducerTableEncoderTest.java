@@ -1,0 +1,48 @@
+package io.raftlog.internal.replica.tables;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.internal.format.entry.LogSettings;
+import io.raftlog.internal.format.entry.ProducerId;
+import java.io.ByteArrayOutputStream;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+class ProducerTableEncoderTest {
+  @Test
+  void shouldEncodeTheTableAsItWasWhileItChanges() {
+    SplittableRandom random = new SplittableRandom(1);
+    ProducerTable table = new ProducerTable(new LogSettings(10, 50));
+    long offset = 0;
+    Map<ProducerTableEncoder, byte[]> expected = new HashMap<>();
+    for (int index = 1; index <= 500; index++) {
+      ProducerId producer = ProducerId.of("p" + random.nextInt(12));
+      table.advanceTo(index, index);
+      if (random.nextInt(4) == 0) {
+        table.register(producer, table.registration(producer), index, index);
+      } else {
+        table.apply(
+            producer, table.lastSequence(producer) + 1, new int[] {1, index}, offset, index);
+      }
+      offset += 2 + random.nextInt(ProducerTable.REMEMBERED_RECORDS / 4);
+
+      for (ProducerTableEncoder encoder : List.copyOf(expected.keySet())) {
+        List<byte[]> parts = encoder.step(1);
+        if (parts != null) {
+          assertThat(joined(parts)).isEqualTo(expected.remove(encoder));
+        }
+      }
+      expected.put(table.encoder(), joined(table.copy().encoder().step(Long.MAX_VALUE)));
+    }
+    assertThat(expected).as("encoders under way").hasSizeBetween(2, 12);
+  }
+
+  private static byte[] joined(List<byte[]> parts) {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    parts.forEach(all::writeBytes);
+    return all.toByteArray();
+  }
+}

@@ -1,0 +1,60 @@
+package io.raftlog.internal.replica.trim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.Retention;
+import io.raftlog.internal.format.entry.EntryHeader;
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.replica.log.Mark;
+import io.raftlog.internal.replica.log.Marks;
+import java.time.Duration;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class TrimProposerTest {
+  private static final int ENTRIES = 50_000;
+
+  @Test
+  void shouldKeepWhatIsAskedAndAtMostASixteenthMore() {
+    // given: one record an entry, with bursts, pauses and very different sizes
+    SplittableRandom random = new SplittableRandom(1);
+    Marks marks = new Marks();
+    long[] bytes = new long[ENTRIES + 1];
+    long[] times = new long[ENTRIES + 1];
+    for (int i = 1; i <= ENTRIES; i++) {
+      int length = 100 + random.nextInt(1 << random.nextInt(20));
+      bytes[i] = bytes[i - 1] + length;
+      times[i] = times[i - 1] + 1 + random.nextLong(1L << random.nextInt(36));
+      marks.add(new EntryHeader(EntryKind.RECORDS, length, 1, i, 1, i - 1, 0, times[i]));
+    }
+    long now = times[ENTRIES];
+
+    for (int kept = 1; kept < ENTRIES; kept += 1 + kept / 50) {
+      long size = bytes[ENTRIES] - bytes[ENTRIES - kept];
+      long age = now - times[ENTRIES - kept];
+
+      // when
+      int bySize =
+          (int) TrimProposer.startOffset(Retention.ofBytes(size), marks, now, Long.MAX_VALUE);
+      int byAge =
+          (int)
+              TrimProposer.startOffset(
+                  Retention.ofAge(Duration.ofNanos(age)), marks, now, Long.MAX_VALUE);
+      Retention capped = Retention.ofAge(Duration.ofDays(36_500)).withMaxBytes(size);
+      int byCeiling = (int) TrimProposer.startOffset(capped, marks, now, 0);
+
+      // then
+      assertThat(bytes[ENTRIES] - bytes[byCeiling]).isBetween(size - size / 16, size);
+      assertThat(bytes[ENTRIES] - bytes[bySize]).isBetween(size, size + size / 16);
+      assertThat(now - times[byAge]).isBetween(age, age + age / 16);
+    }
+    assertThat(TrimProposer.startOffset(Retention.FOREVER, marks, now, Long.MAX_VALUE)).isZero();
+    assertThat(
+            IntStream.rangeClosed(0, ENTRIES)
+                .mapToObj(index -> marks.floor(Mark::index, index))
+                .distinct()
+                .count())
+        .isLessThan(1000);
+  }
+}
