@@ -1,6 +1,6 @@
 package io.raftlog;
 
-import io.raftlog.internal.client.Room;
+import io.raftlog.internal.client.CapacityWaiters;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -124,7 +124,7 @@ public interface Producer extends AutoCloseable {
    */
   default <T> CompletableFuture<T> whenRoom(Supplier<CompletableFuture<T>> append)
       throws InterruptedException {
-    return new Room().await(append);
+    return new CapacityWaiters().await(append);
   }
 
   /**

@@ -1,7 +1,7 @@
 package io.raftlog;
 
+import io.raftlog.internal.client.CapacityWaiters;
 import io.raftlog.internal.client.RecordFeed;
-import io.raftlog.internal.client.Room;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -125,7 +125,7 @@ public interface RaftLog {
    */
   default <T> CompletableFuture<T> whenRoom(Supplier<CompletableFuture<T>> call)
       throws InterruptedException {
-    return new Room().await(call);
+    return new CapacityWaiters().await(call);
   }
 
   /**

@@ -6,8 +6,8 @@ import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.replica.log.ImportState;
 import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.log.ShiftedStorage;
+import io.raftlog.internal.replica.trim.ExportHolds;
 import io.raftlog.internal.replica.trim.HeldLog;
-import io.raftlog.internal.replica.trim.Holds;
 import io.raftlog.internal.support.WriteWaiter;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
@@ -42,7 +42,8 @@ public final class LogExport {
 
   /** See {@link LogBackup#export}. */
   public static LogBackup ofRunning(
-      Holds holds, BooleanSupplier isRunning, String logId, BackupTarget file) throws IOException {
+      ExportHolds holds, BooleanSupplier isRunning, String logId, BackupTarget file)
+      throws IOException {
     try (HeldLog log = hold(holds, isRunning, logId)) {
       BackupHeader header =
           new BackupHeader(logId, log.lastIndex(), log.lastIndex(), log.checkpoint());
@@ -52,7 +53,7 @@ public final class LogExport {
     }
   }
 
-  private static HeldLog hold(Holds holds, BooleanSupplier isRunning, String logId)
+  private static HeldLog hold(ExportHolds holds, BooleanSupplier isRunning, String logId)
       throws IOException {
     CompletableFuture<HeldLog> hold = holds.hold();
     try {
@@ -64,7 +65,7 @@ public final class LogExport {
   }
 
   private static List<LogEntry> readOrRepair(
-      HeldLog log, long index, Holds holds, BooleanSupplier isRunning, String logId)
+      HeldLog log, long index, ExportHolds holds, BooleanSupplier isRunning, String logId)
       throws IOException {
     try {
       return log.read(index, READ_BYTES);

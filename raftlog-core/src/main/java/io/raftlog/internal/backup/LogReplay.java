@@ -5,8 +5,8 @@ import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.replica.log.Checkpoint;
 import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.log.Mark;
-import io.raftlog.internal.replica.log.Marks;
 import io.raftlog.internal.replica.log.ReplicatedTables;
+import io.raftlog.internal.replica.log.SparseIndex;
 import io.raftlog.internal.replica.log.TimeSteps;
 import java.nio.ByteBuffer;
 
@@ -20,7 +20,7 @@ import java.nio.ByteBuffer;
  */
 public final class LogReplay {
   private final Checkpoint from;
-  private final Marks marks;
+  private final SparseIndex marks;
   private Mark last;
   private long lastTerm;
   private long timestamp;
@@ -31,7 +31,7 @@ public final class LogReplay {
     from = checkpoint.hasRemaining() ? Checkpoint.decode(checkpoint) : Checkpoint.empty();
     last = from.marks().base();
     lastTerm = from.marks().baseTerm();
-    marks = last.index() == 0 ? new Marks() : from.marks();
+    marks = last.index() == 0 ? new SparseIndex() : from.marks();
   }
 
   /** Takes the next entry, or throws {@link MalformedEntryException}. */

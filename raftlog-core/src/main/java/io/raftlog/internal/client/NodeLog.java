@@ -67,7 +67,7 @@ public final class NodeLog implements RaftLog, ProducerLog {
   private final Callbacks callbacks;
   private final HeapShares heap;
   private final NodeTimer timer;
-  private final Room room;
+  private final CapacityWaiters room;
   private final PositionMover positions;
   private final OpenProducers producers;
   private volatile @Nullable RaftLogException dropped;
@@ -86,7 +86,7 @@ public final class NodeLog implements RaftLog, ProducerLog {
       Callbacks callbacks,
       HeapShares heap,
       NodeTimer timer,
-      Room room) {
+      CapacityWaiters room) {
     this.node = node;
     this.id = id;
     this.options = options;
@@ -143,7 +143,7 @@ public final class NodeLog implements RaftLog, ProducerLog {
   }
 
   @Override
-  public Room room() {
+  public CapacityWaiters room() {
     return room;
   }
 

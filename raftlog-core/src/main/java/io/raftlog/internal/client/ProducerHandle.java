@@ -53,7 +53,7 @@ final class ProducerHandle implements Producer {
   private final ProducerLog log;
   private final ProducerId producer;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Room room;
+  private final CapacityWaiters room;
 
   /** Appends without an outcome, in order. */
   private final ArrayDeque<Unsettled> window = new ArrayDeque<>();

@@ -36,7 +36,7 @@ interface ProducerLog {
   long maxWaitingBytes();
 
   /** Where callers wait while too much is in flight. */
-  Room room();
+  CapacityWaiters room();
 
   /** Runs a task that completes futures, on the thread for callbacks. */
   void complete(Runnable task);

@@ -2,7 +2,7 @@ package io.raftlog.internal.cluster;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.cluster.catalog.Roster;
-import io.raftlog.internal.cluster.catalog.Seat;
+import io.raftlog.internal.cluster.catalog.RosterMember;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -17,7 +17,7 @@ final class AddressBook {
   private final ClusterContext node;
   private Map<NodeId, String> members;
 
-  AddressBook(ClusterContext node, LocalState first) {
+  AddressBook(ClusterContext node, DesiredState first) {
     this.node = node;
     this.members = first.isRemoved() ? alone() : of(first);
   }
@@ -31,7 +31,7 @@ final class AddressBook {
     return node.transport().setMembers(members) || members.containsKey(id);
   }
 
-  void follow(LocalState state) {
+  void follow(DesiredState state) {
     set(of(state));
   }
 
@@ -52,7 +52,7 @@ final class AddressBook {
   /**
    * Configured nodes that the roster has never had are kept: this node's roster may be outdated.
    */
-  private Map<NodeId, String> of(LocalState state) {
+  private Map<NodeId, String> of(DesiredState state) {
     Roster roster = state.roster();
     Map<NodeId, String> next = new TreeMap<>(alone());
     BiConsumer<NodeId, String> add =
@@ -61,14 +61,14 @@ final class AddressBook {
             next.putIfAbsent(id, address);
           }
         };
-    roster.seats().forEach(seat -> add.accept(seat.id(), addressOf(seat, roster)));
+    roster.members().forEach(member -> add.accept(member.id(), addressOf(member, roster)));
     state.departing().stream()
-        .flatMap(id -> roster.formerSeat(id).stream())
-        .forEach(seat -> add.accept(seat.id(), addressOf(seat, roster)));
+        .flatMap(id -> roster.formerMember(id).stream())
+        .forEach(member -> add.accept(member.id(), addressOf(member, roster)));
     node.configured()
         .forEach(
             (id, address) -> {
-              if (roster.formerSeat(id).isEmpty()) {
+              if (roster.formerMember(id).isEmpty()) {
                 add.accept(id, address);
               }
             });
@@ -76,11 +76,11 @@ final class AddressBook {
   }
 
   /** The configured address wins, unless the node has left that address. */
-  String addressOf(Seat seat, Roster roster) {
-    String configured = node.configured().getOrDefault(seat.id(), seat.address());
+  String addressOf(RosterMember member, Roster roster) {
+    String configured = node.configured().getOrDefault(member.id(), member.address());
     boolean isOutdated =
         roster.former().stream()
-            .anyMatch(old -> old.id().equals(seat.id()) && old.address().equals(configured));
-    return isOutdated ? seat.address() : configured;
+            .anyMatch(old -> old.id().equals(member.id()) && old.address().equals(configured));
+    return isOutdated ? member.address() : configured;
   }
 }

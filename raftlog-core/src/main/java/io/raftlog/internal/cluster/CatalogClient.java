@@ -88,7 +88,7 @@ final class CatalogClient {
   }
 
   /** The condition that this node has the catalog. */
-  private final class Founded implements Function<LocalState, Optional<LocalState>> {
+  private final class Founded implements Function<DesiredState, Optional<DesiredState>> {
     private final List<NodeId> removed;
     private long leaderlessNanos = node.nowNanos();
 
@@ -97,7 +97,7 @@ final class CatalogClient {
     }
 
     @Override
-    public Optional<LocalState> apply(LocalState local) {
+    public Optional<DesiredState> apply(DesiredState local) {
       if (catalog.isOpen() || local.roster().isAgreed()) {
         return Optional.of(local)
             .filter(state -> catalog.isOpen() && state.roster().isAgreed() && !state.isRemoved());
@@ -142,14 +142,14 @@ final class CatalogClient {
    * Waits for a condition on this node's state, without a time limit. It is checked on the agent's
    * thread.
    */
-  private <T> CompletableFuture<T> until(Function<LocalState, Optional<T>> condition) {
+  private <T> CompletableFuture<T> until(Function<DesiredState, Optional<T>> condition) {
     return waits.until(
         () -> {
           LogFailedException failed = failure;
           if (failed != null) {
             throw failed;
           }
-          LocalState local = reconciler.applied();
+          DesiredState local = reconciler.applied();
           Optional<T> value = condition.apply(local);
           if (value.isEmpty() && local.isRemoved()) {
             throw new NodeClosedException(
@@ -164,7 +164,7 @@ final class CatalogClient {
    * means that nothing was done.
    */
   <T> CompletableFuture<T> awaitBeforeSubmit(
-      Function<LocalState, Optional<T>> condition, String whyLate) {
+      Function<DesiredState, Optional<T>> condition, String whyLate) {
     return until(
         inTime(
             condition,
@@ -180,7 +180,7 @@ final class CatalogClient {
   /**
    * Waits for a condition after the catalog has accepted a command, which a close does not undo.
    */
-  <T> CompletableFuture<T> awaitAfterSubmit(Function<LocalState, Optional<T>> condition) {
+  <T> CompletableFuture<T> awaitAfterSubmit(Function<DesiredState, Optional<T>> condition) {
     return until(condition)
         .exceptionallyCompose(
             thrown ->
@@ -194,8 +194,8 @@ final class CatalogClient {
   }
 
   /** The same condition, which throws once it has been empty for the append timeout. */
-  <T> Function<LocalState, Optional<T>> inTime(
-      Function<LocalState, Optional<T>> condition, Supplier<RaftLogException> late) {
+  <T> Function<DesiredState, Optional<T>> inTime(
+      Function<DesiredState, Optional<T>> condition, Supplier<RaftLogException> late) {
     long deadlineNanos = node.nowNanos() + node.timing().appendTimeout().toNanos();
     return local -> {
       Optional<T> value = condition.apply(local);

@@ -112,14 +112,14 @@ final class CatalogLog {
     return machine != null;
   }
 
-  boolean isDue(LocalState local) {
+  boolean isDue(DesiredState local) {
     return machine == null
         && !local.isRemoved()
         && (local.roster().isAgreed() || node.builderLogs().isEmpty() || planned().isPresent());
   }
 
   /** Opens the log, and returns whether it did; {@link #startMachine} must follow. Blocks. */
-  boolean openIfDue(LocalState local) {
+  boolean openIfDue(DesiredState local) {
     if (!isDue(local)) {
       return false;
     }
@@ -229,7 +229,7 @@ final class CatalogLog {
   }
 
   /** Whether this node has the logs that were created before its start, and they are formed. */
-  boolean hasCaughtUp(LocalState local) {
+  boolean hasCaughtUp(DesiredState local) {
     if (machine != null && !hasCaughtUp) {
       boolean hasLogs =
           state().filter(known -> local.catalog().revision() >= known.revision()).isPresent()

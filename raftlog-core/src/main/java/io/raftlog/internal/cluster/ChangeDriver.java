@@ -5,7 +5,7 @@ import io.raftlog.internal.cluster.catalog.Catalog;
 import io.raftlog.internal.cluster.catalog.CatalogCommands;
 import io.raftlog.internal.cluster.catalog.MemberRole;
 import io.raftlog.internal.cluster.catalog.Roster;
-import io.raftlog.internal.cluster.catalog.Seat;
+import io.raftlog.internal.cluster.catalog.RosterMember;
 import io.raftlog.internal.format.entry.Member;
 import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.replica.Replica;
@@ -53,7 +53,7 @@ final class ChangeDriver {
     this.progressNanos = node.nowNanos();
   }
 
-  void work(LocalState local, long nowNanos) {
+  void work(DesiredState local, long nowNanos) {
     Roster roster = local.roster();
     changingNanos = isChanging ? changingNanos : nowNanos;
     isChanging = roster.phase() != Roster.Phase.SETTLED;
@@ -78,12 +78,12 @@ final class ChangeDriver {
     }
   }
 
-  private Optional<byte[]> nextCommand(LocalState local) {
+  private Optional<byte[]> nextCommand(DesiredState local) {
     Roster roster = local.roster();
     if (!roster.isAgreed()) {
       return catalog.voters().flatMap(this::firstRoster);
     }
-    Seat own = roster.seat(node.id()).orElse(null);
+    RosterMember own = roster.member(node.id()).orElse(null);
     if (own == null || !local.hasLogsOfRoster()) {
       return Optional.empty();
     }
@@ -99,29 +99,31 @@ final class ChangeDriver {
   }
 
   private Optional<byte[]> firstRoster(Membership founders) {
-    List<Seat> seats = new ArrayList<>();
+    List<RosterMember> members = new ArrayList<>();
     for (Member voter : founders.voters()) {
       String address = node.configured().get(voter.node());
       if (address == null) {
         return Optional.empty();
       }
-      seats.add(
-          new Seat(voter.node(), address, voter.incarnation(), MemberRole.VOTER, MemberRole.VOTER));
+      members.add(
+          new RosterMember(
+              voter.node(), address, voter.incarnation(), MemberRole.VOTER, MemberRole.VOTER));
     }
     return node.logs()
         .replica(Catalog.LOG_ID)
         .flatMap(replica -> replica.status().formationId())
-        .map(origin -> CatalogCommands.found(origin, seats));
+        .map(origin -> CatalogCommands.found(origin, members));
   }
 
   /** Whether this node is joining, and has caught up with all logs. */
-  boolean isReadyToJoin(LocalState local) {
+  boolean isReadyToJoin(DesiredState local) {
     return local.roster().phase() == Roster.Phase.CATCHING_UP
         && local
             .roster()
-            .seat(node.id())
+            .member(node.id())
             .filter(
-                seat -> seat.isJoining() && seat.incarnation().equals(node.self().incarnation()))
+                member ->
+                    member.isJoining() && member.incarnation().equals(node.self().incarnation()))
             .isPresent()
         && local.hasLogsOfRoster()
         && hidden(local).isEmpty()
@@ -143,19 +145,19 @@ final class ChangeDriver {
   }
 
   /** A created log that is closed here, because the builder has its name. */
-  private Optional<String> hidden(LocalState local) {
+  private Optional<String> hidden(DesiredState local) {
     return node.builderLogs().keySet().stream()
         .filter(name -> local.catalog().log(name).isPresent())
         .findFirst();
   }
 
   /** What keeps the present phase from ending, in words for an operator. */
-  Optional<String> obstacle(LocalState local) {
+  Optional<String> obstacle(DesiredState local) {
     Roster roster = local.roster();
-    for (Seat seat : roster.seats()) {
-      Optional<String> ofSeat = obstacle(seat, local);
-      if (ofSeat.isPresent()) {
-        return ofSeat.map(what -> "node " + seat.id() + " " + what);
+    for (RosterMember member : roster.members()) {
+      Optional<String> ofMember = obstacle(member, local);
+      if (ofMember.isPresent()) {
+        return ofMember.map(what -> "node " + member.id() + " " + what);
       }
     }
     Optional<String> hidden = hidden(local);
@@ -165,7 +167,7 @@ final class ChangeDriver {
     }
     boolean isCatchingUp = roster.phase() == Roster.Phase.CATCHING_UP;
     boolean hasVoted =
-        roster.seat(node.id()).filter(own -> own.role() == MemberRole.VOTER).isPresent();
+        roster.member(node.id()).filter(own -> own.role() == MemberRole.VOTER).isPresent();
     List<String> late =
         node.logs()
             .replicas()
@@ -193,20 +195,20 @@ final class ChangeDriver {
                 + logs);
   }
 
-  private Optional<String> obstacle(Seat seat, LocalState local) {
-    boolean mustCatchUp = seat.isJoining() && local.roster().phase() == Roster.Phase.CATCHING_UP;
-    if (seat.id().equals(node.id())) {
+  private Optional<String> obstacle(RosterMember member, DesiredState local) {
+    boolean mustCatchUp = member.isJoining() && local.roster().phase() == Roster.Phase.CATCHING_UP;
+    if (member.id().equals(node.id())) {
       return mustCatchUp && !isReadyToJoin(local)
-          ? Optional.of(catchingUp(seat.id()))
+          ? Optional.of(catchingUp(member.id()))
           : Optional.empty();
     }
-    Note note = gossip.from(seat.id()).orElse(null);
-    boolean takesPart = seat.role() != MemberRole.NONE || seat.target() != MemberRole.NONE;
+    Note note = gossip.from(member.id()).orElse(null);
+    boolean takesPart = member.role() != MemberRole.NONE || member.target() != MemberRole.NONE;
     boolean isNew =
-        local.roster().seat(node.id()).filter(own -> own.role() == MemberRole.NONE).isPresent();
+        local.roster().member(node.id()).filter(own -> own.role() == MemberRole.NONE).isPresent();
     // A new node also compares itself with leaving ones, which may be the only old members.
     if (note != null
-        && (isNew ? takesPart : seat.target() != MemberRole.NONE)
+        && (isNew ? takesPart : member.target() != MemberRole.NONE)
         && note.logsHash() != node.builderLogsHash()) {
       return Optional.of(
           "has other logs in its builder than node " + node.id() + "; configure the same");
@@ -214,12 +216,12 @@ final class ChangeDriver {
     if (mustCatchUp && note == null) {
       return Optional.of(
           "does not answer at "
-              + seat.address()
-              + node.connection(seat.id()).problem().map(why -> " (" + why + ")").orElse("")
+              + member.address()
+              + node.connection(member.id()).problem().map(why -> " (" + why + ")").orElse("")
               + "; start it with an empty storage, or cancel the change");
     }
     return mustCatchUp && note != null && note.kind() != Note.Kind.CAUGHT_UP
-        ? Optional.of(catchingUp(seat.id()))
+        ? Optional.of(catchingUp(member.id()))
         : Optional.empty();
   }
 

@@ -45,7 +45,7 @@ public final class ClusterAgent {
   private final StatusPolls polls;
   private final LogCalls logCalls;
   private final Members members;
-  private volatile LocalState wanted;
+  private volatile DesiredState wanted;
 
   /**
    * When this node last ran as a member. After its removal it stays connected for one more note.
@@ -121,12 +121,12 @@ public final class ClusterAgent {
       gossip.receive(arrival, known.roster(), now).ifPresent(note -> receive(from, note, now));
     }
     catalog.state().ifPresent(state -> known.learn(state, now));
-    LocalState next = known.wanted(now);
+    DesiredState next = known.wanted(now);
     if (!next.equals(wanted) || catalog.isDue(next)) {
       wanted = next;
       wakeReconciler.run();
     }
-    LocalState local = reconciler.applied();
+    DesiredState local = reconciler.applied();
     if (!local.isRemoved()) {
       memberNanos = now;
       addresses.follow(next);
@@ -161,7 +161,7 @@ public final class ClusterAgent {
     }
   }
 
-  private Note.Kind noteKind(LocalState local) {
+  private Note.Kind noteKind(DesiredState local) {
     if (local.isRemoved()) {
       return Note.Kind.DEPARTED;
     }

@@ -2,7 +2,7 @@ package io.raftlog.internal.cluster;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.cluster.catalog.Roster;
-import io.raftlog.internal.cluster.catalog.Seat;
+import io.raftlog.internal.cluster.catalog.RosterMember;
 import io.raftlog.internal.core.state.HardState;
 import io.raftlog.spi.Frame;
 import java.util.HashMap;
@@ -35,7 +35,7 @@ final class Gossip {
   private final Map<NodeId, Heard> heard = new HashMap<>();
 
   /** Removed nodes that have shown up, and are told so with the next introductions. */
-  private final Set<Seat> returned = new LinkedHashSet<>();
+  private final Set<RosterMember> returned = new LinkedHashSet<>();
 
   private List<NodeId> leaving = List.of();
   private Note.Kind sentKind = Note.Kind.PLAIN;
@@ -55,16 +55,18 @@ final class Gossip {
    */
   Optional<Note> receive(NoteInbox.Arrival arrival, Roster roster, long nowNanos) {
     NodeId from = arrival.from();
-    if (!arrival.isFromPeer() && roster.seat(from).isEmpty()) {
-      roster.formerSeat(from).ifPresent(returned::add);
+    if (!arrival.isFromPeer() && roster.member(from).isEmpty()) {
+      roster.formerMember(from).ifPresent(returned::add);
     }
     Note note = arrival.note();
     if (note == null || isForeign(note, roster)) {
       return Optional.empty();
     }
-    Optional<Seat> lost =
-        note.roster().seat(from).flatMap(seat -> roster.lostSeat(seat.id(), seat.incarnation()));
-    if (lost.isPresent() && roster.seat(from).isPresent()) {
+    Optional<RosterMember> lost =
+        note.roster()
+            .member(from)
+            .flatMap(member -> roster.lostMember(member.id(), member.incarnation()));
+    if (lost.isPresent() && roster.member(from).isPresent()) {
       returned.add(lost.get()); // a removed machine whose id is in use again
       return Optional.empty();
     }
@@ -82,7 +84,7 @@ final class Gossip {
     return note.toIncarnation().equals(node.self().incarnation())
         || (!roster.isAgreed()
             && node.logs().replicas().noneMatch(replica -> replica.status().formed())
-            && note.roster().seat(node.id()).isPresent());
+            && note.roster().member(node.id()).isPresent());
   }
 
   /**
@@ -95,10 +97,11 @@ final class Gossip {
   boolean provesSecondCluster(Note note, Roster roster, boolean isNew) {
     boolean namesFormerSelf =
         note.roster()
-            .seat(node.id())
+            .member(node.id())
             .filter(
-                seat ->
-                    seat.isIdentified() && !seat.incarnation().equals(node.self().incarnation()))
+                member ->
+                    member.isIdentified()
+                        && !member.incarnation().equals(node.self().incarnation()))
             .isPresent();
     if (!namesFormerSelf) {
       return false;
@@ -108,7 +111,7 @@ final class Gossip {
     if (formations.stream().anyMatch(HardState::isOfImport)) {
       return false;
     }
-    return roster.seats().size() == 1
+    return roster.members().size() == 1
         ? differ(roster.origin(), note.roster().origin())
             || (!roster.isAgreed() && !formations.isEmpty())
         : isNew && isForeign(note, roster);
@@ -120,11 +123,15 @@ final class Gossip {
   }
 
   private static boolean differ(UUID left, UUID right) {
-    return !left.equals(right) && !left.equals(Seat.UNKNOWN) && !right.equals(Seat.UNKNOWN);
+    return !left.equals(right)
+        && !left.equals(RosterMember.UNKNOWN)
+        && !right.equals(RosterMember.UNKNOWN);
   }
 
   private UUID formation() {
-    return node.anchor().flatMap(anchor -> anchor.status().formationId()).orElse(Seat.UNKNOWN);
+    return node.anchor()
+        .flatMap(anchor -> anchor.status().formationId())
+        .orElse(RosterMember.UNKNOWN);
   }
 
   /** A peer's last note, unless the peer is silent or disconnected. */
@@ -156,10 +163,10 @@ final class Gossip {
     }
     if (kind != Note.Kind.DEPARTED && nowNanos - introducedNanos >= INTERVAL_NANOS) {
       introducedNanos = nowNanos;
-      returned.forEach(seat -> introduce(seat, roster));
-      roster.seats().stream()
-          .filter(seat -> from(seat.id()).isEmpty())
-          .forEach(seat -> introduce(seat, roster));
+      returned.forEach(member -> introduce(member, roster));
+      roster.members().stream()
+          .filter(member -> from(member.id()).isEmpty())
+          .forEach(member -> introduce(member, roster));
       returned.clear();
     }
   }
@@ -172,21 +179,22 @@ final class Gossip {
   /**
    * Reaches a node whose members may not include this one. A new node may list only a lost member.
    */
-  private void introduce(Seat seat, Roster roster) {
-    if (!seat.id().equals(node.id())) {
+  private void introduce(RosterMember member, Roster roster) {
+    if (!member.id().equals(node.id())) {
       Note note =
           new Note(
               Note.Kind.PLAIN,
-              seat.incarnation(),
+              member.incarnation(),
               formation(),
               node.builderLogsHash(),
               roster,
               0,
               LogsReport.EMPTY,
               List.of());
-      boolean isReplaced = roster.seat(seat.id()).filter(now -> !now.equals(seat)).isPresent();
-      String address = isReplaced ? seat.address() : addresses.addressOf(seat, roster);
-      node.transport().introduce(seat.id(), address, note.encode());
+      boolean isReplaced =
+          roster.member(member.id()).filter(now -> !now.equals(member)).isPresent();
+      String address = isReplaced ? member.address() : addresses.addressOf(member, roster);
+      node.transport().introduce(member.id(), address, note.encode());
     }
   }
 
@@ -194,7 +202,7 @@ final class Gossip {
     Note note =
         new Note(
             kind,
-            Seat.UNKNOWN,
+            RosterMember.UNKNOWN,
             formation(),
             node.builderLogsHash(),
             roster,

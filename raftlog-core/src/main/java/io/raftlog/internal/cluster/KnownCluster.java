@@ -45,7 +45,7 @@ final class KnownCluster {
   private volatile CatalogState catalog;
   private volatile boolean isRemoved;
 
-  KnownCluster(ClusterContext node, Gossip gossip, LocalState stored) {
+  KnownCluster(ClusterContext node, Gossip gossip, DesiredState stored) {
     this.node = node;
     this.gossip = gossip;
     this.startNanos = node.nowNanos();
@@ -53,7 +53,7 @@ final class KnownCluster {
     this.catalog = stored.catalog();
     if (stored.isRemoved()) {
       removed();
-    } else if (node.configured().size() == 1 && stored.roster().seats().size() > 1) {
+    } else if (node.configured().size() == 1 && stored.roster().members().size() > 1) {
       LOG.warn(
           "node={} is configured as the only member, so with an empty storage it may form a second cluster; configure the others too: {}",
           node.id(),
@@ -88,7 +88,9 @@ final class KnownCluster {
       LOG.info("node={} members: {}", node.id(), next);
     }
     long endNanos = nowNanos + DEPARTURE_TIMEOUTS * node.timing().electionTimeout().toNanos();
-    old.ids(seat -> next.seat(seat.id()).isEmpty() && next.formerSeat(seat.id()).isPresent())
+    old.ids(
+            member ->
+                next.member(member.id()).isEmpty() && next.formerMember(member.id()).isPresent())
         .forEach(id -> departing.put(id, endNanos));
     if (removesThisNode(old, next)) {
       removed();
@@ -98,9 +100,10 @@ final class KnownCluster {
   /** A new node may have the id of a removed one, so the incarnation decides. */
   private boolean removesThisNode(Roster old, Roster next) {
     boolean wasJoining =
-        old.isAgreed() && old.seat(node.id()).filter(seat -> !seat.isIdentified()).isPresent();
-    return (wasJoining && next.seat(node.id()).isEmpty())
-        || next.lostSeat(node.id(), node.self().incarnation()).isPresent();
+        old.isAgreed()
+            && old.member(node.id()).filter(member -> !member.isIdentified()).isPresent();
+    return (wasJoining && next.member(node.id()).isEmpty())
+        || next.lostMember(node.id(), node.self().incarnation()).isPresent();
   }
 
   /** Ends this node as if it had been removed, so that a restart does not serve its logs again. */
@@ -132,18 +135,18 @@ final class KnownCluster {
   }
 
   /** What this node's storage and replicas shall be now. */
-  LocalState wanted(long nowNanos) {
+  DesiredState wanted(long nowNanos) {
     departing.values().removeIf(endNanos -> nowNanos - endNanos >= 0);
     departing
         .keySet()
         .removeIf(
             id ->
-                roster().seat(id).isPresent()
+                roster().member(id).isPresent()
                     || gossip.from(id).filter(note -> note.kind() != Note.Kind.DEPARTED).isEmpty());
-    return new LocalState(
+    return new DesiredState(
         catalog,
         List.copyOf(departing.keySet()),
         isRemoved,
-        LocalState.mayForm(roster(), node.self(), listeningNanos(nowNanos) > 0));
+        DesiredState.mayForm(roster(), node.self(), listeningNanos(nowNanos) > 0));
   }
 }

@@ -150,7 +150,7 @@ public final class LogCalls {
       return Optional.of(state);
     }
     boolean hadIt = reconciler.hasConfiguredData(name);
-    for (NodeId peer : state.roster().ids(seat -> !seat.id().equals(node.id()))) {
+    for (NodeId peer : state.roster().ids(member -> !member.id().equals(node.id()))) {
       Note note = gossip.from(peer).orElse(null);
       if (note == null && hadIt && node.connection(peer).connected()) {
         return Optional.empty();
@@ -198,7 +198,7 @@ public final class LogCalls {
                                 : CompletableFuture.completedFuture(decision)));
   }
 
-  private CompletableFuture<LocalState> applied(Decision decision) {
+  private CompletableFuture<DesiredState> applied(Decision decision) {
     return client.awaitAfterSubmit(
         local ->
             Optional.of(local).filter(state -> state.catalog().revision() >= decision.revision()));

@@ -190,7 +190,9 @@ final class MemberCalls implements Members {
   public List<NodeId> unconfigured() {
     return known
         .roster()
-        .ids(seat -> seat.role() == MemberRole.VOTER && !node.configured().containsKey(seat.id()));
+        .ids(
+            member ->
+                member.role() == MemberRole.VOTER && !node.configured().containsKey(member.id()));
   }
 
   @Override

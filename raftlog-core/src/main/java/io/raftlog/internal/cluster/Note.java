@@ -12,8 +12,8 @@ import java.util.UUID;
  * or an introduction. A reader ignores bytes after the fields that it knows.
  *
  * @param toIncarnation the receiver's, by the sender's roster
- * @param formation of the sender's {@link ClusterContext#anchor}; {@link Seat#UNKNOWN} if it has
- *     none yet
+ * @param formation of the sender's {@link ClusterContext#anchor}; {@link RosterMember#UNKNOWN} if
+ *     it has none yet
  * @param logsHash see {@link ClusterContext#builderLogsHash}
  * @param pollId pairs a poll with its answer
  * @param report empty unless this is an answer

@@ -3,7 +3,7 @@ package io.raftlog.internal.cluster;
 import io.raftlog.LogStatus;
 import io.raftlog.internal.cluster.catalog.MemberRole;
 import io.raftlog.internal.cluster.catalog.Roster;
-import io.raftlog.internal.cluster.catalog.Seat;
+import io.raftlog.internal.cluster.catalog.RosterMember;
 import io.raftlog.internal.replica.Replica;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +27,7 @@ final class Readiness {
   }
 
   boolean holds(Roster roster) {
-    boolean isLearner = roster.seat(node.id()).filter(Readiness::isLearner).isPresent();
+    boolean isLearner = roster.member(node.id()).filter(Readiness::isLearner).isPresent();
     boolean hasFormed = false;
     boolean hasUnformed = false;
     for (Replica replica : node.logs().replicas().toList()) {
@@ -61,8 +61,8 @@ final class Readiness {
   }
 
   /** Whether a member is not meant to vote. */
-  private static boolean isLearner(Seat seat) {
-    return seat.role() == MemberRole.LEARNER
-        || (seat.role() == MemberRole.VOTER && seat.target() == MemberRole.LEARNER);
+  private static boolean isLearner(RosterMember member) {
+    return member.role() == MemberRole.LEARNER
+        || (member.role() == MemberRole.VOTER && member.target() == MemberRole.LEARNER);
   }
 }

@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes this node's storage and replicas match a {@link LocalState}. It stores the state first, so
- * a restart never opens a deleted log or forgets a plan. One thread at a time, which may block; any
- * thread may ask.
+ * Makes this node's storage and replicas match a {@link DesiredState}. It stores the state first,
+ * so a restart never opens a deleted log or forgets a plan. One thread at a time, which may block;
+ * any thread may ask.
  */
 final class Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
@@ -29,7 +29,7 @@ final class Reconciler {
   private final StoredCatalog stored;
   private final Set<String> storedAtStart;
   private final FirstElections elections;
-  private volatile LocalState applied;
+  private volatile DesiredState applied;
 
   /** Opens the builder's logs, and those of the stored copy. Blocks. */
   Reconciler(ClusterContext node, NodeStorage storage, FirstElections elections) {
@@ -46,8 +46,8 @@ final class Reconciler {
                     new StoredCatalog.Copy(
                         CatalogState.configured(node.configured()), List.of(), false));
     boolean mayForm =
-        LocalState.mayForm(copy.state().roster(), node.self(), node.isAloneOnANetwork());
-    LocalState found = new LocalState(copy.state(), List.of(), copy.isRemoved(), mayForm);
+        DesiredState.mayForm(copy.state().roster(), node.self(), node.isAloneOnANetwork());
+    DesiredState found = new DesiredState(copy.state(), List.of(), copy.isRemoved(), mayForm);
     this.applied = found;
     copy.deleted().forEach(node.logs()::delete);
     node.builderLogs()
@@ -80,11 +80,11 @@ final class Reconciler {
     return node.builderLogs().containsKey(log.name());
   }
 
-  LocalState applied() {
+  DesiredState applied() {
     return applied;
   }
 
-  void apply(LocalState next) throws IOException {
+  void apply(DesiredState next) throws IOException {
     if (applied.isRemoved()) {
       return;
     }
@@ -140,13 +140,13 @@ final class Reconciler {
     }
   }
 
-  private static List<CreatedLog> onlyIn(LocalState state, LocalState other) {
+  private static List<CreatedLog> onlyIn(DesiredState state, DesiredState other) {
     Set<Long> numbers =
         other.catalog().logs().stream().map(CreatedLog::number).collect(Collectors.toSet());
     return state.catalog().logs().stream().filter(log -> !numbers.contains(log.number())).toList();
   }
 
-  private void open(CreatedLog log, LocalState state) {
+  private void open(CreatedLog log, DesiredState state) {
     if (isHidden(log)) {
       LOG.error(
           "node={} log={} was also made by createLog on another node. This node keeps the builder's log; call deleteLog on a node whose builder does not name it, or take it out of all builders",

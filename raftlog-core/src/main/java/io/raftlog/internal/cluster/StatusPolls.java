@@ -5,7 +5,7 @@ import io.raftlog.MemberStatus;
 import io.raftlog.NodeId;
 import io.raftlog.internal.cluster.catalog.MemberRole;
 import io.raftlog.internal.cluster.catalog.Roster;
-import io.raftlog.internal.cluster.catalog.Seat;
+import io.raftlog.internal.cluster.catalog.RosterMember;
 import io.raftlog.spi.PeerConnection;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +32,7 @@ final class StatusPolls {
   private final AddressBook addresses;
   private final CatalogLog catalog;
   private final ChangeDriver driver;
-  private final Supplier<LocalState> local;
+  private final Supplier<DesiredState> local;
   private final Waits waits;
 
   /** Each member's last answer. A poll's id is the time when it was sent. */
@@ -46,7 +46,7 @@ final class StatusPolls {
       AddressBook addresses,
       CatalogLog catalog,
       ChangeDriver driver,
-      Supplier<LocalState> local,
+      Supplier<DesiredState> local,
       Waits waits) {
     this.node = node;
     this.gossip = gossip;
@@ -77,7 +77,7 @@ final class StatusPolls {
   }
 
   private Optional<ClusterStatus> collect(long sinceNanos) {
-    LocalState state = local.get();
+    DesiredState state = local.get();
     Map<NodeId, LogsReport> reports = new HashMap<>();
     answers.forEach(
         (member, answer) -> {
@@ -90,18 +90,18 @@ final class StatusPolls {
         state
             .roster()
             .ids(
-                seat ->
-                    !seat.id().equals(node.id())
-                        && !older.contains(seat.id())
-                        && node.connection(seat.id()).connected());
+                member ->
+                    !member.id().equals(node.id())
+                        && !older.contains(member.id())
+                        && node.connection(member.id()).connected());
     long now = node.nowNanos();
     if (state.isRemoved()
         || reports.keySet().containsAll(asked)
         || now - sinceNanos >= PATIENCE_NANOS) {
       reports.put(node.id(), LogsReport.of(node));
       List<MemberStatus> members =
-          state.roster().seats().stream()
-              .map(seat -> member(seat, state.roster(), reports))
+          state.roster().members().stream()
+              .map(member -> member(member, state.roster(), reports))
               .toList();
       return Optional.of(new ClusterStatus(members, change(state)));
     }
@@ -113,28 +113,29 @@ final class StatusPolls {
     return Optional.empty();
   }
 
-  private MemberStatus member(Seat seat, Roster roster, Map<NodeId, LogsReport> reports) {
-    LogsReport own = reports.get(seat.id());
-    PeerConnection connection = own != null ? PeerConnection.CONNECTED : node.connection(seat.id());
-    if (own == null && connection.connected() && !catalog.olderMembers().contains(seat.id())) {
+  private MemberStatus member(RosterMember member, Roster roster, Map<NodeId, LogsReport> reports) {
+    LogsReport own = reports.get(member.id());
+    PeerConnection connection =
+        own != null ? PeerConnection.CONNECTED : node.connection(member.id());
+    if (own == null && connection.connected() && !catalog.olderMembers().contains(member.id())) {
       connection = PeerConnection.failed("it does not answer");
     }
     long behind =
         reports.values().stream()
-            .flatMap(report -> Stream.ofNullable(report.behind().get(seat.id())))
+            .flatMap(report -> Stream.ofNullable(report.behind().get(member.id())))
             .reduce(LogsReport::sum)
             .orElse(LogsReport.UNKNOWN);
     return new MemberStatus(
-        seat.id(),
-        addresses.addressOf(seat, roster),
-        seat.role() == MemberRole.VOTER && (own == null || own.isVoting()),
+        member.id(),
+        addresses.addressOf(member, roster),
+        member.role() == MemberRole.VOTER && (own == null || own.isVoting()),
         connection.connected(),
         connection.problem(),
         behind == LogsReport.UNKNOWN ? OptionalLong.empty() : OptionalLong.of(behind),
         own == null ? 0 : own.leads());
   }
 
-  private Optional<ClusterStatus.Change> change(LocalState state) {
+  private Optional<ClusterStatus.Change> change(DesiredState state) {
     Roster roster = state.roster();
     if (roster.phase() == Roster.Phase.SETTLED) {
       return Optional.empty();
@@ -142,8 +143,8 @@ final class StatusPolls {
     return Optional.of(
         new ClusterStatus.Change(
             ClusterStatus.Phase.valueOf(roster.phase().name()),
-            roster.ids(Seat::isJoining),
-            roster.ids(Seat::isLeaving),
+            roster.ids(RosterMember::isJoining),
+            roster.ids(RosterMember::isLeaving),
             driver.obstacle(state)));
   }
 }

@@ -8,8 +8,8 @@ import io.raftlog.RaftLogException;
 import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
+import io.raftlog.internal.client.CapacityWaiters;
 import io.raftlog.internal.client.NodeLog;
-import io.raftlog.internal.client.Room;
 import io.raftlog.internal.client.subscription.Subscriptions;
 import io.raftlog.internal.cluster.LogHost;
 import io.raftlog.internal.core.state.CoreConfig;
@@ -86,7 +86,7 @@ final class LocalLogs implements LogHost {
   private final HeapShares heap;
   private final ThreadPoolExecutor blockingReads;
   private final ThreadPoolExecutor catchUpReads;
-  private final Room room = new Room();
+  private final CapacityWaiters room = new CapacityWaiters();
   private final long session;
   private final Map<String, LocalLog> byLogId = new ConcurrentSkipListMap<>();
   private final Map<String, LocalLog> byStorageId = new ConcurrentHashMap<>();

@@ -77,7 +77,7 @@ public final class Replica {
   private final DiskGuard disks;
   private final Trimming trimming;
   private final EntryRepair repair;
-  private final Pacing pacing;
+  private final SleepPolicy sleepPolicy;
   private final ReplicaMembers members;
   private final StatusBoard status;
 
@@ -146,7 +146,8 @@ public final class Replica {
         new MessageIntake(
             parts, pending, leadership, forwarded, dispatcher, readRounds, disks, trimming, repair);
     this.handover = new Handover(core, pending, accumulator);
-    this.pacing = new Pacing(parts, dispatcher, reading, handover, disks, trimming, repair);
+    this.sleepPolicy =
+        new SleepPolicy(parts, dispatcher, reading, handover, disks, trimming, repair);
     this.status = new StatusBoard(core, applier, journal, lags, disks, ports, nowNanos);
     makeRoom(); // before the next log is recovered: replayed entries would add up
     log.recovered(recovery, applier.view().endOffset());
@@ -293,10 +294,15 @@ public final class Replica {
       core.handBack(disks::hasRoom, nowNanos); // a full leader would hand over again
     }
     reading.ask(nowNanos);
-    core.wantCommit(!pending.isEmpty() || !reading.isEmpty() || trimming.hasCalls());
+    core.wantCommit(
+        !pending.isEmpty()
+            || !reading.isEmpty()
+            || trimming.hasCalls()
+            || machine().awaitsCommits());
     perform(core.takeEffects(nowNanos), nowNanos);
     reading.settle();
     makeRoom();
+    machine().watch(members.levels);
     trimming.work(nowNanos);
     repair.work(nowNanos);
     if (handover.hasBegun() && handover.isOver(nowNanos)) {
@@ -407,10 +413,10 @@ public final class Replica {
     if (isClosed()) {
       return nowNanos + config.core().electionTimeoutNanos();
     }
-    return pacing.nextDeadlineNanos(nowNanos);
+    return sleepPolicy.nextDeadlineNanos(nowNanos);
   }
 
-  public Pacing pacing() {
-    return pacing;
+  public SleepPolicy sleepPolicy() {
+    return sleepPolicy;
   }
 }

@@ -221,7 +221,7 @@ class ProducerHandleTest {
       }
     }
 
-    private final Room room = new Room();
+    private final CapacityWaiters room = new CapacityWaiters();
     private final List<Sent> sent = new ArrayList<>();
     private final List<ControlRun> renewals = new ArrayList<>();
     private CompletableFuture<ControlOutcome> renewed = new CompletableFuture<>();
@@ -250,7 +250,7 @@ class ProducerHandleTest {
     }
 
     @Override
-    public Room room() {
+    public CapacityWaiters room() {
       return room;
     }
 

@@ -62,7 +62,7 @@ public final class Catalog implements StateMachine {
                   1,
                   MemberPlan.FIRST_AGREED,
                   Roster.Phase.SETTLED,
-                  Fields.readList(in, Seat::read),
+                  Fields.readList(in, RosterMember::read),
                   List.of()));
       case CREATE -> create(in.readUTF(), LogTemplate.read(in));
       case DELETE -> delete(in.readUTF());

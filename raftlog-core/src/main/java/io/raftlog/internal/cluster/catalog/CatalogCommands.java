@@ -22,12 +22,12 @@ public final class CatalogCommands {
   private CatalogCommands() {}
 
   /** Sets the first roster. */
-  public static byte[] found(UUID origin, List<Seat> seats) {
+  public static byte[] found(UUID origin, List<RosterMember> members) {
     return of(
         Kind.FOUND,
         out -> {
           Fields.writeUuid(origin, out);
-          Fields.writeList(seats, Seat::write, out);
+          Fields.writeList(members, RosterMember::write, out);
         });
   }
 

@@ -21,16 +21,16 @@ import java.util.function.Predicate;
  * @param origin the formation id of the catalog's log
  * @param revision the catalog's revision that made this roster; 0 for a node's configured members
  * @param planVersion see {@link MemberPlan#version}
- * @param seats sorted by id
- * @param former the last seats that were removed or had another address, oldest first
+ * @param members sorted by id
+ * @param former the last members that were removed or had another address, oldest first
  */
 public record Roster(
     UUID origin,
     long revision,
     long planVersion,
     Phase phase,
-    List<Seat> seats,
-    List<Seat> former) {
+    List<RosterMember> members,
+    List<RosterMember> former) {
   /** The steps of a change. The names are stored. */
   public enum Phase {
     SETTLED,
@@ -44,49 +44,53 @@ public record Roster(
 
   /** The roster of a node that knows only its configuration. */
   public static Roster configured(Map<NodeId, String> addresses) {
-    List<Seat> seats = new ArrayList<>();
+    List<RosterMember> members = new ArrayList<>();
     new TreeMap<>(addresses)
         .forEach(
             (id, address) ->
-                seats.add(new Seat(id, address, Seat.UNKNOWN, MemberRole.VOTER, MemberRole.VOTER)));
-    return new Roster(Seat.UNKNOWN, 0, 0, Phase.SETTLED, List.copyOf(seats), List.of());
+                members.add(
+                    new RosterMember(
+                        id, address, RosterMember.UNKNOWN, MemberRole.VOTER, MemberRole.VOTER)));
+    return new Roster(RosterMember.UNKNOWN, 0, 0, Phase.SETTLED, List.copyOf(members), List.of());
   }
 
   public boolean isAgreed() {
     return revision > 0;
   }
 
-  public Optional<Seat> seat(NodeId id) {
-    return seats.stream().filter(seat -> seat.id().equals(id)).findFirst();
+  public Optional<RosterMember> member(NodeId id) {
+    return members.stream().filter(member -> member.id().equals(id)).findFirst();
   }
 
-  /** The last seat that a node has lost. */
-  public Optional<Seat> formerSeat(NodeId id) {
-    return former.stream().filter(seat -> seat.id().equals(id)).reduce((older, newer) -> newer);
+  /** The last entry that a node had before it was removed or moved. */
+  public Optional<RosterMember> formerMember(NodeId id) {
+    return former.stream().filter(member -> member.id().equals(id)).reduce((older, newer) -> newer);
   }
 
-  /** The seat from which an incarnation was removed, even if another one has its id now. */
-  public Optional<Seat> lostSeat(NodeId id, UUID incarnation) {
-    Predicate<Seat> isIts = seat -> seat.id().equals(id) && seat.incarnation().equals(incarnation);
-    return incarnation.equals(Seat.UNKNOWN) || seats.stream().anyMatch(isIts)
+  /** The removed member with this incarnation, even if another one has its id now. */
+  public Optional<RosterMember> lostMember(NodeId id, UUID incarnation) {
+    Predicate<RosterMember> isIts =
+        member -> member.id().equals(id) && member.incarnation().equals(incarnation);
+    return incarnation.equals(RosterMember.UNKNOWN) || members.stream().anyMatch(isIts)
         ? Optional.empty()
         : former.stream().filter(isIts).reduce((older, newer) -> newer);
   }
 
-  public List<NodeId> ids(Predicate<Seat> which) {
-    return seats.stream().filter(which).map(Seat::id).toList();
+  public List<NodeId> ids(Predicate<RosterMember> which) {
+    return members.stream().filter(which).map(RosterMember::id).toList();
   }
 
   List<NodeId> voters() {
     return ids(
-        seat -> (phase == Phase.CATCHING_UP ? seat.role() : seat.target()) == MemberRole.VOTER);
+        member ->
+            (phase == Phase.CATCHING_UP ? member.role() : member.target()) == MemberRole.VOTER);
   }
 
   /** The plan for each log, with further nodes that get entries. */
   public MemberPlan plan(Collection<NodeId> guests) {
     List<NodeId> voters = voters();
     List<NodeId> learners = new ArrayList<>(guests);
-    learners.addAll(ids(seat -> !voters.contains(seat.id())));
+    learners.addAll(ids(member -> !voters.contains(member.id())));
     return new MemberPlan(planVersion, voters, learners, phase == Phase.SETTLED);
   }
 
@@ -94,7 +98,9 @@ public record Roster(
   public boolean leadsTo(List<Assignment> change) {
     return change.stream()
         .allMatch(
-            wanted -> seat(wanted.id()).map(Seat::target).orElse(MemberRole.NONE) == wanted.role());
+            wanted ->
+                member(wanted.id()).map(RosterMember::target).orElse(MemberRole.NONE)
+                    == wanted.role());
   }
 
   /** Whether the nodes have these roles in every log. */
@@ -102,8 +108,8 @@ public record Roster(
     return leadsTo(change)
         && (phase == Phase.SETTLED || phase == Phase.CATCHING_UP)
         && change.stream()
-            .flatMap(wanted -> seat(wanted.id()).stream())
-            .allMatch(seat -> seat.role() == seat.target());
+            .flatMap(wanted -> member(wanted.id()).stream())
+            .allMatch(member -> member.role() == member.target());
   }
 
   public void write(DataOutputStream out) throws IOException {
@@ -111,8 +117,8 @@ public record Roster(
     out.writeLong(revision);
     out.writeLong(planVersion);
     out.writeUTF(phase.name());
-    Fields.writeList(seats, Seat::write, out);
-    Fields.writeList(former, Seat::write, out);
+    Fields.writeList(members, RosterMember::write, out);
+    Fields.writeList(former, RosterMember::write, out);
   }
 
   public static Roster read(DataInputStream in) throws IOException {
@@ -121,23 +127,23 @@ public record Roster(
         in.readLong(),
         in.readLong(),
         Phase.valueOf(in.readUTF()),
-        Fields.readList(in, Seat::read),
-        Fields.readList(in, Seat::read));
+        Fields.readList(in, RosterMember::read),
+        Fields.readList(in, RosterMember::read));
   }
 
   @Override
   public String toString() {
     return "voters="
-        + ids(seat -> seat.role() == MemberRole.VOTER)
+        + ids(member -> member.role() == MemberRole.VOTER)
         + " learners="
-        + ids(seat -> seat.role() == MemberRole.LEARNER)
+        + ids(member -> member.role() == MemberRole.LEARNER)
         + (phase == Phase.SETTLED
             ? ""
             : " phase="
                 + phase
                 + " joining="
-                + ids(Seat::isJoining)
+                + ids(RosterMember::isJoining)
                 + " leaving="
-                + ids(Seat::isLeaving));
+                + ids(RosterMember::isLeaving));
   }
 }

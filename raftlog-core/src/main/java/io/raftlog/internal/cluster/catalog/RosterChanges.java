@@ -14,19 +14,19 @@ import java.util.UUID;
  * changes.
  */
 final class RosterChanges {
-  /** Most former seats that a roster remembers. */
+  /** Most former members that a roster remembers. */
   private static final int MAX_FORMER = 64;
 
   private final Roster old;
   private final long revision;
-  private final Map<NodeId, Seat> seats = new TreeMap<>();
-  private final List<Seat> former;
+  private final Map<NodeId, RosterMember> members = new TreeMap<>();
+  private final List<RosterMember> former;
 
   RosterChanges(Roster old, long revision) {
     this.old = old;
     this.revision = revision;
     this.former = new ArrayList<>(old.former());
-    old.seats().forEach(seat -> seats.put(seat.id(), seat));
+    old.members().forEach(member -> members.put(member.id(), member));
   }
 
   /**
@@ -42,10 +42,10 @@ final class RosterChanges {
       throw new Refusal(
           Decision.Kind.CONFLICT, "another change is under way; wait for it, or cancel it: " + old);
     }
-    if (seats.values().stream().noneMatch(seat -> seat.target() == MemberRole.VOTER)) {
+    if (members.values().stream().noneMatch(member -> member.target() == MemberRole.VOTER)) {
       throw Refusal.invalid("the cluster would have no voter; add another node first");
     }
-    if (seats.size() > Membership.MAX_VOTERS) {
+    if (members.size() > Membership.MAX_VOTERS) {
       throw Refusal.invalid(
           "a cluster has at most " + Membership.MAX_VOTERS + " members; remove one first");
     }
@@ -54,28 +54,31 @@ final class RosterChanges {
 
   private void assign(Assignment wanted) {
     NodeId id = wanted.id();
-    Seat seat = seats.get(id);
+    RosterMember member = members.get(id);
     boolean isRemoval = wanted.role() == MemberRole.NONE;
-    if (seat != null) {
-      if (!isRemoval && !seat.address().equals(wanted.address())) {
+    if (member != null) {
+      if (!isRemoval && !member.address().equals(wanted.address())) {
         throw Refusal.invalid(
             "node "
                 + id
                 + " is a member at "
-                + seat.address()
+                + member.address()
                 + "; if it has moved, replace it by itself");
       }
-      seats.put(id, seat.with(seat.role(), wanted.role()));
+      members.put(id, member.with(member.role(), wanted.role()));
     } else if (!isRemoval) {
       checkFree(wanted.address());
-      seats.put(id, new Seat(id, wanted.address(), Seat.UNKNOWN, MemberRole.NONE, wanted.role()));
-    } else if (old.formerSeat(id).isEmpty()) {
+      members.put(
+          id,
+          new RosterMember(
+              id, wanted.address(), RosterMember.UNKNOWN, MemberRole.NONE, wanted.role()));
+    } else if (old.formerMember(id).isEmpty()) {
       throw noMember(id);
     }
   }
 
   private void checkFree(String address) {
-    List<NodeId> holders = old.ids(seat -> seat.address().equals(address));
+    List<NodeId> holders = old.ids(member -> member.address().equals(address));
     if (!holders.isEmpty()) {
       throw Refusal.invalid(
           "member " + holders.get(0) + " has the address " + address + "; remove it first");
@@ -95,7 +98,7 @@ final class RosterChanges {
   }
 
   Roster cancel() {
-    seats.replaceAll((id, seat) -> seat.with(seat.role(), seat.role()));
+    members.replaceAll((id, member) -> member.with(member.role(), member.role()));
     return switch (old.phase()) {
       case SETTLED, REVERTING -> old;
       case CATCHING_UP -> settle();
@@ -104,27 +107,29 @@ final class RosterChanges {
   }
 
   Roster move(NodeId id, String address) {
-    Seat seat = old.seat(id).orElseThrow(() -> noMember(id));
-    if (seat.address().equals(address)) {
+    RosterMember member = old.member(id).orElseThrow(() -> noMember(id));
+    if (member.address().equals(address)) {
       return old;
     }
     checkFree(address);
-    former.add(seat);
-    seats.put(id, new Seat(id, address, seat.incarnation(), seat.role(), seat.target()));
+    former.add(member);
+    members.put(
+        id, new RosterMember(id, address, member.incarnation(), member.role(), member.target()));
     return in(old.phase());
   }
 
   Roster identify(NodeId id, UUID incarnation) {
-    Seat seat = old.seat(id).orElseThrow(() -> noMember(id));
-    seats.put(id, new Seat(id, seat.address(), incarnation, seat.role(), seat.target()));
+    RosterMember member = old.member(id).orElseThrow(() -> noMember(id));
+    members.put(
+        id, new RosterMember(id, member.address(), incarnation, member.role(), member.target()));
     return in(old.phase());
   }
 
   private Roster settle() {
-    seats.replaceAll((id, seat) -> seat.with(seat.target(), seat.target()));
-    List<Seat> removed = seats.values().stream().filter(Seat::isLeaving).toList();
+    members.replaceAll((id, member) -> member.with(member.target(), member.target()));
+    List<RosterMember> removed = members.values().stream().filter(RosterMember::isLeaving).toList();
     former.addAll(removed);
-    seats.values().removeAll(removed);
+    members.values().removeAll(removed);
     return in(Phase.SETTLED);
   }
 
@@ -134,8 +139,9 @@ final class RosterChanges {
   }
 
   private Roster in(Phase phase, long planVersion) {
-    List<Seat> kept = former.stream().skip(Math.max(0, former.size() - MAX_FORMER)).toList();
+    List<RosterMember> kept =
+        former.stream().skip(Math.max(0, former.size() - MAX_FORMER)).toList();
     return new Roster(
-        old.origin(), revision, planVersion, phase, List.copyOf(seats.values()), kept);
+        old.origin(), revision, planVersion, phase, List.copyOf(members.values()), kept);
   }
 }

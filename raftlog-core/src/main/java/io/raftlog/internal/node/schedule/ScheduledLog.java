@@ -4,8 +4,8 @@ import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.Role;
 import io.raftlog.internal.format.message.Envelope;
-import io.raftlog.internal.replica.Pacing;
 import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.SleepPolicy;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -29,7 +29,7 @@ public final class ScheduledLog {
 
   final Slot slot;
   final Replica replica;
-  final Pacing pacing;
+  final SleepPolicy sleepPolicy;
   final RaftCore core;
 
   /** The token that says that a node has given this log's leadership away for a lasting reason. */
@@ -70,8 +70,8 @@ public final class ScheduledLog {
     this.slot = slot;
     this.replica = replica;
     this.links = links;
-    this.pacing = replica.pacing();
-    this.core = pacing.core();
+    this.sleepPolicy = replica.sleepPolicy();
+    this.core = sleepPolicy.core();
     this.yieldToken =
         replica.config().storageId().chars().asLongStream().reduce(0, ScheduledLog::mix);
   }
@@ -99,13 +99,14 @@ public final class ScheduledLog {
   void run(long nowNanos) {
     if (isAsleep) {
       isAsleep = false;
-      pacing.slept(links.runningNanos(nowNanos) - ranNanos);
+      sleepPolicy.slept(links.runningNanos(nowNanos) - ranNanos);
     }
     vouch(nowNanos);
     replica.doWork(nowNanos);
     publish(nowNanos);
-    awaitsElection = links.hasManyLogs && pacing.awaitsOnlyAnElection();
-    long sleepNanos = token != NONE && vouch(nowNanos) ? pacing.longestSleepNanos(nowNanos) : 0;
+    awaitsElection = links.hasManyLogs && sleepPolicy.awaitsOnlyAnElection();
+    long sleepNanos =
+        token != NONE && vouch(nowNanos) ? sleepPolicy.longestSleepNanos(nowNanos) : 0;
     if (sleepNanos > 0) {
       isAsleep = true;
       ranNanos = links.runningNanos(nowNanos);
@@ -126,7 +127,7 @@ public final class ScheduledLog {
     boolean isCovered = true;
     for (PeerLink link : partners) {
       if (link.hasSaid(token)) {
-        isCovered &= pacing.vouch(link.peer, link.heardNanos, nowNanos);
+        isCovered &= sleepPolicy.vouch(link.peer, link.heardNanos, nowNanos);
       } else {
         isCovered &=
             leads()
@@ -144,7 +145,7 @@ public final class ScheduledLog {
 
   /** Brings the links up to date with the replica. */
   private void publish(long nowNanos) {
-    boolean isLinked = links.hasManyLogs && !isRemoved && pacing.usesNodeHeartbeats();
+    boolean isLinked = links.hasManyLogs && !isRemoved && sleepPolicy.usesNodeHeartbeats();
     link(isLinked ? core.peers() : List.of(), core.hasYielded());
     NodeId present = isLinked ? core.role().leader() : null;
     if (!Objects.equals(present, leader)) {
@@ -153,7 +154,7 @@ public final class ScheduledLog {
       links.hasPlacementChanged = true;
     }
     links.hasPlacementChanged |= isLinked && core.isChangingMembers();
-    long next = present != null && pacing.isSettled(nowNanos) ? hashOfState() : NONE;
+    long next = present != null && sleepPolicy.isSettled(nowNanos) ? hashOfState() : NONE;
     if (next != state) {
       withdraw();
       state = next;
@@ -206,7 +207,7 @@ public final class ScheduledLog {
    */
   void onWithdrawn(PeerLink link, long withdrawn) {
     if (withdrawn == token) {
-      pacing.vouch(link.peer, link.heardNanos, link.heardNanos);
+      sleepPolicy.vouch(link.peer, link.heardNanos, link.heardNanos);
       slot.enqueue();
     }
   }

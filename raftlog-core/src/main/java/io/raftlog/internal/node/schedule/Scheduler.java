@@ -3,7 +3,7 @@ package io.raftlog.internal.node.schedule;
 import io.raftlog.NodeId;
 import io.raftlog.internal.format.wire.NodeHeartbeat;
 import io.raftlog.internal.replica.Replica;
-import io.raftlog.internal.replica.memory.CacheRoom;
+import io.raftlog.internal.replica.memory.CacheBudget;
 import io.raftlog.internal.replica.port.LogDroppedException;
 import io.raftlog.spi.Frame;
 import java.util.ArrayDeque;
@@ -227,14 +227,14 @@ public final class Scheduler {
       throw e;
     }
 
-    if (log.pacing.isDiskSlow() && !log.replica.isClosed()) {
+    if (log.sleepPolicy.isDiskSlow() && !log.replica.isClosed()) {
       slowUntilNanos = nowNanos + SLOW_DISK_TIMEOUTS * links.timeoutNanos;
     }
     maybeEvict(log);
   }
 
   private void maybeEvict(ScheduledLog grown) {
-    CacheRoom room = grown.pacing.room();
+    CacheBudget room = grown.sleepPolicy.room();
     if (room.now() - evictedAtAge >= room.capacityBytes() / EVICTION_PARTS) {
       evictedAtAge = room.now();
       logs.forEach(log -> log.replica.makeRoom());
@@ -259,7 +259,7 @@ public final class Scheduler {
     for (int i = Math.min(MEASURED_LOGS, logs.size()); i > 0; i--) {
       nextMeasured = (nextMeasured + 1) % logs.size();
       ScheduledLog log = logs.get(nextMeasured);
-      if (!log.replica.isClosed() && log.pacing.measureDisk()) {
+      if (!log.replica.isClosed() && log.sleepPolicy.measureDisk()) {
         isDiskFull = true;
         isNews |= log.isAsleep;
       }

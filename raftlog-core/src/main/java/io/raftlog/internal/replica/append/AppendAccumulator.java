@@ -11,7 +11,7 @@ import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.format.entry.RunKind;
 import io.raftlog.internal.replica.log.ControlOutcome;
 import io.raftlog.internal.replica.log.ReplicatedTables;
-import io.raftlog.internal.replica.memory.CacheRoom;
+import io.raftlog.internal.replica.memory.CacheBudget;
 import io.raftlog.internal.replica.memory.InFlightShare;
 import io.raftlog.internal.replica.memory.MemoryBudget;
 import io.raftlog.internal.replica.port.AppendStopwatch;
@@ -47,7 +47,7 @@ public final class AppendAccumulator {
   private final Runnable wakeUp;
   private final ReentrantLock lock = new ReentrantLock();
   private final InFlightShare share;
-  private final CacheRoom room;
+  private final CacheBudget room;
   private final AtomicLong inFlightBytes = new AtomicLong();
   private final AtomicInteger inFlightAppends = new AtomicInteger();
 
@@ -72,7 +72,7 @@ public final class AppendAccumulator {
   /** Bytes in all batches. Read without the lock to see whether there is anything to take. */
   private volatile long openBytes;
 
-  /** The value of {@link CacheRoom#now} when an append was last in flight. Loop thread only. */
+  /** The value of {@link CacheBudget#now} when an append was last in flight. Loop thread only. */
   private long lastUsed;
 
   public AppendAccumulator(ReplicaConfig config, MemoryBudget memory, Runnable wakeUp) {

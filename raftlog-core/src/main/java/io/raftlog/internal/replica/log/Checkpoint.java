@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * membership, the position table, and the producer table.
  *
  * <p>Version 3 is written once the log has a trim entry; until then an older version can read the
- * storage. It has the {@link TrimState}, the {@link Marks} and the {@link TimeSteps} before the
- * position table. A follower that lacks trimmed entries gets such a checkpoint as its snapshot.
+ * storage. It has the {@link TrimState}, the {@link SparseIndex} and the {@link TimeSteps} before
+ * the position table. A follower that lacks trimmed entries gets such a checkpoint as its snapshot.
  *
  * @param appliedIndex the last applied entry
  * @param endOffset the offset after its records
@@ -40,7 +40,7 @@ public record Checkpoint(
     long logTimeNanos,
     @Nullable MembershipAt membership,
     ReplicatedTables tables,
-    Marks marks,
+    SparseIndex marks,
     TimeSteps timeSteps) {
   private static final byte UNTRIMMED_VERSION = 2;
   private static final byte VERSION = 3;
@@ -54,7 +54,7 @@ public record Checkpoint(
   public static Checkpoint empty() {
     ReplicatedTables tables =
         new ReplicatedTables(new ProducerTable(UNKNOWN_SETTINGS), new PositionTable());
-    return new Checkpoint(0, 0, 0, 0, null, tables, new Marks(), TimeSteps.NONE);
+    return new Checkpoint(0, 0, 0, 0, null, tables, new SparseIndex(), TimeSteps.NONE);
   }
 
   /** Encodes at once. */
@@ -109,8 +109,10 @@ public record Checkpoint(
           membershipIndex == 0 ? null : new MembershipAt(membershipIndex, Membership.decode(from));
       boolean trims = version == VERSION;
       TrimState trim = trims ? TrimState.decode(from) : TrimState.NONE;
-      Marks marks =
-          trims ? Marks.decode(from) : Marks.unmeasuredUpTo(appliedIndex, endOffset, logTime);
+      SparseIndex marks =
+          trims
+              ? SparseIndex.decode(from)
+              : SparseIndex.unmeasuredUpTo(appliedIndex, endOffset, logTime);
       TimeSteps steps = trims ? TimeSteps.decode(from) : TimeSteps.NONE;
       PositionTable positions = PositionTableCodec.decode(from);
       ReplicatedTables tables =

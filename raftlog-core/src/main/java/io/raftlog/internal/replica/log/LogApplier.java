@@ -24,7 +24,7 @@ public final class LogApplier {
   private final HiddenRanges hidden;
   private volatile Runnable onHidden = () -> {};
   private volatile Runnable onProducerTurnover = () -> {};
-  private volatile Marks marks;
+  private volatile SparseIndex marks;
 
   /** Whether internal records were applied since the view was published. */
   private boolean hasNewHidden;
@@ -215,7 +215,7 @@ public final class LogApplier {
     onProducerTurnover = task;
   }
 
-  public Marks marks() {
+  public SparseIndex marks() {
     return marks;
   }
 

@@ -181,7 +181,7 @@ public record Recovery(
   }
 
   /** Where terms begin, from the base on. A storage that ignores trims has entries before it. */
-  private static List<StoredState.TermStart> termsFromBase(Marks marks, StoredState stored) {
+  private static List<StoredState.TermStart> termsFromBase(SparseIndex marks, StoredState stored) {
     long base = marks.base().index();
     if (base == 0) {
       return stored.terms();

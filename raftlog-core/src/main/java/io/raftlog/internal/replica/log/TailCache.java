@@ -1,7 +1,7 @@
 package io.raftlog.internal.replica.log;
 
+import io.raftlog.internal.replica.memory.CacheBudget;
 import io.raftlog.internal.replica.memory.CacheDemand;
-import io.raftlog.internal.replica.memory.CacheRoom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +32,11 @@ public final class TailCache {
   }
 
   private final long capacityBytes;
-  private final CacheRoom room;
+  private final CacheBudget room;
   private final CacheDemand demand;
   private volatile Range range;
 
-  /** The age of each entry in {@link CacheRoom}, in the same slots. Loop thread only. */
+  /** The age of each entry in {@link CacheBudget}, in the same slots. Loop thread only. */
   private long[] ages = new long[INITIAL_SLOTS];
 
   private final AtomicLong bytes = new AtomicLong();
@@ -44,7 +44,7 @@ public final class TailCache {
   /** What the entries count for in the capacity. Loop thread only. */
   private long countedBytes;
 
-  public TailCache(long capacityBytes, CacheRoom room, long nextIndex) {
+  public TailCache(long capacityBytes, CacheBudget room, long nextIndex) {
     this.capacityBytes = capacityBytes;
     this.room = room;
     this.demand = new CacheDemand(capacityBytes, room);
@@ -200,7 +200,7 @@ public final class TailCache {
     return range.to();
   }
 
-  public CacheRoom room() {
+  public CacheBudget room() {
     return room;
   }
 }

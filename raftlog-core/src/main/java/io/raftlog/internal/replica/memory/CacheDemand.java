@@ -16,7 +16,7 @@ public final class CacheDemand {
   private static final int TURNS_AFTER_MISS = 32;
 
   private final long turnBytes;
-  private final CacheRoom room;
+  private final CacheBudget room;
 
   /** When the present turn began, as an age in {@link #room}, and its first record. */
   private long turnAge;
@@ -29,7 +29,7 @@ public final class CacheDemand {
   /** The age until which the cache keeps all that fits. */
   private volatile long wantedUntilAge;
 
-  public CacheDemand(long capacityBytes, CacheRoom room) {
+  public CacheDemand(long capacityBytes, CacheBudget room) {
     this.turnBytes = Math.min(capacityBytes, LogOptions.DEFAULT_CACHE_BYTES);
     this.room = room;
     this.turnAge = room.now();

@@ -18,8 +18,8 @@ public final class MemoryBudget {
 
   private final AtomicLong ownInFlightBytes = new AtomicLong();
   private final AtomicLong lendableInFlightBytes = new AtomicLong();
-  private final CacheRoom newest = new CacheRoom(0, 0);
-  private final CacheRoom cold = new CacheRoom(0, 0);
+  private final CacheBudget newest = new CacheBudget(0, 0);
+  private final CacheBudget cold = new CacheBudget(0, 0);
   private final ReadBudget reads;
   private long sharedInFlightBytes;
 
@@ -67,12 +67,12 @@ public final class MemoryBudget {
   }
 
   /** Memory for the newest entries. */
-  public CacheRoom newest() {
+  public CacheBudget newest() {
     return newest;
   }
 
   /** Memory for entries that were read from the storage. */
-  public CacheRoom cold() {
+  public CacheBudget cold() {
     return cold;
   }
 

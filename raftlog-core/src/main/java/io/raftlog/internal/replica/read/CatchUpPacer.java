@@ -1,7 +1,7 @@
 package io.raftlog.internal.replica.read;
 
 import io.raftlog.internal.replica.log.LogEntry;
-import io.raftlog.internal.replica.memory.CacheRoom;
+import io.raftlog.internal.replica.memory.CacheBudget;
 import io.raftlog.internal.replica.port.ReadPauses;
 import java.util.List;
 import java.util.Map;
@@ -31,12 +31,12 @@ final class CatchUpPacer {
 
   private record Sample(long nanos, long appendedBytes, double rate) {}
 
-  private final CacheRoom appended;
+  private final CacheBudget appended;
   private final ReadPauses pauses;
   private final Map<Long, Load> byEndOffset = new ConcurrentHashMap<>();
   private volatile Sample sample;
 
-  CatchUpPacer(CacheRoom appended, ReadPauses pauses) {
+  CatchUpPacer(CacheBudget appended, ReadPauses pauses) {
     this.appended = appended;
     this.pauses = pauses;
     this.sample = new Sample(pauses.nowNanos(), appended.now(), 0);

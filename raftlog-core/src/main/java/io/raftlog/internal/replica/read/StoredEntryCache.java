@@ -1,7 +1,7 @@
 package io.raftlog.internal.replica.read;
 
 import io.raftlog.internal.replica.log.LogEntry;
-import io.raftlog.internal.replica.memory.CacheRoom;
+import io.raftlog.internal.replica.memory.CacheBudget;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,7 +22,7 @@ final class StoredEntryCache {
   private final ReentrantLock lock = new ReentrantLock();
   private final TreeMap<Long, Kept> byFirstOffset = new TreeMap<>();
   private final TreeMap<Long, Long> offsetByAge = new TreeMap<>();
-  private final CacheRoom room;
+  private final CacheBudget room;
   private final Runnable removal = this::forgetStale;
   private long bytes;
   private boolean isClosed;
@@ -30,7 +30,7 @@ final class StoredEntryCache {
   /** The age of the oldest entry. Read without the lock to see whether it is stale. */
   private volatile long oldestAge = Long.MAX_VALUE;
 
-  StoredEntryCache(CacheRoom room) {
+  StoredEntryCache(CacheBudget room) {
     this.room = room;
     room.onOverfull(removal);
   }

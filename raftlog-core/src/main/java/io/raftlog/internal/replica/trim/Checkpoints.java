@@ -5,8 +5,8 @@ import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.replica.log.CheckpointEncoder;
 import io.raftlog.internal.replica.log.LogApplier;
 import io.raftlog.internal.replica.log.Mark;
-import io.raftlog.internal.replica.log.Marks;
 import io.raftlog.internal.replica.log.ReplicaParts;
+import io.raftlog.internal.replica.log.SparseIndex;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,7 @@ final class Checkpoints {
   private final ReplicaParts parts;
   private final RaftCore core;
   private final LogApplier applier;
-  private final Holds holds;
+  private final ExportHolds holds;
   private final StartPlace start;
 
   /** {@link LogApplier#appliedBytes} at the last checkpoint. */
@@ -59,7 +59,7 @@ final class Checkpoints {
   /** The checkpoint that is being encoded. */
   private @Nullable CheckpointEncoder encoder;
 
-  Checkpoints(ReplicaParts parts, Holds holds, StartPlace start, long nowNanos) {
+  Checkpoints(ReplicaParts parts, ExportHolds holds, StartPlace start, long nowNanos) {
     this.start = start;
     this.holds = holds;
     this.parts = parts;
@@ -172,7 +172,9 @@ final class Checkpoints {
     encoder = applier.checkpoint().encoder();
   }
 
-  /** Writes a finished checkpoint, unless a snapshot has replaced the log since it was begun. */
+  /**
+   * Writes a finished checkpoint, unless a received one has replaced the log since it was begun.
+   */
   private void write(@Nullable ByteBuffer checkpoint, long base) {
     if (checkpoint == null) {
       return;
@@ -191,7 +193,7 @@ final class Checkpoints {
    * its callers need the answers.
    */
   private Mark nextBase(long nowNanos) {
-    Marks marks = applier.marks();
+    SparseIndex marks = applier.marks();
     long deletable = holds.deletableIndex(nowNanos);
     long startOffset = applier.tables().trim().startOffset();
     if (startOffset == 0) {

@@ -2,17 +2,17 @@ package io.raftlog.internal.replica.trim;
 
 import io.raftlog.internal.replica.log.BackgroundRead;
 import io.raftlog.internal.replica.log.LogEntry;
-import io.raftlog.internal.replica.log.Marks;
 import io.raftlog.internal.replica.log.ReplicaParts;
+import io.raftlog.internal.replica.log.SparseIndex;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Reads the old entries of a log once, when it gets its first trim entry, to make their {@link
- * Marks}. The checkpoints before that entry have the format of older versions, without marks. Owned
- * by the loop thread; the storage is read on the catch-up executor, in steps, so that followers get
- * their turns.
+ * SparseIndex}. The checkpoints before that entry have the format of older versions, without marks.
+ * Owned by the loop thread; the storage is read on the catch-up executor, in steps, so that
+ * followers get their turns.
  *
  * <p>A damaged entry gets no mark, and is not repaired here: the trim may be meant to remove it.
  */
@@ -21,7 +21,7 @@ final class LogMeasurement {
 
   private final ReplicaParts parts;
   private final BackgroundRead reads;
-  private Marks measured = new Marks();
+  private SparseIndex measured = new SparseIndex();
 
   private long nextIndex = 1;
   private long loggedNanos;
@@ -62,10 +62,10 @@ final class LogMeasurement {
 
   private void advance(int entries) {
     nextIndex += entries;
-    Marks marks = parts.applier().marks();
+    SparseIndex marks = parts.applier().marks();
     if (marks.unmeasuredIndex() > 0 && nextIndex > marks.unmeasuredIndex()) {
       marks.prepend(measured);
-      measured = new Marks();
+      measured = new SparseIndex();
       nextIndex = 1;
     }
   }

@@ -3,8 +3,8 @@ package io.raftlog.internal.replica.trim;
 import io.raftlog.internal.format.entry.EntryHeader;
 import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.log.Mark;
-import io.raftlog.internal.replica.log.Marks;
 import io.raftlog.internal.replica.log.ReplicaParts;
+import io.raftlog.internal.replica.log.SparseIndex;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +63,7 @@ final class StartPlace {
 
   /** Whether the marks are complete, and the storage has the entries up to an offset. */
   private boolean isSettled(long offset) {
-    Marks marks = parts.applier().marks();
+    SparseIndex marks = parts.applier().marks();
     return marks.unmeasuredIndex() == 0
         && !parts.applier().isRestoring()
         && marks.floor(Mark::index, parts.core().durableIndex()).endOffset() >= offset;

@@ -40,7 +40,7 @@ public final class TrimCalls {
   }
 
   private final ReplicaParts parts;
-  private final Holds holds;
+  private final ExportHolds holds;
   private final TrimProposer proposer;
   private final Completions completions;
   private final Queue<Call> calls = new LinkedBlockingQueue<>(MAX_CALLS);
@@ -55,11 +55,11 @@ public final class TrimCalls {
     this.parts = parts;
     this.proposer = proposer;
     this.completions = completions;
-    this.holds = new Holds(parts);
+    this.holds = new ExportHolds(parts);
   }
 
   /** Accepts calls that delay the deletion of trimmed entries; any thread. */
-  public Holds holds() {
+  public ExportHolds holds() {
     return holds;
   }
 

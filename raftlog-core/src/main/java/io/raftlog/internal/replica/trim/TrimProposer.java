@@ -6,9 +6,9 @@ import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.format.entry.TrimState;
 import io.raftlog.internal.replica.append.Admission;
 import io.raftlog.internal.replica.log.Mark;
-import io.raftlog.internal.replica.log.Marks;
 import io.raftlog.internal.replica.log.ReplicaParts;
 import io.raftlog.internal.replica.log.ReplicatedTables;
+import io.raftlog.internal.replica.log.SparseIndex;
 import io.raftlog.internal.replica.port.FeatureLevels;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +58,7 @@ final class TrimProposer {
     if (admission == null || !isLimited || !mayTrim(state, nowNanos)) {
       return;
     }
-    Marks marks = parts.applier().marks();
+    SparseIndex marks = parts.applier().marks();
     long logTime = parts.tail().nextLogTime();
     long position = tables.positions().lowestPosition();
     long kept = startOffset(retention, marks, logTime, position);
@@ -88,7 +88,7 @@ final class TrimProposer {
   /**
    * The first record that a retention keeps, given the lowest position of a durable subscription.
    */
-  static long startOffset(Retention retention, Marks marks, long logTime, long position) {
+  static long startOffset(Retention retention, SparseIndex marks, long logTime, long position) {
     Mark byAge = marks.floor(Mark::logTimeNanos, logTime - retention.age().toNanos());
     Mark byBytes = bytesBefore(marks, marks.last(), retention.minBytes());
     Mark unneeded = byAge.index() < byBytes.index() ? byAge : byBytes;
@@ -99,7 +99,7 @@ final class TrimProposer {
         : kept;
   }
 
-  private static Mark bytesBefore(Marks marks, Mark end, long bytes) {
+  private static Mark bytesBefore(SparseIndex marks, Mark end, long bytes) {
     return marks.floor(mark -> mark.bytes() - end.bytes(), -bytes);
   }
 
@@ -107,11 +107,11 @@ final class TrimProposer {
    * Whether an entry must record the log time. A new leader continues from the last entry's time,
    * so the records of an idle log that is restarted daily would never become a week old.
    */
-  private boolean mustRecordTime(long ageNanos, Marks marks, long logTime) {
+  private boolean mustRecordTime(long ageNanos, SparseIndex marks, long logTime) {
     Mark last = marks.last();
     return last.index() == core.nextIndex() - 1
         && logTime - last.logTimeNanos()
-            >= Math.min(ageNanos / Marks.PRECISION, MAX_UNRECORDED_NANOS)
+            >= Math.min(ageNanos / SparseIndex.PRECISION, MAX_UNRECORDED_NANOS)
         && marks.floor(Mark::logTimeNanos, logTime - ageNanos).endOffset() < last.endOffset();
   }
 

@@ -9,8 +9,8 @@ import io.raftlog.internal.format.message.SnapshotResponse;
 import io.raftlog.internal.format.message.TrimRequest;
 import io.raftlog.internal.replica.append.Admission;
 import io.raftlog.internal.replica.append.PendingAppends;
-import io.raftlog.internal.replica.log.Marks;
 import io.raftlog.internal.replica.log.ReplicaParts;
+import io.raftlog.internal.replica.log.SparseIndex;
 import io.raftlog.internal.support.Completions;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
@@ -27,8 +27,8 @@ public final class Trimming {
   private final StartPlace start;
   private final Checkpoints checkpoints;
   private final LogMeasurement measurement;
-  private final SnapshotSender sender;
-  private final SnapshotReceiver receiver;
+  private final CheckpointSender sender;
+  private final CheckpointReceiver receiver;
 
   public Trimming(
       ReplicaParts parts,
@@ -42,8 +42,8 @@ public final class Trimming {
     start = new StartPlace(parts, catchUpReads);
     checkpoints = new Checkpoints(parts, calls.holds(), start, nowNanos);
     measurement = new LogMeasurement(parts, catchUpReads, nowNanos);
-    sender = new SnapshotSender(parts);
-    receiver = new SnapshotReceiver(parts, pending);
+    sender = new CheckpointSender(parts);
+    receiver = new CheckpointReceiver(parts, pending);
   }
 
   /** Accepts the callers' trims; any thread. */
@@ -51,9 +51,9 @@ public final class Trimming {
     return calls;
   }
 
-  /** Whether a trim or a state machine's query on this node waits for a commit. */
+  /** Whether a trim on this node waits for a commit. */
   public boolean hasCalls() {
-    return !calls.isEmpty() || parts.applier().machine().awaitsCommits();
+    return !calls.isEmpty();
   }
 
   /** Handles a message of the present term. The admission is null unless this replica leads. */
@@ -78,7 +78,6 @@ public final class Trimming {
    * Sends, installs and writes what is due. To be called after the core's effects were carried out.
    */
   public void work(long nowNanos) {
-    parts.applier().machine().watch(parts.levels());
     sender.work(nowNanos);
     receiver.work();
     measurement.work(nowNanos);
@@ -94,7 +93,7 @@ public final class Trimming {
       return 0;
     }
     long timeout = parts.core().config().electionTimeoutNanos();
-    Marks marks = parts.applier().marks();
+    SparseIndex marks = parts.applier().marks();
     TrimState state = parts.applier().tables().trim();
     boolean isDeleting = state.startOffset() > 0 && start.mark().index() > marks.base().index();
     if (isDeleting

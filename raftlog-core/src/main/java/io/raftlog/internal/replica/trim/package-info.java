@@ -6,7 +6,7 @@
  *       {@code TrimCalls}.
  *   <li>The disk: {@code Checkpoints} deletes entries; {@code LogMeasurement} finds their sizes and
  *       ages.
- *   <li>A follower behind the beginning: {@code SnapshotSender} and {@code SnapshotReceiver}.
+ *   <li>A follower behind the beginning: {@code CheckpointSender} and {@code CheckpointReceiver}.
  * </ul>
  */
 @NullMarked

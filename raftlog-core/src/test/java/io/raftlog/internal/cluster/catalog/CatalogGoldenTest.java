@@ -36,8 +36,10 @@ class CatalogGoldenTest {
           + " reading this one.";
 
   private static final NodeId N3 = new NodeId("n3");
-  private static final Seat SEAT_1 = new Seat(N1, "one:7001", INCARNATION_1, VOTER, VOTER);
-  private static final Seat SEAT_2 = new Seat(N2, "two:7002", Seat.UNKNOWN, VOTER, VOTER);
+  private static final RosterMember MEMBER_1 =
+      new RosterMember(N1, "one:7001", INCARNATION_1, VOTER, VOTER);
+  private static final RosterMember MEMBER_2 =
+      new RosterMember(N2, "two:7002", RosterMember.UNKNOWN, VOTER, VOTER);
 
   private final List<CatalogState> states = new ArrayList<>();
   private final Catalog catalog = new Catalog(states::add);
@@ -50,7 +52,7 @@ class CatalogGoldenTest {
 
   private static byte[] command(Kind kind) {
     return switch (kind) {
-      case FOUND -> CatalogCommands.found(ORIGIN, List.of(SEAT_1, SEAT_2));
+      case FOUND -> CatalogCommands.found(ORIGIN, List.of(MEMBER_1, MEMBER_2));
       case CREATE -> CatalogCommands.create("orders", SampleCatalog.template(OPTIONS));
       case DELETE -> CatalogCommands.delete("orders");
       case CHANGE ->
@@ -65,7 +67,7 @@ class CatalogGoldenTest {
 
   @Test
   void shouldApplyTheGoldenCommandsForLogs() {
-    Roster founded = settled(1, List.of(SEAT_1, SEAT_2), List.of());
+    Roster founded = settled(1, List.of(MEMBER_1, MEMBER_2), List.of());
     CreatedLog orders = new CreatedLog("orders", 2, SampleCatalog.template(OPTIONS));
 
     assertThat(apply(Kind.FOUND)).isEqualTo(new CatalogState(1, founded, List.of()));
@@ -75,12 +77,12 @@ class CatalogGoldenTest {
 
   @Test
   void shouldApplyTheGoldenCommandsForAChangeOfMembers() {
-    List<Seat> changing =
+    List<RosterMember> changing =
         List.of(
-            SEAT_1.with(VOTER, NONE),
-            SEAT_2,
-            new Seat(N3, "three:7003", Seat.UNKNOWN, NONE, LEARNER));
-    List<Seat> reverting = List.of(SEAT_1, SEAT_2, changing.get(2).with(NONE, NONE));
+            MEMBER_1.with(VOTER, NONE),
+            MEMBER_2,
+            new RosterMember(N3, "three:7003", RosterMember.UNKNOWN, NONE, LEARNER));
+    List<RosterMember> reverting = List.of(MEMBER_1, MEMBER_2, changing.get(2).with(NONE, NONE));
     apply(Kind.FOUND);
 
     assertThat(apply(Kind.CHANGE).roster())
@@ -93,14 +95,14 @@ class CatalogGoldenTest {
 
   @Test
   void shouldApplyTheGoldenCommandsForOneMember() {
-    Seat moved = new Seat(N2, "new:7002", Seat.UNKNOWN, VOTER, VOTER);
-    Seat identified = new Seat(N2, "new:7002", INCARNATION_2, VOTER, VOTER);
+    RosterMember moved = new RosterMember(N2, "new:7002", RosterMember.UNKNOWN, VOTER, VOTER);
+    RosterMember identified = new RosterMember(N2, "new:7002", INCARNATION_2, VOTER, VOTER);
     apply(Kind.FOUND);
 
     assertThat(apply(Kind.MOVE).roster())
-        .isEqualTo(settled(2, List.of(SEAT_1, moved), List.of(SEAT_2)));
+        .isEqualTo(settled(2, List.of(MEMBER_1, moved), List.of(MEMBER_2)));
     assertThat(apply(Kind.IDENTIFY).roster())
-        .isEqualTo(settled(3, List.of(SEAT_1, identified), List.of(SEAT_2)));
+        .isEqualTo(settled(3, List.of(MEMBER_1, identified), List.of(MEMBER_2)));
   }
 
   private CatalogState apply(Kind kind) {
@@ -109,8 +111,9 @@ class CatalogGoldenTest {
     return states.get(states.size() - 1);
   }
 
-  private static Roster settled(long revision, List<Seat> seats, List<Seat> former) {
-    return new Roster(ORIGIN, revision, 2, Roster.Phase.SETTLED, seats, former);
+  private static Roster settled(
+      long revision, List<RosterMember> members, List<RosterMember> former) {
+    return new Roster(ORIGIN, revision, 2, Roster.Phase.SETTLED, members, former);
   }
 
   @ParameterizedTest

@@ -55,7 +55,7 @@ public final class SampleCatalog {
     return LogTemplate.of(options, new Membership(voters, List.of(), new LogSettings(1, 1), 2));
   }
 
-  /** Has each role, a node that has not reported its incarnation, and a former seat. */
+  /** Has each role, a node that has not reported its incarnation, and a former member. */
   public static Roster roster(Roster.Phase phase) {
     return new Roster(
         ORIGIN,
@@ -63,10 +63,10 @@ public final class SampleCatalog {
         3,
         phase,
         List.of(
-            new Seat(N1, "one:7001", INCARNATION_1, VOTER, VOTER),
-            new Seat(N2, "two:7002", INCARNATION_2, VOTER, LEARNER),
-            new Seat(new NodeId("n3"), "three:7003", Seat.UNKNOWN, NONE, VOTER)),
-        List.of(new Seat(N2, "old:7002", INCARNATION_2, LEARNER, NONE)));
+            new RosterMember(N1, "one:7001", INCARNATION_1, VOTER, VOTER),
+            new RosterMember(N2, "two:7002", INCARNATION_2, VOTER, LEARNER),
+            new RosterMember(new NodeId("n3"), "three:7003", RosterMember.UNKNOWN, NONE, VOTER)),
+        List.of(new RosterMember(N2, "old:7002", INCARNATION_2, LEARNER, NONE)));
   }
 
   /** Has three logs, of which two share a template. */

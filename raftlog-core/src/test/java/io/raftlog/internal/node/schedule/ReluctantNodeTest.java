@@ -50,7 +50,7 @@ class ReluctantNodeTest {
         .execute(
             () ->
                 replica
-                    .pacing()
+                    .sleepPolicy()
                     .core()
                     .yieldLeadership(
                         node -> ids.isEmpty() || ids.contains(node.value()),
@@ -168,7 +168,7 @@ class ReluctantNodeTest {
     assertThat(cluster.hosts.stream().mapToInt(Host::led).sum()).isEqualTo(logs);
     for (int beats = 0; beats < 30; beats++) {
       cluster.run(BEAT);
-      assertThat(cluster.leader(0).replicas.get(0).pacing().core().isTransferring()).isFalse();
+      assertThat(cluster.leader(0).replicas.get(0).sleepPolicy().core().isTransferring()).isFalse();
     }
     assertThat(cluster.settle().isAsleep()).isEqualTo(logs > 1);
 
@@ -200,7 +200,7 @@ class ReluctantNodeTest {
   void shouldTryEverLessOftenToHandBackToANodeThatDoesNotTakeOver() {
     start(1, 1);
     third(forceFarToLead()).ignoresTransfers = true;
-    RaftCore core = far.replicas.get(0).pacing().core();
+    RaftCore core = far.replicas.get(0).sleepPolicy().core();
     int attempts = 0;
 
     for (long end = cluster.now + 200 * TIMEOUT; cluster.now < end; ) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlog.internal.format.entry.EntryHeader;
 import io.raftlog.internal.format.entry.EntryKind;
 import io.raftlog.internal.format.entry.EntryLayout;
-import io.raftlog.internal.replica.memory.CacheRoom;
+import io.raftlog.internal.replica.memory.CacheBudget;
 import io.raftlog.internal.replica.memory.MemoryBudget;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -27,7 +27,7 @@ class TailCacheTest {
         body);
   }
 
-  private static TailCache cache(int entries, CacheRoom room) {
+  private static TailCache cache(int entries, CacheBudget room) {
     return new TailCache(entries * (long) TailCache.MIN_ENTRY_BYTES, room, 1);
   }
 
@@ -50,7 +50,7 @@ class TailCacheTest {
   @Test
   void shouldShareTheRoomWithOtherLogs() {
     // given
-    CacheRoom room = new CacheRoom(100L * EntryLayout.HEADER_BYTES, Long.MAX_VALUE);
+    CacheBudget room = new CacheBudget(100L * EntryLayout.HEADER_BYTES, Long.MAX_VALUE);
     TailCache quiet = cache(1000, room);
     TailCache busy = cache(1000, room);
     // when
@@ -76,7 +76,8 @@ class TailCacheTest {
 
   @Test
   void shouldKeepWhatIsNotWrittenThoughOthersNeedTheRoom() {
-    CacheRoom room = new CacheRoom(10L * EntryLayout.HEADER_BYTES, 30L * EntryLayout.HEADER_BYTES);
+    CacheBudget room =
+        new CacheBudget(10L * EntryLayout.HEADER_BYTES, 30L * EntryLayout.HEADER_BYTES);
     TailCache cache = cache(1000, room);
     append(cache, 1, 29);
     cache.evict(0);

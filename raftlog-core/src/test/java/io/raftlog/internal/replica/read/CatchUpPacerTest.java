@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlog.internal.format.entry.EntryHeader;
 import io.raftlog.internal.format.entry.EntryKind;
 import io.raftlog.internal.replica.log.LogEntry;
-import io.raftlog.internal.replica.memory.CacheRoom;
+import io.raftlog.internal.replica.memory.CacheBudget;
 import io.raftlog.internal.replica.memory.MemoryBudget;
 import io.raftlog.internal.replica.port.ReadPauses;
 import java.nio.ByteBuffer;
@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A reader whose storage gives 200 MB/s, in virtual time. */
 class CatchUpPacerTest implements ReadPauses {
   private final ByteBuffer body = ByteBuffer.allocate(1_000_000);
-  private final CacheRoom appended = MemoryBudget.unlimited().newest();
+  private final CacheBudget appended = MemoryBudget.unlimited().newest();
   private long now;
   private int appendedPerMicro;
 

@@ -6,7 +6,7 @@ import io.raftlog.internal.format.entry.EntryHeader;
 import io.raftlog.internal.format.entry.EntryKind;
 import io.raftlog.internal.format.entry.EntryLayout;
 import io.raftlog.internal.replica.log.LogEntry;
-import io.raftlog.internal.replica.memory.CacheRoom;
+import io.raftlog.internal.replica.memory.CacheBudget;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -32,7 +32,7 @@ class StoredEntryCacheTest {
   void shouldForgetWhatAnotherLogNeedsTheRoomFor() {
     // given
     assertThat(BYTES).isGreaterThan(EntryLayout.HEADER_BYTES);
-    CacheRoom room = new CacheRoom(10 * BYTES, 10 * BYTES);
+    CacheBudget room = new CacheBudget(10 * BYTES, 10 * BYTES);
     StoredEntryCache quiet = new StoredEntryCache(room);
     StoredEntryCache busy = new StoredEntryCache(room);
     for (long offset = 0; offset < 50; offset++) {

@@ -6,7 +6,7 @@ import io.raftlog.Retention;
 import io.raftlog.internal.format.entry.EntryHeader;
 import io.raftlog.internal.format.entry.EntryKind;
 import io.raftlog.internal.replica.log.Mark;
-import io.raftlog.internal.replica.log.Marks;
+import io.raftlog.internal.replica.log.SparseIndex;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -19,7 +19,7 @@ class TrimProposerTest {
   void shouldKeepWhatIsAskedAndAtMostASixteenthMore() {
     // given: one record an entry, with bursts, pauses and very different sizes
     SplittableRandom random = new SplittableRandom(1);
-    Marks marks = new Marks();
+    SparseIndex marks = new SparseIndex();
     long[] bytes = new long[ENTRIES + 1];
     long[] times = new long[ENTRIES + 1];
     for (int i = 1; i <= ENTRIES; i++) {

@@ -6,8 +6,8 @@ import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.replica.log.Checkpoint;
 import io.raftlog.internal.replica.log.LogEntry;
-import io.raftlog.internal.replica.log.Marks;
 import io.raftlog.internal.replica.log.ReplicatedTables;
+import io.raftlog.internal.replica.log.SparseIndex;
 import io.raftlog.internal.replica.log.TimeSteps;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.replica.tables.ProducerTable;
@@ -106,7 +106,7 @@ final class CheckpointsAgree implements Invariant {
   private static ByteBuffer content(
       long endOffset, EntryLog.@Nullable MembershipAt membership, ReplicatedTables tables) {
     return new Checkpoint(
-            0, endOffset, 0, 0, membership, tables, new Marks(), new TimeSteps(List.of()))
+            0, endOffset, 0, 0, membership, tables, new SparseIndex(), new TimeSteps(List.of()))
         .encode();
   }
 

@@ -11,7 +11,7 @@ public final class AgentMutants {
               Mutant.of(
                   "empty voters form a log beside a learner",
                   "a second cluster acknowledged offset 0 again",
-                  "cluster/LocalState.java",
+                  "cluster/DesiredState.java",
                   "return mayForm ? plan : plan.unsettled();",
                   "return plan;"),
               Mutant.of(

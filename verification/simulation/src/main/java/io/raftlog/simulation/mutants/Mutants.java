@@ -440,11 +440,11 @@ public final class Mutants {
           Mutant.of(
                   "half of a snapshot is installed",
                   "an incomplete snapshot was loaded",
-                  "replica/trim/SnapshotReceiver.java",
+                  "replica/trim/CheckpointReceiver.java",
                   "|| bytes.hasRemaining() ||",
                   "|| bytes.remaining() > bytes.position() ||")
               .and(
-                  "replica/trim/SnapshotReceiver.java",
+                  "replica/trim/CheckpointReceiver.java",
                   "bytes.duplicate().flip()",
                   "bytes.duplicate().clear()")
               .and(
@@ -461,13 +461,13 @@ public final class Mutants {
           Mutant.of(
               "the term before the log's beginning is forgotten",
               "the last included term was lost in a compaction",
-              "replica/log/Marks.java",
+              "replica/log/SparseIndex.java",
               "baseTerm = term;",
               "baseTerm = 1;"),
           Mutant.of(
                   "appends are sent again after skipped entries",
                   "a proposal that a snapshot covered was retried",
-                  "replica/trim/SnapshotReceiver.java",
+                  "replica/trim/CheckpointReceiver.java",
                   "pending.entriesSkipped();",
                   "")
               .andForgets()

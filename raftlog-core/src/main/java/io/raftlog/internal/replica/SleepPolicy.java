@@ -6,13 +6,13 @@ import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.Role;
 import io.raftlog.internal.replica.append.AppendDispatcher;
 import io.raftlog.internal.replica.log.ReplicaParts;
-import io.raftlog.internal.replica.memory.CacheRoom;
+import io.raftlog.internal.replica.memory.CacheBudget;
 import io.raftlog.internal.replica.port.FeatureLevels;
 import io.raftlog.internal.replica.read.WaitingReads;
 import io.raftlog.internal.replica.trim.Trimming;
 
 /** Tells the loop when a replica has to run, and whether it may sleep. Owned by the loop thread. */
-public final class Pacing {
+public final class SleepPolicy {
   /** A sleeping replica runs at least once in this many election timeouts: a minute by default. */
   private static final int LONGEST_SLEEP_TIMEOUTS = 120;
 
@@ -26,7 +26,7 @@ public final class Pacing {
   private final Trimming trimming;
   private final EntryRepair repair;
 
-  Pacing(
+  SleepPolicy(
       ReplicaParts parts,
       AppendDispatcher dispatcher,
       WaitingReads reading,
@@ -102,7 +102,8 @@ public final class Pacing {
         && !handover.hasBegun()
         && !handover.hasAppends()
         && reading.isEmpty()
-        && !trimming.hasCalls();
+        && !trimming.hasCalls()
+        && !parts.applier().machine().awaitsCommits();
   }
 
   /** Ends a sleep, during which the node has run for this long. */
@@ -127,7 +128,7 @@ public final class Pacing {
   }
 
   /** The memory that this log's cache shares with the others. */
-  public CacheRoom room() {
+  public CacheBudget room() {
     return parts.tail().cache().room();
   }
 

@@ -10,11 +10,11 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** Keeps entries in the storage for exports. Owned by the loop thread. */
-public final class Holds {
+public final class ExportHolds {
   private final ReplicaParts parts;
   private final List<HeldLog> held = new ArrayList<>();
 
-  Holds(ReplicaParts parts) {
+  ExportHolds(ReplicaParts parts) {
     this.parts = parts;
   }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>When a response is late, an empty request asks how much has arrived. So a transfer resumes
  * where it broke off, and a slow link is not filled with copies.
  */
-final class SnapshotSender {
+final class CheckpointSender {
   private static final int FIRST_PART_BYTES = 256 << 10;
 
   /**
@@ -55,20 +55,20 @@ final class SnapshotSender {
   private final Map<NodeId, Transfer> transfers = new HashMap<>();
   private long lastRequestId;
 
-  /** The snapshot that is being encoded, for all followers that need one. */
+  /** The checkpoint that is being encoded, for all followers that need one. */
   private @Nullable CheckpointEncoder encoder;
 
-  SnapshotSender(ReplicaParts parts) {
+  CheckpointSender(ReplicaParts parts) {
     this.parts = parts;
     this.core = parts.core();
   }
 
   void work(long nowNanos) {
-    // An imported log has no membership for a snapshot until its formation is committed.
+    // An imported log has no membership for a checkpoint until its formation is committed.
     if (core.baseIndex() == 0 || parts.applier().membership() == null) {
       return;
     }
-    ByteBuffer snapshot = encodeFurther();
+    ByteBuffer checkpoint = encodeFurther();
     transfers.keySet().retainAll(core.peers());
     for (NodeId member : core.peers()) {
       Transfer transfer = transfers.get(member);
@@ -77,31 +77,31 @@ final class SnapshotSender {
       } else if (transfer == null
           || transfer.term != core.term()
           || transfer.baseIndex != core.baseIndex()) {
-        begin(member, snapshot, nowNanos);
+        begin(member, checkpoint, nowNanos);
       } else if (nowNanos - transfer.sentNanos >= core.config().heartbeatNanos()) {
         send(member, transfer, 0, 0, nowNanos);
       }
     }
   }
 
-  /** Returns a snapshot that was finished in this round, if the log still begins at its base. */
+  /** Returns a checkpoint that was finished in this round, if the log still begins at its base. */
   private @Nullable ByteBuffer encodeFurther() {
     if (encoder == null) {
       return null;
     }
-    ByteBuffer snapshot = encoder.step(parts);
+    ByteBuffer checkpoint = encoder.step(parts);
     boolean isCurrent = encoder.baseIndex() == core.baseIndex();
-    encoder = snapshot == null ? encoder : null;
-    return isCurrent ? snapshot : null;
+    encoder = checkpoint == null ? encoder : null;
+    return isCurrent ? checkpoint : null;
   }
 
-  private void begin(NodeId follower, @Nullable ByteBuffer snapshot, long nowNanos) {
-    if (snapshot == null) {
+  private void begin(NodeId follower, @Nullable ByteBuffer checkpoint, long nowNanos) {
+    if (checkpoint == null) {
       encoder = encoder == null ? parts.applier().checkpoint().encoder() : encoder;
       parts.loop().wakeUp();
       return;
     }
-    Transfer transfer = new Transfer(core, lastRequestId + 1, snapshot);
+    Transfer transfer = new Transfer(core, lastRequestId + 1, checkpoint);
     transfers.put(follower, transfer);
     parts.log().info("sends a snapshot: peer=" + follower + " bytes=" + transfer.bytes.limit());
     sendPart(follower, transfer, 0, nowNanos);

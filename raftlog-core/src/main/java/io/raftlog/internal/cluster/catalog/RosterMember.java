@@ -14,7 +14,7 @@ import java.util.UUID;
  * @param role its role before the change that is under way
  * @param target its role after that change; equal to the role if there is none
  */
-public record Seat(
+public record RosterMember(
     NodeId id, String address, UUID incarnation, MemberRole role, MemberRole target) {
   public static final UUID UNKNOWN = new UUID(0, 0);
 
@@ -33,8 +33,8 @@ public record Seat(
     return target == MemberRole.NONE || target.compareTo(role) < 0;
   }
 
-  Seat with(MemberRole newRole, MemberRole newTarget) {
-    return new Seat(id, address, incarnation, newRole, newTarget);
+  RosterMember with(MemberRole newRole, MemberRole newTarget) {
+    return new RosterMember(id, address, incarnation, newRole, newTarget);
   }
 
   void write(DataOutputStream out) throws IOException {
@@ -45,8 +45,8 @@ public record Seat(
     out.writeUTF(target.name());
   }
 
-  static Seat read(DataInputStream in) throws IOException {
-    return new Seat(
+  static RosterMember read(DataInputStream in) throws IOException {
+    return new RosterMember(
         new NodeId(in.readUTF()),
         in.readUTF(),
         Fields.readUuid(in),

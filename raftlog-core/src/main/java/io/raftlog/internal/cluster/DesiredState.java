@@ -14,7 +14,7 @@ import java.util.List;
  * @param isRemoved whether this node was removed
  * @param mayForm whether this node may take part in forming a log, see {@link #mayForm}
  */
-record LocalState(
+record DesiredState(
     CatalogState catalog, List<NodeId> departing, boolean isRemoved, boolean mayForm) {
   /**
    * A roster proves that the cluster exists. Its logs may be formed, so a node with an emptied
@@ -26,8 +26,8 @@ record LocalState(
   static boolean mayForm(Roster roster, Member self, boolean isListening) {
     return roster.isAgreed()
         ? roster
-            .seat(self.node())
-            .filter(seat -> seat.incarnation().equals(self.incarnation()))
+            .member(self.node())
+            .filter(member -> member.incarnation().equals(self.incarnation()))
             .isPresent()
         : !isListening;
   }

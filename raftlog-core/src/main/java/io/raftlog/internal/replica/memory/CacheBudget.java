@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>It counts all bytes that were ever added. An entry is stale when {@code capacityBytes} or more
  * were added after it. Each cache removes its own stale entries.
  */
-public final class CacheRoom {
+public final class CacheBudget {
   private volatile long capacityBytes;
   private volatile long mostHeldBytes;
   private final AtomicLong addedBytes = new AtomicLong();
@@ -27,7 +27,7 @@ public final class CacheRoom {
    * @param capacityBytes bytes of the newest entries, which are not stale
    * @param mostHeldBytes bytes of all entries in the caches at which they are overfull
    */
-  public CacheRoom(long capacityBytes, long mostHeldBytes) {
+  public CacheBudget(long capacityBytes, long mostHeldBytes) {
     this.capacityBytes = capacityBytes;
     this.mostHeldBytes = mostHeldBytes;
   }

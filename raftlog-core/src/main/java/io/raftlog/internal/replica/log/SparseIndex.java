@@ -20,7 +20,7 @@ import java.util.function.ToLongFunction;
  * <p>Encoded big-endian: u64 term of the base, u8 whether all is measured, u32 marks, four u64
  * each.
  */
-public final class Marks {
+public final class SparseIndex {
   /** The inverse of the relative precision. */
   public static final int PRECISION = 16;
 
@@ -38,8 +38,8 @@ public final class Marks {
   private volatile long retainedBytes;
 
   /** The marks of an untrimmed log whose checkpoint has none. */
-  static Marks unmeasuredUpTo(long index, long endOffset, long logTimeNanos) {
-    Marks made = new Marks();
+  static SparseIndex unmeasuredUpTo(long index, long endOffset, long logTimeNanos) {
+    SparseIndex made = new SparseIndex();
     if (index > 0) {
       made.marks.add(new Mark(index, endOffset, 0, logTimeNanos));
       made.isMeasured = false;
@@ -154,7 +154,7 @@ public final class Marks {
   }
 
   /** Adds the marks of the entries up to {@link #unmeasuredIndex}; damaged ones may lack. */
-  public void prepend(Marks measured) {
+  public void prepend(SparseIndex measured) {
     long shift = marks.get(1).bytes() - measured.last().bytes();
     List<Mark> all = new ArrayList<>();
     for (Mark mark : measured.marks) {
@@ -179,8 +179,8 @@ public final class Marks {
     }
   }
 
-  static Marks decode(ByteBuffer from) {
-    Marks read = new Marks();
+  static SparseIndex decode(ByteBuffer from) {
+    SparseIndex read = new SparseIndex();
     read.baseTerm = from.getLong();
     read.isMeasured = from.get() != 0;
     read.marks.clear();

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * Lets callers wait while their calls are refused because too much is in flight. They wait in line:
  * none is overtaken by a later one, and only the first tries again. Any thread.
  */
-public final class Room {
+public final class CapacityWaiters {
   /**
    * Interval at which a call is tried again without a wake-up: there may be room although no call
    * has ended.
@@ -29,17 +29,17 @@ public final class Room {
   /**
    * Makes a room with one line. Without calls of {@link #freed}, callers try again after a pause.
    */
-  public Room() {
+  public CapacityWaiters() {
     this(ConcurrentHashMap.newKeySet());
   }
 
-  private Room(Set<Thread> first) {
+  private CapacityWaiters(Set<Thread> first) {
     this.first = first;
   }
 
   /** Another line for the same room. */
-  public Room anotherLine() {
-    return new Room(first);
+  public CapacityWaiters anotherLine() {
+    return new CapacityWaiters(first);
   }
 
   /**

@@ -19,15 +19,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the parts of a snapshot in memory, and replaces the follower's log when all have arrived
- * and the checksum matches. Owned by the loop thread.
+ * Collects the parts of a checkpoint in memory, and replaces the follower's log when all have
+ * arrived and the checksum matches. Owned by the loop thread.
  */
-final class SnapshotReceiver {
+final class CheckpointReceiver {
   private final ReplicaParts parts;
   private final RaftCore core;
   private final PendingAppends pending;
 
-  /** The newest snapshot that a leader has begun to send. */
+  /** The newest checkpoint that a leader has begun to send. */
   private long term;
 
   private long snapshotId;
@@ -35,7 +35,7 @@ final class SnapshotReceiver {
   /** Its parts so far; null when it is finished. */
   private @Nullable ByteBuffer bytes;
 
-  SnapshotReceiver(ReplicaParts parts, PendingAppends pending) {
+  CheckpointReceiver(ReplicaParts parts, PendingAppends pending) {
     this.parts = parts;
     this.core = parts.core();
     this.pending = pending;
@@ -65,7 +65,7 @@ final class SnapshotReceiver {
         .send(from, new SnapshotResponse(term, request.requestId(), received), List.of());
   }
 
-  /** Installs a complete snapshot. To be called when the core's effects have been carried out. */
+  /** Installs a complete checkpoint. To be called when the core's effects have been carried out. */
   void work() {
     if (term != core.term()) {
       bytes = null;
@@ -74,12 +74,12 @@ final class SnapshotReceiver {
       return;
     }
     if (core.nextIndex() == core.baseIndex() + 1 && isDiskExhausted()) {
-      return; // the snapshot would take room, and there is no entry to delete
+      return; // the checkpoint would take room, and there is no entry to delete
     }
     ByteBuffer whole = bytes.duplicate().flip();
-    Checkpoint snapshot;
+    Checkpoint checkpoint;
     try {
-      snapshot = Checkpoint.decode(whole);
+      checkpoint = Checkpoint.decode(whole);
     } catch (MalformedEntryException e) {
       parts.log().warn("received a damaged snapshot, and asks for it again: " + e.getMessage());
       snapshotId = 0;
@@ -87,7 +87,7 @@ final class SnapshotReceiver {
     } finally {
       bytes = null;
     }
-    install(snapshot, whole);
+    install(checkpoint, whole);
   }
 
   private boolean isDiskExhausted() {
@@ -98,14 +98,14 @@ final class SnapshotReceiver {
         .isPresent();
   }
 
-  private void install(Checkpoint snapshot, ByteBuffer encoded) {
-    Mark base = snapshot.marks().base();
+  private void install(Checkpoint checkpoint, ByteBuffer encoded) {
+    Mark base = checkpoint.marks().base();
     long writeId =
         core.restartAfter(
             base.index(),
-            snapshot.marks().baseTerm(),
-            snapshot.appliedIndex(),
-            Objects.requireNonNull(snapshot.membership()));
+            checkpoint.marks().baseTerm(),
+            checkpoint.appliedIndex(),
+            Objects.requireNonNull(checkpoint.membership()));
     if (writeId == 0) {
       return;
     }
@@ -113,7 +113,7 @@ final class SnapshotReceiver {
     long skippedEntries = base.index() - applier.appliedIndex();
     long skippedRecords = base.endOffset() - parts.tail().appliedEndOffset();
     pending.entriesSkipped();
-    applier.restore(snapshot, base);
+    applier.restore(checkpoint, base);
     parts.storage().jump(skippedEntries, skippedRecords);
     parts.journal().writeSnapshot(parts.storage(), writeId, encoded, applier, core.hardState());
     parts
@@ -122,6 +122,6 @@ final class SnapshotReceiver {
             "was behind the log's beginning, and continues from a snapshot: startOffset="
                 + applier.view().startOffset()
                 + " recordsToFetch="
-                + (snapshot.endOffset() - base.endOffset()));
+                + (checkpoint.endOffset() - base.endOffset()));
   }
 }
