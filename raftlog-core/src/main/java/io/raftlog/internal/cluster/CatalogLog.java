@@ -2,10 +2,12 @@ package io.raftlog.internal.cluster;
 
 import io.raftlog.Consistency;
 import io.raftlog.LogOptions;
+import io.raftlog.NoLeaderException;
 import io.raftlog.NodeId;
 import io.raftlog.ReadOptions;
 import io.raftlog.Replicated;
 import io.raftlog.Retention;
+import io.raftlog.StaleReadException;
 import io.raftlog.StateOptions;
 import io.raftlog.internal.cluster.catalog.Catalog;
 import io.raftlog.internal.cluster.catalog.CatalogState;
@@ -15,6 +17,7 @@ import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.replica.port.FeatureLevels;
+import io.raftlog.internal.support.Futures;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
@@ -204,13 +207,26 @@ final class CatalogLog {
     return isCurrent ? Optional.of(state) : Optional.empty();
   }
 
-  /** Completes when this node has all that the open catalog has committed until now. */
+  /**
+   * Completes when this node has all that the open catalog has committed until now. Fails as an
+   * append does.
+   */
   CompletableFuture<CatalogState> latest() {
     ReadOptions read =
         ReadOptions.DEFAULT
             .withConsistency(Consistency.LINEARIZABLE)
             .withTimeout(node.timing().appendTimeout());
-    return Objects.requireNonNull(machine).query(read, catalog -> state);
+    return Objects.requireNonNull(machine)
+        .query(read, catalog -> state)
+        .exceptionallyCompose(
+            thrown ->
+                CompletableFuture.failedFuture(
+                    Futures.cause(thrown) instanceof StaleReadException
+                        ? new NoLeaderException(
+                            "node "
+                                + node.id()
+                                + ": nothing was done, since its catalog has not caught up; call again")
+                        : thrown));
   }
 
   /** The committed voters of the catalog's log, unless they are changing. */
