@@ -490,7 +490,13 @@ public final class RaftLogNode implements AutoCloseable {
      * node can win takes two election timeouts longer.
      *
      * <p>A {@link RaftLog#transferLeadership} that names this node overrides the option for that
-     * log, until the next change of its leader.
+     * log, until the next change of its leader. Otherwise leaders choose this node last, and it
+     * gets no share when leaders spread. If all voters have the option, nothing is spread.
+     *
+     * <p>After each failed handover the node waits twice as long, up to 128 election timeouts. It
+     * does not hand a log back to the node that transferred it away, unless that node restarts. A
+     * leader of a version without this option may choose this node, which then passes the log on
+     * even if it was named.
      *
      * @param onlyIfItMust false by default; may differ from node to node and from start to start
      * @return this builder

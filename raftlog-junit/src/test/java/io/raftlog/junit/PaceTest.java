@@ -6,7 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Measures how long a hundred tests take; docs/use/testing.md has the command. */
+/**
+ * Measures how long a hundred tests take.
+ *
+ * <pre>{@code
+ * mvn test -pl raftlog-junit -am -Dpace=true '-Dtest=*PaceTest' -Dsurefire.failIfNoSpecifiedTests=false
+ * }</pre>
+ */
 @EnabledIfSystemProperty(named = "pace", matches = "true")
 class PaceTest {
   @RepeatedTest(100)

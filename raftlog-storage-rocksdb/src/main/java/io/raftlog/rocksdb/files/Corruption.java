@@ -29,7 +29,7 @@ public final class Corruption {
             + ". Check the disk, and keep this directory: it may have the only copy of acknowledged"
             + " records. Only if the other members have a leader without this node, move the"
             + " directory away and start with an empty one. Otherwise empty no directory, and see"
-            + " \"Damage\" in raftlog's guide",
+            + " raftlog's docs/operate/damage.md",
         cause);
   }
 }

@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every relative link of the project's Markdown files leads to a file and, if named, a heading; and
- * the pages about the code name classes that are there.
+ * Every relative link of the project's Markdown files leads to a file and, if named, a heading. So
+ * does every path of a page in sources, scripts and pages. The pages about the code name classes
+ * that are there.
  */
 class DocumentLinksTest {
   private static final Path PROJECT = Path.of("..", "..").toAbsolutePath().normalize();
@@ -30,6 +31,13 @@ class DocumentLinksTest {
   private static final Pattern CODE = Pattern.compile("(?ms)^```.*?^```$|`[^`\\n]*`");
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#{1,6} (.*)$");
+
+  /** A page's path from the project's root, perhaps with a heading. */
+  private static final Pattern PAGE_PATH = Pattern.compile("\\bdocs/[\\w/-]+\\.md(#[\\w-]+)?");
+
+  /** The files that may name a page. */
+  private static final Pattern TEXT_FILE =
+      Pattern.compile(".*\\.(java|md|xml|ya?ml|sh|service|properties)");
 
   private static final List<String> MODULES =
       List.of(
@@ -56,7 +64,7 @@ class DocumentLinksTest {
 
   @Test
   void shouldHaveNoBrokenLinks() throws IOException {
-    List<Path> pages = pages(PROJECT);
+    List<Path> pages = pages();
     List<String> broken = new ArrayList<>();
     for (Path page : pages) {
       Matcher link = LINK.matcher(CODE.matcher(Files.readString(page)).replaceAll(""));
@@ -69,6 +77,26 @@ class DocumentLinksTest {
 
     assertThat(pages).contains(PROJECT.resolve("README.md"));
     assertThat(broken).as("links to a missing file or heading").isEmpty();
+  }
+
+  @Test
+  void shouldNamePagesThatAreThere() throws IOException {
+    Set<String> skipped = new HashSet<>(SKIPPED);
+    skipped.remove("src");
+    List<String> named = new ArrayList<>();
+    List<String> broken = new ArrayList<>();
+    for (Path file : files(PROJECT, skipped, TEXT_FILE)) {
+      Matcher path = PAGE_PATH.matcher(Files.readString(file));
+      while (path.find()) {
+        named.add(path.group());
+        if (!leadsSomewhere(PROJECT.resolve("README.md"), path.group())) {
+          broken.add(PROJECT.relativize(file) + ": " + path.group());
+        }
+      }
+    }
+
+    assertThat(named).isNotEmpty();
+    assertThat(broken).as("paths of a missing page or heading").isEmpty();
   }
 
   @Test
@@ -95,7 +123,7 @@ class DocumentLinksTest {
   void shouldNameTestsThatAreThere() throws IOException {
     Set<String> types = sourcesByType().keySet();
     List<String> named = new ArrayList<>();
-    for (Path page : pages(PROJECT)) {
+    for (Path page : pages()) {
       Matcher test = TEST.matcher(Files.readString(page));
       while (test.find()) {
         named.add(test.group(1));
@@ -147,18 +175,23 @@ class DocumentLinksTest {
     return anchors;
   }
 
-  private static List<Path> pages(Path folder) throws IOException {
-    List<Path> pages = new ArrayList<>();
+  private static List<Path> pages() throws IOException {
+    return files(PROJECT, SKIPPED, Pattern.compile(".*\\.md"));
+  }
+
+  private static List<Path> files(Path folder, Set<String> skipped, Pattern names)
+      throws IOException {
+    List<Path> files = new ArrayList<>();
     try (Stream<Path> children = Files.list(folder)) {
       for (Path child : children.sorted().toList()) {
         String name = child.getFileName().toString();
-        if (Files.isDirectory(child) && !SKIPPED.contains(name)) {
-          pages.addAll(pages(child));
-        } else if (name.endsWith(".md")) {
-          pages.add(child);
+        if (Files.isDirectory(child) && !skipped.contains(name)) {
+          files.addAll(files(child, skipped, names));
+        } else if (names.matcher(name).matches()) {
+          files.add(child);
         }
       }
     }
-    return pages;
+    return files;
   }
 }

@@ -34,19 +34,32 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The blocks of docs/use/api.md, docs/use/producing.md and docs/use/state-machines.md in their
- * order, run as they stand there. Those of the guide are also code of this module, between {@code
- * // snippet NAME} and {@code // end}, where tests look at what they do; only white space may
- * differ.
+ * Runs the Java blocks of the pages in docs/use and docs/operate as they stand there: each page in
+ * a JShell, after the first block of docs/use/api.md. The blocks of some pages are also code of
+ * this module, between {@code // snippet NAME} and {@code // end}, where tests check what they do.
+ * Only white space and imports may differ.
  */
 class DocumentedCodeTest {
-  private static final Path PROJECT = Path.of("..", "..");
+  private static final Path DOCS = Path.of("..", "..", "docs");
+  private static final Path TOUR = DOCS.resolve("use/api.md");
+  private static final Path STATE = DOCS.resolve("use/state-machines.md");
+  private static final Path PRODUCING = DOCS.resolve("use/producing.md");
 
-  private static final Path GUIDE = PROJECT.resolve("docs/use/producing.md");
-  private static final Path TOUR = PROJECT.resolve("docs/use/api.md");
-  private static final Path STATE = PROJECT.resolve("docs/use/state-machines.md");
+  /** The pages whose blocks are snippets. */
+  private static final List<Path> WITH_SNIPPETS =
+      List.of(PRODUCING, DOCS.resolve("use/consuming.md"), DOCS.resolve("operate/security.md"));
+
+  /** {@link ReadmeProgramTest} runs the first. The others need Spring and JUnit around them. */
+  private static final List<Path> NOT_FOR_A_SHELL =
+      List.of(
+          DOCS.resolve("use/install.md"),
+          DOCS.resolve("use/spring.md"),
+          DOCS.resolve("use/testing.md"));
+
   private static final Path SOURCES = Path.of("src");
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```java\\n(.*?)^```$");
   private static final Pattern SNIPPET =
@@ -78,22 +91,13 @@ class DocumentedCodeTest {
           StateOptions.class);
 
   @Test
-  void shouldShowOnlyCodeThatIsCompiled() throws IOException {
-    List<String> blocks = blocks(GUIDE);
-    Map<String, String> snippets = snippets();
-    assertThat(blocks).isNotEmpty();
-    for (String block : blocks.subList(1, blocks.size())) { // the first one has the imports
-      assertThat(snippets.values())
-          .as("the snippets, among which should be this block of %s:%n%s", GUIDE, block)
-          .contains(withoutSpace(block));
+  void shouldShowTheSnippetsAndNothingElse() throws IOException {
+    List<String> shown = new ArrayList<>();
+    for (Path page : WITH_SNIPPETS) {
+      blocks(page)
+          .forEach(block -> shown.add(withoutSpace(block.replaceAll("(?m)^import .*", ""))));
     }
-  }
-
-  @Test
-  void shouldShowAllSnippets() throws IOException {
-    Set<String> shown = new TreeSet<>();
-    blocks(GUIDE).forEach(block -> shown.add(withoutSpace(block)));
-    snippets().forEach((name, code) -> assertThat(shown).as("snippet %s", name).contains(code));
+    assertThat(shown).isNotEmpty().containsExactlyInAnyOrderElementsOf(snippets().values());
   }
 
   @Test
@@ -104,17 +108,37 @@ class DocumentedCodeTest {
     }
   }
 
-  @Test
-  void shouldRunTheGuide() throws IOException {
+  /** The pages with Java that have no test of their own. */
+  static List<Path> otherPages() throws IOException {
+    List<Path> pages = new ArrayList<>();
+    for (String folder : List.of("use", "operate")) {
+      try (Stream<Path> files = Files.list(DOCS.resolve(folder))) {
+        for (Path file : files.sorted().toList()) {
+          if (file.toString().endsWith(".md") && !blocks(file).isEmpty()) {
+            pages.add(file);
+          }
+        }
+      }
+    }
+    pages.removeAll(NOT_FOR_A_SHELL);
+    pages.removeAll(List.of(TOUR, STATE));
+    return pages;
+  }
+
+  @ParameterizedTest
+  @MethodSource("otherPages")
+  void shouldRunThePage(Path page) throws IOException {
     try (JavaShell shell = new JavaShell()) {
-      blocks(GUIDE).forEach(shell::paste);
-      shell.paste("node.close(); single.close();"); // settles every future
-      assertThat(shell.failedFutures()).containsExactly("late");
+      shell.paste(blocks(TOUR).get(0));
+      blocks(page).forEach(shell::paste);
+      shell.paste("node.close();"); // settles every future
+      assertThat(shell.failedFutures())
+          .isEqualTo(page.equals(PRODUCING) ? List.of("late") : List.of());
     }
   }
 
   @Test
-  void shouldRunKeepingState() throws IOException {
+  void shouldRunTheShop() throws IOException {
     List<String> blocks = blocks(STATE);
     String claims =
         """
@@ -124,6 +148,7 @@ class DocumentedCodeTest {
         if (!seen.equals("[stock 10, true, 7, Optional[7], no such hold]")) throw new Error(seen);
         """;
     try (JavaShell shell = new JavaShell()) {
+      shell.paste(blocks(TOUR).get(0));
       shell.paste(blocks.get(0));
       // In braces the statements are compiled together, which is quicker.
       shell.paste("{" + String.join("", blocks.subList(1, blocks.size())) + claims + "}");

@@ -11,21 +11,17 @@ final class MemoryNode {
   private MemoryNode() {}
 
   static RaftLogNode start() {
-    // snippet memory
     LogOptions quick = // a single node waits for no peer: an election may begin at once
         LogOptions.builder()
             .heartbeatInterval(Duration.ofMillis(10))
             .electionTimeout(Duration.ofMillis(50))
             .build();
-    RaftLogNode single =
-        RaftLogNode.builder("n1")
-            .cluster("test")
-            .member("n1", "in-memory")
-            .transport(new MemoryNetwork().transport())
-            .storage(new MemoryStorage())
-            .log("orders", quick)
-            .start();
-    // end
-    return single;
+    return RaftLogNode.builder("n1")
+        .cluster("test")
+        .member("n1", "in-memory")
+        .transport(new MemoryNetwork().transport())
+        .storage(new MemoryStorage())
+        .log("orders", quick)
+        .start();
   }
 }

@@ -10,22 +10,77 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The program in README.md runs as it stands there. */
+/** The code in README.md, and the first program in docs/use/install.md, run as they stand there. */
 class ReadmeProgramTest {
+  private static final Path PROJECT = Path.of("..", "..");
+
+  /** Runs README's lines as three instances, until each has handled the orders of all. */
+  private static final String INSTANCES =
+      """
+      import static java.nio.charset.StandardCharsets.UTF_8;
+      import io.raftlog.*;
+      import io.raftlog.netty.NettyTransport;
+      import io.raftlog.rocksdb.RocksDbStorage;
+      import java.nio.file.Path;
+      import java.util.List;
+      import java.util.concurrent.*;
+
+      public class Hello {
+        static final CountDownLatch HANDLED = new CountDownLatch(9);
+
+        static void handle(LogRecord record) {
+          System.out.println(record.producerId());
+          HANDLED.countDown();
+        }
+
+        static RaftLogNode instance(String id) {
+          README
+          return node;
+        }
+
+        public static void main(String[] args) throws Exception {
+          ExecutorService threads = Executors.newCachedThreadPool();
+          List<Future<RaftLogNode>> nodes = threads.invokeAll(List.of(
+              () -> instance("n1"), () -> instance("n2"), () -> instance("n3")));
+          threads.shutdown();
+          for (Future<RaftLogNode> node : nodes) node.get();
+          HANDLED.await();
+          for (Future<RaftLogNode> node : nodes) node.get().close();
+        }
+      }
+      """;
 
   @Test
-  void shouldRunTheProgramInTheReadmeTwice(@TempDir Path directory) throws Exception {
-    // given: the whole program, with ports that are free
-    String program = DocumentedCodeTest.blocks(Path.of("..", "..", "README.md")).get(0);
-    for (String shown : List.of("127.0.0.1:7401", "127.0.0.1:7402", "127.0.0.1:7403")) {
-      assertThat(program).contains(shown);
-      program = program.replace(shown, "127.0.0.1:" + FreePorts.next());
-    }
-    Files.writeString(directory.resolve("Hello.java"), program);
+  void shouldGiveEachInstanceTheOrdersOfAll(@TempDir Path directory) throws Exception {
+    // given
+    String lines = DocumentedCodeTest.blocks(PROJECT.resolve("README.md")).get(0);
+    write(directory, INSTANCES.replace("README", lines), "host1:7400", "host2:7400", "host3:7400");
+
+    // when, then
+    assertThat(runHello(directory))
+        .hasSize(9)
+        .containsOnly("checkout-n1", "checkout-n2", "checkout-n3");
+  }
+
+  @Test
+  void shouldRunTheFirstProgramTwice(@TempDir Path directory) throws Exception {
+    // given
+    String program = DocumentedCodeTest.blocks(PROJECT.resolve("docs/use/install.md")).get(0);
+    write(directory, program, "127.0.0.1:7401", "127.0.0.1:7402", "127.0.0.1:7403");
 
     // when, then
     assertThat(runHello(directory)).containsExactly("0: order 0");
     assertThat(runHello(directory)).containsExactly("0: order 0", "1: order 1");
+  }
+
+  /** Writes Hello.java, with free ports on loopback in place of the addresses. */
+  private static void write(Path directory, String program, String... addresses) throws Exception {
+    String local = program;
+    for (String address : addresses) {
+      assertThat(program).contains(address);
+      local = local.replace(address, "127.0.0.1:" + FreePorts.next());
+    }
+    Files.writeString(directory.resolve("Hello.java"), local);
   }
 
   private static List<String> runHello(Path directory) throws Exception {

@@ -114,7 +114,7 @@ public record Recovery(
             + ". Nothing was changed. Keep this node's data: it may have the only copy of"
             + " acknowledged records. Only if the other members have a leader without this node,"
             + " move the data away and start with an empty directory. Otherwise empty no directory,"
-            + " and see \"Damage\" in raftlog's guide",
+            + " and see raftlog's docs/operate/damage.md",
         cause);
   }
 

@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlog.Consistency;
-import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
-import io.raftlog.LogStatus;
 import io.raftlog.Message;
 import io.raftlog.OnTrimmed;
 import io.raftlog.RaftLog;
@@ -20,7 +18,6 @@ import io.raftlog.StartAt;
 import io.raftlog.SubscribeOptions;
 import io.raftlog.Subscription;
 import io.raftlog.SubscriptionFencedException;
-import io.raftlog.SubscriptionStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,10 +31,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * What docs/use/producing.md shows of consuming and operating; {@link DocumentedCodeTest} compares.
- */
-class ConsumingGuideTest {
+/** What docs/use/consuming.md shows; {@link DocumentedCodeTest} compares. */
+class ConsumingPageTest {
   private static final int RECORDS = 30;
 
   private final List<Long> billed = new CopyOnWriteArrayList<>();
@@ -77,11 +72,9 @@ class ConsumingGuideTest {
 
   @Test
   void shouldWaitForARecord() {
-    // snippet waiting
     ReadOptions waiting =
         ReadOptions.DEFAULT.withMaxRecords(500).withWaitFor(Duration.ofSeconds(30));
     CompletableFuture<ReadResult> next = log.read(log.status().endOffset(), waiting);
-    // end
     assertThat(next).isNotDone();
     log.append("checkout", RECORDS, new byte[1]).join();
     assertThat(next.join().records()).hasSize(1);
@@ -89,15 +82,12 @@ class ConsumingGuideTest {
 
   @Test
   void shouldReadFromATimeOn() {
-    // snippet time
     long offset = log.offsetAt(Instant.now().minus(Duration.ofHours(1))).join();
     ReadResult result = log.read(offset).join();
-    // end
     assertThat(result.records().get(0).offset()).isZero();
   }
 
   // snippet subscriber
-  /** Takes one record after another. */
   static final class Each implements Flow.Subscriber<LogRecord> {
     private final Consumer<LogRecord> consumer;
     private volatile Flow.Subscription subscription;
@@ -109,18 +99,18 @@ class ConsumingGuideTest {
     @Override
     public void onSubscribe(Flow.Subscription newSubscription) {
       subscription = newSubscription;
-      subscription.request(100); // at most 100 records are on their way
+      subscription.request(100);
     }
 
     @Override
     public void onNext(LogRecord record) {
-      consumer.accept(record); // may block: on a thread that is this subscriber's for so long
+      consumer.accept(record); // may block
       subscription.request(1);
     }
 
     @Override
     public void onError(Throwable failure) {
-      System.err.println(failure); // it is over; subscribe again at the last offset + 1
+      System.err.println(failure); // subscribe again after the last offset
     }
 
     @Override
@@ -131,22 +121,18 @@ class ConsumingGuideTest {
 
   @Test
   void shouldSubscribe() {
-    // snippet subscribe
     log.subscribe(StartAt.earliest()).subscribe(new Each(record -> bill(record)));
-    // end
     awaitBilled(0);
   }
 
   @Test
   void shouldSubscribeWithOptions() {
-    // snippet options
     SubscribeOptions options =
         SubscribeOptions.DEFAULT
             .withOnTrimmed(OnTrimmed.EARLIEST)
             .withGapListener((from, to) -> System.err.println("missed " + from + " to " + to))
             .withBufferRecords(64);
     log.subscribe(StartAt.offset(2), options).subscribe(new Each(record -> bill(record)));
-    // end
     awaitBilled(2);
   }
 
@@ -154,15 +140,14 @@ class ConsumingGuideTest {
   void shouldKeepAPosition() {
     // snippet durable
     Subscription billing = log.subscription("billing").join();
-    Consumer<LogRecord> apply =
+    Consumer<LogRecord> bill =
         record -> {
-          bill(record); // returns when the effect is durable
-          var unused = billing.commit(record.offset() + 1); // one at a time, the newest wins
+          System.out.println("billed " + record.offset()); // make the effect durable, then commit
+          var unused = billing.commit(record.offset() + 1);
         };
-    billing.records().subscribe(new Each(apply));
+    billing.records().subscribe(new Each(bill));
     // end
-    awaitBilled(0);
-    billing.commit(RECORDS).join();
+    await().atMost(Duration.ofSeconds(60)).until(() -> billing.position() == RECORDS);
     assertThat(log.subscription("billing").join().position()).isEqualTo(RECORDS);
   }
 
@@ -181,21 +166,13 @@ class ConsumingGuideTest {
   }
 
   // snippet once
-  /** What the application keeps in its database: the effect, and how far it has come. */
-  static final class Database {
-    int orders;
-    long nextOffset;
-  }
+  long nextOffset; // in the application's database
 
-  final Database database = new Database();
-
-  /** In one transaction. */
-  void applyOnce(LogRecord record) {
-    if (record.offset() < database.nextOffset) {
-      return; // delivered again: its effect is there
+  void applyOnce(LogRecord record, Runnable effect) { // in one transaction
+    if (record.offset() >= nextOffset) {
+      effect.run();
+      nextOffset = record.offset() + 1;
     }
-    database.orders++;
-    database.nextOffset = record.offset() + 1;
   }
 
   // end
@@ -203,9 +180,12 @@ class ConsumingGuideTest {
   @Test
   void shouldHaveEachEffectOnce() {
     for (int delivery = 0; delivery < 2; delivery++) {
-      log.read(0, RECORDS).join().records().forEach(this::applyOnce);
+      log.read(0, RECORDS)
+          .join()
+          .records()
+          .forEach(record -> applyOnce(record, () -> bill(record)));
     }
-    assertThat(database.orders).isEqualTo(RECORDS);
+    assertThat(billed).isEqualTo(offsets(0));
   }
 
   @Test
@@ -215,7 +195,7 @@ class ConsumingGuideTest {
     ReadResult batch = log.read(invoicing.position(), 500).join();
     List<Message> invoices =
         batch.records().stream()
-            .filter(record -> !record.producerId().equals("invoicing")) // not its own results
+            .filter(record -> !record.producerId().equals("invoicing")) // skip its own results
             .map(record -> Message.of(("invoice " + record.offset()).getBytes(UTF_8)))
             .toList();
     log.whenRoom(() -> invoicing.commit(batch.nextOffset(), invoices)).join();
@@ -226,12 +206,10 @@ class ConsumingGuideTest {
 
   @Test
   void shouldFenceTheOlderConsumer() {
-    // snippet takeover
     Subscription old = log.subscription("shipping").join();
     old.commit(2).join();
     Subscription successor = log.subscription("shipping").join(); // on any node; goes on at 2
     CompletableFuture<Void> late = old.commit(4); // SubscriptionFencedException, moves nothing
-    // end
     assertThatThrownBy(late::join).hasCauseInstanceOf(SubscriptionFencedException.class);
     assertThat(successor.position()).isEqualTo(2);
   }
@@ -239,46 +217,14 @@ class ConsumingGuideTest {
   @Test
   void shouldReadWhatIsAsked() {
     long offset = RECORDS - 1;
-    // snippet consistency
     ReadOptions everything = ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE);
     ReadOptions mine = ReadOptions.DEFAULT.withAtLeast(offset + 1); // appended on another node
     ReadOptions fresh = ReadOptions.DEFAULT.withMaxStaleness(Duration.ofSeconds(1));
-    // end
     for (ReadOptions options : List.of(everything, mine, fresh)) {
       assertThat(log.read(offset, options).join().records()).hasSize(1);
     }
     ReadOptions tooMuch = mine.withAtLeast(RECORDS + 1).withWaitFor(Duration.ofMillis(50));
     assertThatThrownBy(() -> log.read(0, tooMuch).join())
         .hasCauseInstanceOf(StaleReadException.class);
-  }
-
-  @Test
-  void shouldTellHowItIs() {
-    log.subscription("billing").join();
-    // snippet status
-    boolean alive = node.isAlive(); // liveness: false when only a restart can help
-    boolean ready = node.isReady(); // readiness: this node can serve all its logs now
-    LogStatus status = log.status(); // one log: isAlive() and isReady() too, and why
-    for (SubscriptionStatus subscription : log.subscriptions()) {
-      System.out.println(subscription.name() + " is behind by " + subscription.lag());
-    }
-    // end
-    assertThat(alive).isTrue();
-    assertThat(ready).isTrue();
-    assertThat(status.isReady()).isTrue();
-    assertThat(log.subscriptions().get(0).lag()).isEqualTo(RECORDS);
-  }
-
-  @Test
-  void shouldCheckLimitsTogether() {
-    // snippet limits
-    LogOptions options =
-        LogOptions.builder()
-            .appendTimeout(Duration.ofSeconds(10))
-            .maxInFlightBytes(16 << 20)
-            .producerExpiry(Duration.ofDays(30))
-            .build();
-    // end
-    assertThat(options.producerExpiry()).isEqualTo(Duration.ofDays(30));
   }
 }

@@ -23,10 +23,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What docs/use/producing.md shows of encryption; {@link DocumentedCodeTest} compares. */
-class EncryptionGuideTest {
+/** What docs/operate/security.md shows; {@link DocumentedCodeTest} compares. */
+class SecurityPageTest {
   // snippet tls
-  /** From PEM files: the certificate and those between it and the authority, its key (PKCS #8). */
   static NettyTransport encrypted(Path chain, Path key, Path authorities) {
     return NettyTransport.builder().tls(Certificates.ofPem(chain, key, authorities)).build();
   }
@@ -43,7 +42,7 @@ class EncryptionGuideTest {
     nodes.forEach(RaftLogNode::close);
   }
 
-  /** The procedure of docs/operate/deploy.md: replace the files, and restart nothing. */
+  /** The page's procedure: replace the files, and restart nothing. */
   @Test
   void shouldAppendWhenExpiredCertificatesAreReplaced(@TempDir Path directory) throws Exception {
     // given
