@@ -28,37 +28,6 @@ final class Bounds {
         .map(megabytes -> megabytes * 1e6 / Contender.REPLICAS / cell.payloadBytes());
   }
 
-  /** The minimum latency of a single append: one synced batch of its size, and one round trip. */
-  Optional<Double> singleAppendMicros(Cell cell) {
-    return interpolated(Limit.Name.ROCKSDB_BATCH, 1, cell.payloadBytes(), Limit::p50Micros)
-        .flatMap(
-            write ->
-                median(Limit.Name.LOOPBACK_ROUND_TRIP, 1, Limit::p50Micros)
-                    .map(roundTrip -> write + roundTrip));
-  }
-
-  /**
-   * The latency of a single append if three replicas share the disk, and do nothing except write to
-   * RocksDB.
-   */
-  Optional<Double> quorumMicros(Cell cell) {
-    return interpolated(Limit.Name.ROCKSDB_QUORUM, 1, cell.payloadBytes(), Limit::p50Micros);
-  }
-
-  /** The same if they write to preallocated files. */
-  Optional<Double> fileQuorumMicros(Cell cell) {
-    return interpolated(Limit.Name.FILE_QUORUM, 1, cell.payloadBytes(), Limit::p50Micros);
-  }
-
-  private Optional<Double> median(Limit.Name name, int writers, ToDoubleFunction<Limit> figure) {
-    List<Double> values =
-        limits.stream()
-            .filter(limit -> limit.name() == name && limit.writers() == writers)
-            .map(figure::applyAsDouble)
-            .toList();
-    return Spread.of(values).map(Spread::median);
-  }
-
   private Optional<Double> interpolated(
       Limit.Name name, int writers, long bytes, ToDoubleFunction<Limit> figure) {
     TreeMap<Long, Double> bySize = new TreeMap<>();

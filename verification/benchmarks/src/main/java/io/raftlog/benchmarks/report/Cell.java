@@ -60,6 +60,11 @@ record Cell(int payloadBytes, int inFlight, List<Measurement> measurements) {
     return measurements.stream().filter(m -> m.contender().equals(contender)).toList();
   }
 
+  /** Whether a measured contender syncs before it acknowledges. */
+  boolean syncs(String contender) {
+    return of(contender).get(0).description().durable();
+  }
+
   /**
    * The spread of a figure over the rounds of a contender. Rounds in which the figure is null do
    * not count.

@@ -9,12 +9,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** Writes the section about workloads that only raftlog runs, with a table for each. */
+/** Writes the sections about workloads that give figures by name. */
 final class ScenarioSection {
-  private static final String NONE = "–";
-
   /** Titles by the workload's label, in the order of the report. */
   private static final Map<String, String> TITLES = titles();
+
+  /** Counts that would mislead if they were rounded. */
+  private static final Set<String> EXACT = Set.of("most leaders on a node", "failed", "wrong");
 
   private final List<Observation> observations;
 
@@ -40,27 +41,63 @@ final class ScenarioSection {
     return titles;
   }
 
-  /** Returns the lines of the section; none if there are no observations. */
+  /** Returns the lines about a replica as a process; none if that was not measured. */
+  List<String> footprint() {
+    return section("## One replica as a process", "footprint");
+  }
+
+  /** Returns the lines about the workloads that only raftlog runs; none if it ran none. */
   List<String> lines() {
-    if (observations.isEmpty()) {
-      return List.of();
-    }
-    List<String> lines = new ArrayList<>(List.of("## raftlog alone"));
+    List<String> lines = new ArrayList<>();
     TITLES.forEach(
         (label, title) -> {
-          List<Observation> of =
-              observations.stream().filter(o -> o.workload().equals(label)).toList();
-          if (!of.isEmpty()) {
-            lines.addAll(List.of("", "### " + title, ""));
-            lines.addAll(table(of));
+          List<String> section = section("### " + title, label);
+          if (!section.isEmpty()) {
+            lines.addAll(lines.isEmpty() ? Method.heading("## raftlog alone", "alone") : List.of(""));
+            lines.addAll(section);
           }
         });
     return lines;
   }
 
-  static List<String> table(List<Observation> of) {
+  /** Each row joins the first table that has columns for half of its figures, or begins one. */
+  private List<String> section(String title, String workload) {
+    Map<String, List<Observation>> rows = new LinkedHashMap<>();
+    observations.stream()
+        .filter(o -> o.workload().equals(workload))
+        .forEach(o -> rows.computeIfAbsent(o.what(), unused -> new ArrayList<>()).add(o));
+    if (rows.isEmpty()) {
+      return List.of();
+    }
+    List<List<Observation>> tables = new ArrayList<>();
+    for (List<Observation> row : rows.values()) {
+      tables.stream()
+          .filter(table -> fits(row, table))
+          .findFirst()
+          .ifPresentOrElse(table -> table.addAll(row), () -> tables.add(new ArrayList<>(row)));
+    }
+    List<String> lines = new ArrayList<>(Method.heading(title, workload));
+    for (int i = 0; i < tables.size(); i++) {
+      if (i > 0) {
+        lines.add("");
+      }
+      lines.addAll(table(tables.get(i)));
+    }
+    return lines;
+  }
+
+  private static boolean fits(List<Observation> row, List<Observation> table) {
+    return 2 * names(row).stream().filter(names(table)::contains).count() >= names(row).size();
+  }
+
+  private static Set<String> names(List<Observation> of) {
     Set<String> names = new LinkedHashSet<>();
     of.forEach(o -> names.addAll(o.figures().keySet()));
+    return names;
+  }
+
+  private static List<String> table(List<Observation> of) {
+    Set<String> names = names(of);
     List<String> titles = new ArrayList<>(List.of(""));
     titles.addAll(names);
     Table table = new Table(titles.toArray(String[]::new));
@@ -73,7 +110,7 @@ final class ScenarioSection {
                 .map(o -> o.figures().get(name))
                 .filter(Objects::nonNull)
                 .toList();
-        row.add(Spread.of(rounds).map(spread -> spread.text(Figures::number)).orElse(NONE));
+        row.add(Spread.text(Spread.of(rounds), EXACT.contains(name) ? Figures::count : Figures::number));
       }
       table.row(row);
     }

@@ -26,6 +26,11 @@ record Spread(double median, double min, double max) {
     return Optional.of(new Spread(median, sorted.get(0), sorted.get(sorted.size() - 1)));
   }
 
+  /** Formats a spread that may not have been measured. */
+  static String text(Optional<Spread> spread, DoubleFunction<String> format) {
+    return spread.map(s -> s.text(format)).orElse(Figures.NONE);
+  }
+
   /**
    * Formats the spread as {@code median (min–max)}, or only the median if minimum and maximum look
    * the same.

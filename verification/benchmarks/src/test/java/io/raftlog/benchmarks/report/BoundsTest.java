@@ -13,9 +13,7 @@ class BoundsTest {
       List.of(
           new Limit(Name.ROCKSDB_BATCH, 1, 1024, 1, 5_000, 200, 900),
           new Limit(Name.ROCKSDB_BATCH, 1, 1024, 3, 6_000, 500, 2_000),
-          new Limit(Name.ROCKSDB_BATCH, 1, 1 << 20, 3, 300, 10_000, 30_000),
-          new Limit(Name.ROCKSDB_QUORUM, 1, 1024, 1, 2_000, 450, 1_000),
-          new Limit(Name.LOOPBACK_ROUND_TRIP, 1, 100, 1, 20_000, 50, 90));
+          new Limit(Name.ROCKSDB_BATCH, 1, 1 << 20, 3, 300, 10_000, 30_000));
 
   private final Bounds bounds = new Bounds(LIMITS);
 
@@ -36,15 +34,5 @@ class BoundsTest {
         .contains(300.0 * (1 << 20) / 3 / 1024);
     assertThat(bounds.appendsPerSecond(Name.PREALLOCATED_FILE, new Cell(1024, 1, List.of())))
         .isEmpty();
-  }
-
-  @Test
-  void shouldAddWriteAndRoundTripForOneAppend() {
-    assertThat(bounds.singleAppendMicros(new Cell(1024, 1, List.of()))).contains(250.0);
-  }
-
-  @Test
-  void shouldTakeTheBareQuorumAsItWasMeasured() {
-    assertThat(bounds.quorumMicros(new Cell(1024, 1, List.of()))).contains(450.0);
   }
 }

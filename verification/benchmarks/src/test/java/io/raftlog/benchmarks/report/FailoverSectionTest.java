@@ -3,19 +3,14 @@ package io.raftlog.benchmarks.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.benchmarks.failover.FailoverRun;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class FailoverSectionTest {
-  @TempDir private Path folder;
-
   @Test
-  void shouldTellPercentilesOfTheKillsOfAllRounds() throws IOException {
+  void shouldTellPercentilesOfTheKillsOfAllRounds() {
     FailoverSection section =
         new FailoverSection(
             List.of(
@@ -23,16 +18,14 @@ class FailoverSectionTest {
                 run("raftlog", true, List.of(90.0), 0),
                 run("raftlog", false, List.of(300.0, 900.0), 2)));
 
-    assertThat(section.write(folder))
-        .contains("| raftlog | 4 | 300 | 900 | 200 | 900 | 2 | 2 | timeout: 500 ms |")
-        .contains("| raftlog, tuned | 1 | 90.0 | 90.0 | 90.0 | 90.0 | 1 | 0 | timeout: 500 ms |");
-    assertThat(folder.resolve("benchmarks-failover.png")).isNotEmptyFile();
+    assertThat(section.lines())
+        .contains("| raftlog | 4 | 300 | 200 | 900 | 2 | 2 | timeout: 500 ms |")
+        .contains("| raftlog, tuned | 1 | 90 | 90 | 90 | 1 | 0 | timeout: 500 ms |");
   }
 
   @Test
-  void shouldHaveNothingToTellWithoutRuns() throws IOException {
-    assertThat(new FailoverSection(List.of()).write(folder)).isEmpty();
-    assertThat(folder).isEmptyDirectory();
+  void shouldHaveNothingToTellWithoutRuns() {
+    assertThat(new FailoverSection(List.of()).lines()).isEmpty();
   }
 
   @Test

@@ -46,18 +46,24 @@ class ReportTest {
     Path report = new Report(results()).write(folder);
 
     assertThat(Files.readString(report))
-        .contains("### 1 KiB, 64 in flight")
-        // 300/100, 200/100 and 200/50, round by round.
-        .contains("| peer | 100 (50.0–100) | 3.00 (2.00–4.00) |")
-        .contains("| raftlog | 200 (200–300) | 1.00 |")
-        .contains("| peer: peer | 9 | **no** | sync: off |")
-        .contains("| fdatasync | 512 B | 1 | 5.00 |")
+        // The ratios are 300/100, 200/100 and 200/50, round by round.
+        .contains("| peer | **no** | 3 | 100 | 3.0 |")
+        .contains("| 1 KiB, 1024 in flight | 200 (200–300) |")
+        .contains("| peer, no sync | 3.0 (2.0–4.0) |")
+        .contains("| peer | 9 | sync: off |")
+        .contains("| fdatasync | 512 B | 1 |")
         .contains("| append | ratis | 2 | 1024 B, 64 in flight | exit code 1 |")
         .contains("## Leader's process killed")
         .contains("## raftlog alone")
-        .contains("![appends per second over appends in flight](benchmarks-1024-throughput.png)");
-    assertThat(folder.resolve("benchmarks-1024-throughput.png")).isNotEmptyFile();
-    assertThat(folder.resolve("benchmarks-1024-latency.png")).isNotEmptyFile();
+        .contains("](benchmarks-throughput.png)");
+    assertThat(folder.resolve("benchmarks-throughput.png")).isNotEmptyFile();
+  }
+
+  @Test
+  void shouldDescribeOnlyTheRunsThatItShows() throws IOException {
+    Path report = new Report(results()).write(folder);
+
+    assertThat(Files.readString(report)).contains("One reader takes").doesNotContain("JMH");
   }
 
   @Test
@@ -74,16 +80,18 @@ class ReportTest {
   }
 
   @Test
-  void shouldSayFirstWhereAnotherContenderIsFaster() {
-    List<Cell> cells =
-        Cell.of(
-            List.of(
-                measurement("raftlog", 1, 100),
-                measurement("quick", 1, 150),
-                measurement("slow", 1, 50)));
+  void shouldNameTheFastestOtherContender() throws IOException {
+    List<Measurement> runs =
+        List.of(
+            measurement("raftlog", 1, 100),
+            measurement("quick", 1, 200),
+            measurement("slow", 1, 50));
+    Results results = new Results(null, List.of(), runs, List.of(), List.of(), List.of());
 
-    assertThat(new SummarySection(cells, List.of()).lines())
-        .endsWith("- 1 KiB, 64 in flight: quick 1.50 ×");
+    assertThat(new AppendSection(results).write(folder))
+        .last()
+        .asString()
+        .endsWith("| quick, no sync | 0.50 |");
   }
 
   private static Results results() {
@@ -112,7 +120,7 @@ class ReportTest {
         contender,
         round,
         1024,
-        64,
+        1024,
         Client.NATURAL,
         description,
         10,

@@ -25,11 +25,23 @@ class ScenarioSectionTest {
         .containsSubsequence(
             "### Sixteen logs, idle and under load",
             "|  | % of one core |",
-            "| idle | 1.50 |",
+            "| idle | 1.5 |",
             "### Appends beside readers",
             "|  | appends/s | p99 ms |",
-            "| alone | 200 (100–300) | 3.00 (2.00–4.00) |",
+            "| alone | 200 (100–300) | 3.0 (2.0–4.0) |",
             "| beside | 100 | – |");
+  }
+
+  @Test
+  void shouldBeginANewTableForOtherFigures() {
+    List<String> lines =
+        new ScenarioSection(
+                List.of(
+                    new Observation("read", 1, "back", Map.of("records/s", 300.0)),
+                    new Observation("read", 1, "tail", Map.of("lag ms", 20.0))))
+            .lines();
+
+    assertThat(lines).containsSubsequence("| back | 300 |", "|  | lag ms |", "| tail | 20 |");
   }
 
   @Test

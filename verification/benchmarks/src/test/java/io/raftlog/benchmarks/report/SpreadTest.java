@@ -15,7 +15,12 @@ class SpreadTest {
 
   @Test
   void shouldBeWrittenWithItsEnds() {
-    assertThat(new Spread(20_000, 1, 300).text(Figures::number)).isEqualTo("20,000 (1.00–300)");
-    assertThat(new Spread(2, 2, 2).text(Figures::number)).isEqualTo("2.00");
+    assertThat(new Spread(20_000, 1, 300).text(Figures::number)).isEqualTo("20,000 (1.0–300)");
+    assertThat(new Spread(2, 2, 2).text(Figures::number)).isEqualTo("2.0");
+  }
+
+  @Test
+  void shouldHaveTwoSignificantDigits() {
+    assertThat(new Spread(9.96, 0.504, 74_784).text(Figures::number)).isEqualTo("10 (0.50–75,000)");
   }
 }
