@@ -2,20 +2,20 @@ package io.raftlog.simulation;
 
 import java.awt.Color;
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.OptionalDouble;
+import java.util.stream.Collectors;
 import org.knowm.xchart.BitmapEncoder;
-import org.knowm.xchart.XYChart;
-import org.knowm.xchart.XYChartBuilder;
-import org.knowm.xchart.XYSeries;
+import org.knowm.xchart.CategoryChart;
+import org.knowm.xchart.CategoryChartBuilder;
+import org.knowm.xchart.style.CategoryStyler;
 import org.knowm.xchart.style.Styler;
-import org.knowm.xchart.style.XYStyler;
-import org.knowm.xchart.style.markers.SeriesMarkers;
 
 /**
  * Repeats the election measurements of the Raft thesis in the simulator, and writes a table and a
@@ -25,10 +25,8 @@ final class ElectionReport {
   /** Trials for each range of timeouts, as in the thesis. */
   private static final int TRIALS = 1_000;
 
-  private static final int DOTS_PER_INCH = 110;
-
-  /** The palette of Okabe and Ito, which colour-blind readers can distinguish. */
-  private static final int[] COLORS = {0x0072b2, 0xe69f00, 0x009e73, 0xcc79a7};
+  private static final Color THESIS = new Color(0xbbbbbb);
+  private static final Color OURS = new Color(0xb2182b);
 
   /**
    * A range of election timeouts, and the times without a leader that the thesis measured with it,
@@ -70,20 +68,15 @@ final class ElectionReport {
 
   private static final String BEFORE_TABLE =
       """
-      # Elections, beside the published ones
+      # Elections
 
-      The Raft thesis (§9.3) measures how long a cluster of five servers has no leader after its
-      leader crashed. The simulator repeats that experiment:
+      The Raft thesis (§9.3) measures how long five servers have no leader after a crash. The simulator repeats that
+      experiment in virtual time, with 1,000 crashes for each range of election timeouts:
 
-      - The leader sends a heartbeat to all followers, and crashes at a random time within the
-        heartbeat interval after that, which is half of the shortest election timeout.
-      - All logs differ in length, so two of the four other servers cannot be elected.
-      - There are 1,000 crashes for each range of election timeouts.
+          mvn -q -Psimulate -Delections
 
-      This page is written by `mvn -q -Psimulate -Delections`. Times are virtual, so they do not
-      depend on the machine.
-
-      ## Results
+      The leader crashes at a random time within a heartbeat interval, which is half of the shortest election timeout.
+      All logs differ in length, so two of the four other servers cannot be elected.
 
       Milliseconds without a leader, p50 / p99 / longest:
 
@@ -94,25 +87,14 @@ final class ElectionReport {
   private static final String AFTER_TABLE =
       """
 
-      ![Time without a leader](elections.png)
+      ![Time without a leader, p99](elections.png)
 
-      - **A broadcast takes 15 ms**, as in the thesis: 5 ms to the other servers, 5 ms until their
-        vote is on disk, 5 ms back. In the thesis an election is one broadcast. Here it is two, 30
-        ms in all: pre-votes come first, and the candidate's own vote is on disk before it asks
-        for others. The medians are higher by that much. With timeouts of 12 to 24 ms a candidate
-        often asks for the next term before the votes for the present one arrive; those votes
-        count all the same.
-      - **An election takes 15 ms**: each hop and each sync takes half as long, so a whole
-        election takes as long as in the thesis. The plot shows this column. The medians are
-        slightly above the published ones, because heartbeats are due at fixed times, and one may
-        still leave between the broadcast and the crash. The longest times are shorter, most of
-        all with timeouts of 150 to 155 ms, where the thesis has many split votes: a replica that
-        still asks for pre-votes votes for the first candidate that has won them, so fewer
-        candidates compete.
-      - **Crash noticed**: connections break when a process dies. Here half of the other servers
-        notice that, and ask for pre-votes early, one after another. The others refuse until they
-        miss the leader too, so it hardly helps. When all notice it, as after the death of a
-        process, the log has a new leader much sooner.
+      - **A broadcast takes 15 ms**, as in the thesis. An election here takes two, because pre-votes come first and a
+        candidate stores its own vote before it asks for others. So the medians are higher.
+      - **An election takes 15 ms**, as long as in the thesis; the bars show this column. The longest times are shorter,
+        because fewer candidates compete: a replica that still asks for pre-votes votes for the first candidate.
+      - **Crash noticed:** half of the other servers see their connections break. That hardly helps, since the rest
+        refuse pre-votes until they miss the leader too. When a process dies, all notice it, and elect much sooner.
       """;
 
   /** Sorted times without a leader. */
@@ -153,8 +135,7 @@ final class ElectionReport {
 
     @Override
     public String toString() {
-      return String.format(
-          Locale.ROOT, "%.0f / %.0f / %.0f", percentile(50), percentile(99), longest());
+      return rounded(percentile(50), percentile(99), longest());
     }
   }
 
@@ -167,8 +148,7 @@ final class ElectionReport {
     List<Sample> plotted = new ArrayList<>();
     for (Published timeouts : PUBLISHED) {
       text.append("| ").append(timeouts.range());
-      text.append(" | ").append(timeouts.p50()).append(" / ").append(timeouts.p99());
-      text.append(" / ").append(timeouts.longest());
+      text.append(" | ").append(rounded(timeouts.p50(), timeouts.p99(), timeouts.longest()));
       for (SetUp setUp : SetUp.values()) {
         Sample sample = Sample.of(timeouts, setUp, TRIALS);
         text.append(" | ").append(sample);
@@ -180,53 +160,37 @@ final class ElectionReport {
     }
     text.append(AFTER_TABLE);
     Files.writeString(directory.resolve("elections.md"), text);
-    BitmapEncoder.saveBitmapWithDPI(
-        chart(plotted),
-        directory.resolve("elections.png").toString(),
-        BitmapEncoder.BitmapFormat.PNG,
-        DOTS_PER_INCH);
+    BitmapEncoder.saveBitmap(
+        chart(plotted), directory.resolve("elections.png").toString(), BitmapEncoder.BitmapFormat.PNG);
   }
 
-  private static XYChart chart(List<Sample> samples) {
-    XYChart chart =
-        new XYChartBuilder()
-            .width(900)
-            .height(560)
-            .title("Time without a leader, by range of election timeouts")
-            .xAxisTitle("milliseconds without a leader")
-            .yAxisTitle("percent of the crashes")
+  /** Formats times with two significant digits. */
+  private static String rounded(double... millis) {
+    return Arrays.stream(millis)
+        .mapToObj(one -> BigDecimal.valueOf(one).round(new MathContext(2)).toPlainString())
+        .collect(Collectors.joining(" / "));
+  }
+
+  private static CategoryChart chart(List<Sample> samples) {
+    CategoryChart chart =
+        new CategoryChartBuilder()
+            .width(800)
+            .height(400)
+            .title("Milliseconds without a leader, p99 (lower is better)")
+            .xAxisTitle("election timeouts")
             .build();
-    XYStyler styler = chart.getStyler();
-    styler.setLegendPosition(Styler.LegendPosition.InsideSE);
-    styler.setXAxisLogarithmic(true);
-    styler.setXAxisMin(20.0);
-    styler.setXAxisMax(2_500.0);
-    styler.setYAxisMin(0.0);
-    styler.setYAxisMax(100.0);
-    styler.setYAxisTickMarkSpacingHint(45);
-    styler.setYAxisDecimalPattern("0");
+    CategoryStyler styler = chart.getStyler();
+    styler.setLegendPosition(Styler.LegendPosition.InsideNW);
     styler.setChartBackgroundColor(Color.WHITE);
-    for (int i = 0; i < samples.size(); i++) {
-      add(chart, PUBLISHED.get(i), samples.get(i), new Color(COLORS[i]));
-    }
+    styler.setPlotGridVerticalLinesVisible(false);
+    styler.setYAxisMin(0.0);
+    List<String> ranges = PUBLISHED.stream().map(Published::range).toList();
+    chart
+        .addSeries("Raft thesis", ranges, PUBLISHED.stream().map(Published::p99).toList())
+        .setFillColor(THESIS);
+    chart
+        .addSeries("raftlog", ranges, samples.stream().map(one -> one.percentile(99)).toList())
+        .setFillColor(OURS);
     return chart;
-  }
-
-  private static void add(XYChart chart, Published published, Sample sample, Color color) {
-    double[] percent = new double[sample.millis.length];
-    for (int i = 0; i < percent.length; i++) {
-      percent[i] = 100.0 * (i + 1) / percent.length;
-    }
-    XYSeries line = chart.addSeries(published.range(), sample.millis, percent);
-    line.setMarker(SeriesMarkers.NONE);
-    line.setLineColor(color);
-    XYSeries dots =
-        chart.addSeries(
-            published.range() + ", published p50, p99, longest",
-            new double[] {published.p50(), published.p99(), published.longest()},
-            new double[] {50, 99, 100});
-    dots.setXYSeriesRenderStyle(XYSeries.XYSeriesRenderStyle.Scatter);
-    dots.setMarker(SeriesMarkers.CIRCLE);
-    dots.setMarkerColor(color);
   }
 }

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
@@ -108,7 +109,7 @@ class MutantsTest {
             chosen,
             mutant -> {
               Killed one = kill(mutant, MAX_SEEDS);
-              System.out.print(row(one));
+              System.out.println(rule(one) + ": " + entry(one));
               return one;
             });
 
@@ -168,16 +169,12 @@ class MutantsTest {
     return new Killed(mutant, maxSeeds, "");
   }
 
-  private static String row(Killed killed) {
-    return "| "
-        + killed.mutant().name()
-        + " | "
-        + killed.mutant().bug()
-        + " | "
-        + killed.seeds()
-        + " | "
-        + (killed.by().isEmpty() ? "survived" : "`" + killed.by() + "`")
-        + " |\n";
+  private static String rule(Killed killed) {
+    return killed.by().isEmpty() ? "survived" : "`" + killed.by() + "`";
+  }
+
+  private static String entry(Killed killed) {
+    return killed.mutant().name() + " (" + killed.seeds() + ")";
   }
 
   private static void report(List<Killed> killed) throws IOException {
@@ -186,22 +183,25 @@ class MutantsTest {
             """
             # Mutants
 
-            Each mutant is raftlog's own code with one bug that other systems have shipped, or with what
-            that bug comes down to here. The simulator must find every one of them. A mutant is compiled
-            from the present sources, in tests only. The mutants of state machines and of changing members, at the end, are typical
-            mistakes and are not taken from bug reports.
+            A mutant is raftlog's code with one bug, compiled from the present sources in tests only. The simulator must find
+            all %d. Those of consensus, producers and storage repeat bugs that other systems have shipped; those of state
+            machines and members are typical mistakes. [Their source](../../verification/simulation/src/main/java/io/raftlog/simulation/mutants)
+            names each bug.
 
-            *seeds* is how many runs of %d virtual seconds it took, beginning with seed 1, until a check
-            failed; the last column names that check. `mvn verify` checks that every mutant fits the sources,
-            and CI runs a [share](../../CONTRIBUTING.md#long-runs) of them. This page is written by a run of all:
+            `mvn verify` checks that every mutant fits the sources, and CI runs a share. A run of all writes this page:
 
                 mvn -pl verification/simulation -am verify -Deffort=full -Dmutants=true -Dtest=MutantsTest -Dsurefire.failIfNoSpecifiedTests=false
 
-            | what is broken | the bug that others shipped | seeds | caught by |
-            | --- | --- | --- | --- |
+            The number in brackets counts the seeds of %d virtual seconds, from seed 1, until a check failed.
+
+            | caught by | what is broken |
+            | --- | --- |
             """
-                .formatted(SECONDS));
-    killed.forEach(one -> text.append(row(one)));
+                .formatted(killed.size(), SECONDS));
+    Map<String, List<String>> byRule = new LinkedHashMap<>();
+    killed.forEach(one -> byRule.computeIfAbsent(rule(one), r -> new ArrayList<>()).add(entry(one)));
+    byRule.forEach(
+        (rule, entries) -> text.append("| %s | %s |\n".formatted(rule, String.join("<br>", entries))));
     Files.writeString(Path.of("../../docs/evidence/mutants.md"), text);
   }
 }
