@@ -58,11 +58,11 @@ final class DumpCommand extends Action {
                 .map(name -> List.of(contents.cluster(), contents.node(), name))
                 .toList());
       } else {
-        logs.forEach(
-            log,
-            from,
-            limit,
-            (record, committed) -> print(RecordView.of(record), committed, terminal));
+        logs.open(log)
+            .forEach(
+                from,
+                limit,
+                (record, committed) -> print(RecordView.of(record), committed, terminal));
       }
     }
     return Exit.OK;

@@ -1,7 +1,6 @@
 package io.raftlog.cli;
 
 import io.raftlog.LogBackup;
-import io.raftlog.internal.backup.BackupFile;
 import io.raftlog.internal.backup.BackupTarget;
 import io.raftlog.internal.backup.LogImport;
 import java.io.IOException;
@@ -48,7 +47,11 @@ final class ExportCommand extends Action {
       throw new Failure(Exit.USAGE, "--dir cannot be combined with --node or --local");
     }
     boolean isPiped = file.toString().equals("-");
-    BackupTarget target = isPiped ? BackupTarget.of(terminal.bytes()) : this::toFile;
+    // The partial file is deleted after Ctrl-C too.
+    BackupTarget target =
+        isPiped
+            ? BackupTarget.of(terminal.bytes())
+            : BackupTarget.of(file, partial -> partial.toFile().deleteOnExit());
     LogBackup backup =
         directory == null ? download(terminal, target) : fromDirectory(directory, terminal, target);
     if (isPiped) {
@@ -66,15 +69,6 @@ final class ExportCommand extends Action {
     StoredLogs.Summary.of(backup).print(terminal);
     terminal.text("Wrote " + file + ", " + Values.size(Files.size(file)) + ".");
     return Exit.OK;
-  }
-
-  private LogBackup toFile(BackupTarget.Content content) throws IOException {
-    try (BackupFile target = new BackupFile(file)) {
-      target.partial().toFile().deleteOnExit(); // after Ctrl-C
-      LogBackup backup = content.writeTo(file.toString(), target.stream());
-      target.publish();
-      return backup;
-    }
   }
 
   private LogBackup fromDirectory(Path path, Terminal terminal, BackupTarget target)

@@ -2,7 +2,6 @@ package io.raftlog.cli;
 
 import io.raftlog.LogBackup;
 import io.raftlog.NodeStartException;
-import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.spi.StorageException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -63,7 +62,7 @@ final class VerifyCommand extends Action {
       for (String log : logs.names()) {
         try {
           intact.add(logs.verify(log));
-        } catch (StorageException | MalformedEntryException | NodeStartException e) {
+        } catch (StorageException | NodeStartException e) {
           problems.add(e.getMessage() + " [" + log + "]");
         }
       }

@@ -12,13 +12,13 @@ import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
 /** Writes a file under a temporary name, and renames it when it is durable. Owned by one thread. */
-public final class BackupFile implements Closeable {
+final class BackupFile implements Closeable {
   private final Path file;
   private final Path directory;
   private final Path partial;
   private final FileChannel channel;
 
-  public BackupFile(Path file) throws IOException {
+  BackupFile(Path file) throws IOException {
     if (Files.exists(file)) {
       throw new FileAlreadyExistsException(
           file.toString(), null, "an export replaces no file; choose another name");
@@ -30,16 +30,16 @@ public final class BackupFile implements Closeable {
   }
 
   /** The temporary name. */
-  public Path partial() {
+  Path partial() {
     return partial;
   }
 
-  public OutputStream stream() {
+  OutputStream stream() {
     return Channels.newOutputStream(channel);
   }
 
   /** Makes the file durable under its final name. */
-  public void publish() throws IOException {
+  void publish() throws IOException {
     channel.force(true);
     channel.close();
     Files.move(partial, file);

@@ -4,6 +4,7 @@ import io.raftlog.LogBackup;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /** Where an export goes: a file or a stream. */
 public interface BackupTarget {
@@ -15,8 +16,14 @@ public interface BackupTarget {
   LogBackup write(Content content) throws IOException;
 
   static BackupTarget of(Path path) {
+    return of(path, partial -> {});
+  }
+
+  /** {@code onPartial} gets the temporary name that the file has until it is complete. */
+  static BackupTarget of(Path path, Consumer<Path> onPartial) {
     return content -> {
       try (BackupFile file = new BackupFile(path)) {
+        onPartial.accept(file.partial());
         LogBackup backup = content.writeTo(path.toString(), file.stream());
         file.publish();
         return backup;

@@ -110,7 +110,7 @@ public final class LogExport {
   }
 
   /** Exports a log on which no replica runs. Writes nothing to its storage. */
-  public static LogBackup ofStored(LogStorage storage, String logId, BackupTarget file)
+  static LogBackup ofStored(LogStorage storage, String logId, BackupTarget file)
       throws IOException {
     try {
       LogStorage log = new ShiftedStorage(storage);

@@ -18,7 +18,7 @@ import java.nio.ByteBuffer;
  * table. So a follower must never compute its tables from the imported entries. The base is
  * therefore at least entry 1, which has no records: an empty follower then gets a snapshot.
  */
-public final class LogReplay {
+final class LogReplay {
   private final Checkpoint from;
   private final SparseIndex marks;
   private Mark last;
@@ -27,7 +27,7 @@ public final class LogReplay {
   private TimeSteps timeSteps = TimeSteps.NONE;
 
   /** Begins at the base of an encoded checkpoint. An empty buffer stands for no checkpoint. */
-  public LogReplay(ByteBuffer checkpoint) {
+  LogReplay(ByteBuffer checkpoint) {
     from = checkpoint.hasRemaining() ? Checkpoint.decode(checkpoint) : Checkpoint.empty();
     last = from.marks().base();
     lastTerm = from.marks().baseTerm();
@@ -35,7 +35,7 @@ public final class LogReplay {
   }
 
   /** Takes the next entry, or throws {@link MalformedEntryException}. */
-  public void add(LogEntry entry) {
+  void add(LogEntry entry) {
     EntryHeader header = entry.mustBe(last.index() + 1).header();
     if (header.firstOffset() != last.endOffset() || header.term() < lastTerm) {
       throw new MalformedEntryException("entry " + entry.index() + " does not continue the log");
@@ -58,21 +58,21 @@ public final class LogReplay {
   }
 
   /** The last entry that was added; at first the base. */
-  public Mark last() {
+  Mark last() {
     return last;
   }
 
-  public long lastTerm() {
+  long lastTerm() {
     return lastTerm;
   }
 
   /** The last entry that the imported log leaves out. */
-  public Mark base() {
+  Mark base() {
     return marks.base();
   }
 
   /** The checkpoint at the last entry, without a membership. */
-  public Checkpoint finish() {
+  Checkpoint finish() {
     if (last.index() < from.appliedIndex()) {
       throw new MalformedEntryException(
           "the log ends at entry "

@@ -1,6 +1,7 @@
 /**
  * A log as a file: {@code LogExport} writes it and {@code LogImport} stores it for a new cluster.
- * {@code BackupWriter} describes the format. Everything here blocks the caller's thread.
+ * {@code BackupWriter} describes the format. {@code StoredLog} reads a stopped node's log for the
+ * command line. Everything here blocks the caller's thread.
  */
 @NullMarked
 package io.raftlog.internal.backup;
