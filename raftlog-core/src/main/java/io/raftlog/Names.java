@@ -1,16 +1,13 @@
 package io.raftlog;
 
-import io.raftlog.internal.node.NodeConfig;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the names of clusters, nodes and logs, and the list of members. */
+/** Checks the names of clusters, nodes and logs. */
 final class Names {
   private static final Pattern LOG_ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
   private static final int MAX_CLUSTER_ID_LENGTH = 64;
@@ -52,37 +49,6 @@ final class Names {
               + cluster
               + "\"");
     }
-  }
-
-  /** Returns the addresses of the members with valid ids, and adds the list's faults. */
-  static Map<NodeId, String> members(
-      @Nullable NodeId id, Map<String, String> members, List<String> found) {
-    Map<NodeId, String> checkedMembers = new TreeMap<>();
-    Map<String, String> idByAddress = new TreeMap<>();
-    members.forEach(
-        (memberId, address) -> {
-          NodeId member = nodeId(memberId, found);
-          if (member != null) {
-            checkedMembers.put(member, address);
-          }
-          String other = idByAddress.putIfAbsent(address, memberId);
-          if (other != null) {
-            found.add(
-                "members " + other + " and " + memberId + " have the same address " + address);
-          }
-        });
-    if (id != null && !checkedMembers.containsKey(id)) {
-      found.add("node \"" + id + "\" is not among the members " + checkedMembers.keySet());
-    }
-    if (checkedMembers.size() > NodeConfig.MAX_MEMBERS) {
-      found.add(
-          "there are "
-              + checkedMembers.size()
-              + " members, at most "
-              + NodeConfig.MAX_MEMBERS
-              + " are possible; three or five are usual");
-    }
-    return checkedMembers;
   }
 
   static @Nullable NodeId nodeId(String value, List<String> faults) {

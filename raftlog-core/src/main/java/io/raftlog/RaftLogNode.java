@@ -526,7 +526,7 @@ public final class RaftLogNode implements AutoCloseable {
     private NodeConfig check() {
       List<String> found = new ArrayList<>(faults);
       NodeId id = Names.nodeId(nodeId, found);
-      Map<NodeId, String> checkedMembers = Names.members(id, members, found);
+      Map<NodeId, String> checkedMembers = checkMembers(id, found);
       String cluster = clusterId == null ? "" : clusterId;
       Names.findBad(cluster, logs.keySet(), found);
 
@@ -550,6 +550,36 @@ public final class RaftLogNode implements AutoCloseable {
           logs,
           callbacks,
           leadsOnlyIfItMust);
+    }
+
+    /** Returns the addresses of the members with valid ids, and adds the list's faults. */
+    private Map<NodeId, String> checkMembers(@Nullable NodeId id, List<String> found) {
+      Map<NodeId, String> checkedMembers = new TreeMap<>();
+      Map<String, String> idByAddress = new TreeMap<>();
+      members.forEach(
+          (memberId, address) -> {
+            NodeId member = Names.nodeId(memberId, found);
+            if (member != null) {
+              checkedMembers.put(member, address);
+            }
+            String other = idByAddress.putIfAbsent(address, memberId);
+            if (other != null) {
+              found.add(
+                  "members " + other + " and " + memberId + " have the same address " + address);
+            }
+          });
+      if (id != null && !checkedMembers.containsKey(id)) {
+        found.add("node \"" + id + "\" is not among the members " + checkedMembers.keySet());
+      }
+      if (checkedMembers.size() > NodeConfig.MAX_MEMBERS) {
+        found.add(
+            "there are "
+                + checkedMembers.size()
+                + " members, at most "
+                + NodeConfig.MAX_MEMBERS
+                + " are possible; three or five are usual");
+      }
+      return checkedMembers;
     }
   }
 }

@@ -60,7 +60,10 @@ final class Tls {
       Objects.requireNonNull(forAccepting, "forAccepting");
     }
 
-    /** New contexts resume no session, so an authority that was removed admits nobody. */
+    /**
+     * Builds contexts with empty session caches. A resumed session skips the check of the
+     * certificate, so an old cache would still admit the peers of an authority that was removed.
+     */
     static Contexts of(TlsKeys keys, Consumer<SslContextBuilder> options) {
       if (keys.trusted() == null) {
         // Otherwise every holder of a public authority's certificate could be a member.

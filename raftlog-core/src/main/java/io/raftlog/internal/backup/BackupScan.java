@@ -3,6 +3,7 @@ package io.raftlog.internal.backup;
 import io.raftlog.LogBackup;
 import io.raftlog.internal.replica.log.Checkpoint;
 import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.support.RateLimit;
 import java.io.InterruptedIOException;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -18,9 +19,9 @@ final class BackupScan {
   final BackupHeader header;
   final LogReplay replay;
   private final String subject;
+  private final RateLimit progress = new RateLimit(PROGRESS_NANOS, System.nanoTime());
   private long committedOffset;
   private long bytes;
-  private long loggedNanos = System.nanoTime();
 
   BackupScan(String activity, String file, BackupHeader header) {
     this.header = header;
@@ -47,9 +48,7 @@ final class BackupScan {
     if (entry.index() <= header.commitIndex()) {
       committedOffset = entry.header().endOffset();
     }
-    long nowNanos = System.nanoTime();
-    if (nowNanos - loggedNanos >= PROGRESS_NANOS) {
-      loggedNanos = nowNanos;
+    if (progress.isDue(System.nanoTime())) {
       LOG.info(
           "{} continues: bytes={} entriesLeft={}",
           subject,

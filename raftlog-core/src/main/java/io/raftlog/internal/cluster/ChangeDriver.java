@@ -9,6 +9,7 @@ import io.raftlog.internal.cluster.catalog.RosterMember;
 import io.raftlog.internal.format.entry.Member;
 import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.support.RateLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,13 +29,13 @@ final class ChangeDriver {
   private final ClusterContext node;
   private final CatalogLog catalog;
   private final Gossip gossip;
+  private final RateLimit progress;
   private CompletableFuture<?> submitted = CompletableFuture.completedFuture(true);
 
   /** The roster for which the last command was submitted. */
   private long submittedRevision = -1;
 
   private boolean hasIdentified;
-  private long progressNanos;
 
   /** Whether a change is under way, and since when this node knows that. */
   private boolean isChanging;
@@ -50,7 +51,7 @@ final class ChangeDriver {
     this.node = node;
     this.catalog = catalog;
     this.gossip = gossip;
-    this.progressNanos = node.nowNanos();
+    this.progress = new RateLimit(PROGRESS_NANOS, node.nowNanos());
   }
 
   void work(DesiredState local, long nowNanos) {
@@ -59,9 +60,8 @@ final class ChangeDriver {
     isChanging = roster.phase() != Roster.Phase.SETTLED;
     passesUnformed = nowNanos - changingNanos >= node.formationNewsNanos();
     if (roster.phase() == Roster.Phase.SETTLED) {
-      progressNanos = nowNanos;
-    } else if (nowNanos - progressNanos >= PROGRESS_NANOS) {
-      progressNanos = nowNanos;
+      progress.restart(nowNanos);
+    } else if (progress.isDue(nowNanos)) {
       obstacle(local)
           .ifPresent(what -> LOG.info("node={} the change of members waits: {}", node.id(), what));
     }

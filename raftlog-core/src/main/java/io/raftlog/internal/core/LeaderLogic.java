@@ -10,6 +10,7 @@ import io.raftlog.internal.format.message.AppendRequest;
 import io.raftlog.internal.format.message.AppendResponse;
 import io.raftlog.internal.format.message.Envelope;
 import io.raftlog.internal.format.message.TimeoutNow;
+import io.raftlog.internal.support.Nanos;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -470,12 +471,8 @@ final class LeaderLogic {
           isForming()
               ? p.lastContactNanos + state.config.electionTimeoutNanos()
               : state.config.nextBeatNanos(p.lastSentNanos);
-      next = earlier(next, due);
+      next = Nanos.earlier(next, due);
     }
-    return leader.transferTarget == null ? next : earlier(next, leader.transferDeadlineNanos);
-  }
-
-  private static long earlier(long left, long right) {
-    return left - right < 0 ? left : right;
+    return leader.transferTarget == null ? next : Nanos.earlier(next, leader.transferDeadlineNanos);
   }
 }

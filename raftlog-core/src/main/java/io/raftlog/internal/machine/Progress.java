@@ -1,5 +1,6 @@
 package io.raftlog.internal.machine;
 
+import io.raftlog.internal.support.RateLimit;
 import java.util.concurrent.TimeUnit;
 
 /** Logs how far a long task has come, every 10 s. Owned by the task's thread. */
@@ -8,18 +9,16 @@ final class Progress {
 
   private final MachineLog log;
   private final String task;
-  private long loggedNanos;
+  private final RateLimit lines;
 
   Progress(MachineLog log, String task) {
     this.log = log;
     this.task = task;
-    this.loggedNanos = log.ports.nowNanos();
+    this.lines = new RateLimit(INTERVAL_NANOS, log.ports.nowNanos());
   }
 
   void report(Object value) {
-    long now = log.ports.nowNanos();
-    if (now - loggedNanos >= INTERVAL_NANOS) {
-      loggedNanos = now;
+    if (lines.isDue(log.ports.nowNanos())) {
       log.info(task + value);
     }
   }

@@ -12,7 +12,7 @@ import io.raftlog.internal.format.wire.WireCodec;
 import io.raftlog.internal.node.schedule.ScheduledLog;
 import io.raftlog.internal.node.schedule.Scheduler;
 import io.raftlog.internal.replica.port.ReplicaConfig;
-import io.raftlog.internal.support.LogLineLimiter;
+import io.raftlog.internal.support.RateLimit;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.TransportListener;
 import java.nio.ByteBuffer;
@@ -31,7 +31,7 @@ public final class FrameRouter implements TransportListener {
   private final WireCodec codec;
   private final Scheduler scheduler;
   private final NoteInbox notes;
-  private final LogLineLimiter warnings = new LogLineLimiter();
+  private final RateLimit warnings = RateLimit.forWarnings();
 
   /** See {@link io.raftlog.spi.NodeStorage#damagedData}. */
   private final @Nullable String damagedData;
@@ -110,7 +110,7 @@ public final class FrameRouter implements TransportListener {
   }
 
   private void warn(NodeId from, String what) {
-    if (warnings.isDue()) {
+    if (warnings.isDue(System.nanoTime())) {
       LOG.warn("node={} peer={} frame dropped: {}", self, from, what);
     }
   }

@@ -28,7 +28,6 @@ import io.raftlog.internal.replica.port.ReadPauses;
 import io.raftlog.internal.replica.port.ReplicaConfig;
 import io.raftlog.internal.replica.port.ReplicaPorts;
 import io.raftlog.internal.support.Callbacks;
-import io.raftlog.internal.support.LogLineLimiter;
 import io.raftlog.internal.support.threads.NodeThreads;
 import io.raftlog.internal.support.threads.NodeTimer;
 import java.security.SecureRandom;
@@ -114,7 +113,7 @@ final class LocalLogs implements LogHost {
     this.subscriptions = subscriptions;
     this.timer = timer;
     this.machines = new MachineWatch(timer);
-    this.observers = new Observers(config.id(), new LogLineLimiter()::isDue);
+    this.observers = new Observers(config.id());
     this.heap = new HeapShares(config.logs().values(), Runtime.getRuntime().maxMemory());
     this.blockingReads = NodeThreads.blockingReads(config.id());
     this.catchUpReads = NodeThreads.catchUpReads(config.id());

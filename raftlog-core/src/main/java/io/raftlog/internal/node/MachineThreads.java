@@ -5,16 +5,14 @@ import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
 import io.raftlog.internal.machine.MachinePorts;
 import io.raftlog.internal.machine.ReplicatedMachine;
-import io.raftlog.internal.support.NonBlockingThread;
 import io.raftlog.internal.support.threads.NodeThreads;
+import io.raftlog.internal.support.threads.RoundThread;
 import java.security.SecureRandom;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,13 +21,10 @@ final class MachineThreads implements MachinePorts {
   /** How long a close waits for the application's code. */
   private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private final Thread thread;
+  private final RoundThread thread;
   private final ThreadPoolExecutor background;
   private final Consumer<MachineThreads> onEnd;
   private final SecureRandom random = new SecureRandom();
-
-  /** Set apart from the thread's permit, which any lock in a round may use up. */
-  private final AtomicBoolean isWoken = new AtomicBoolean();
 
   private volatile @Nullable ReplicatedMachine<?> machine;
 
@@ -38,14 +33,14 @@ final class MachineThreads implements MachinePorts {
 
   /** The end may be reported twice. */
   MachineThreads(String name, Consumer<MachineThreads> onEnd) {
-    this.thread = new NonBlockingThread(this::run, name);
+    this.thread = new RoundThread(name, this::round);
     this.background = NodeThreads.snapshots(name);
     this.onEnd = onEnd;
   }
 
   <S extends StateMachine> Replicated<S> start(ReplicatedMachine<S> created) {
     machine = created;
-    thread.start();
+    thread.start(0);
     return created;
   }
 
@@ -54,17 +49,14 @@ final class MachineThreads implements MachinePorts {
     return Optional.ofNullable(machine);
   }
 
-  private void run() {
+  private long round() {
     ReplicatedMachine<?> running = Objects.requireNonNull(machine);
-    while (!running.hasEnded()) {
-      isWoken.set(false);
-      long pauseNanos = running.doWork();
-      // An interrupt by the application's code would end every pause at once.
-      if (!Thread.interrupted() && !isWoken.get()) {
-        LockSupport.parkNanos(this, pauseNanos);
-      }
+    long pauseNanos = running.doWork();
+    if (running.hasEnded()) {
+      thread.end();
+      end();
     }
-    end();
+    return pauseNanos;
   }
 
   private void end() {
@@ -95,19 +87,12 @@ final class MachineThreads implements MachinePorts {
 
   @Override
   public void wakeUp() {
-    if (!isWoken.getAndSet(true)) {
-      LockSupport.unpark(thread);
-    }
+    thread.wakeUp();
   }
 
   @Override
   public void awaitEnd() {
-    if (!Thread.currentThread().equals(thread)) {
-      long deadline = Objects.requireNonNullElse(closedNanos, nowNanos()) + CLOSE_NANOS;
-      NodeThreads.uninterruptibly(
-          () -> TimeUnit.NANOSECONDS.timedJoin(thread, deadline - nowNanos()));
-      thread.interrupt();
-    }
+    thread.awaitEnd(Objects.requireNonNullElse(closedNanos, nowNanos()) + CLOSE_NANOS);
     end();
   }
 

@@ -10,6 +10,7 @@ import io.raftlog.internal.replica.memory.CacheBudget;
 import io.raftlog.internal.replica.port.FeatureLevels;
 import io.raftlog.internal.replica.read.WaitingReads;
 import io.raftlog.internal.replica.trim.Trimming;
+import io.raftlog.internal.support.Nanos;
 
 /** Tells the loop when a replica has to run, and whether it may sleep. Owned by the loop thread. */
 public final class SleepPolicy {
@@ -48,15 +49,11 @@ public final class SleepPolicy {
   long nextDeadlineNanos(long nowNanos) {
     long next = core.nextDeadlineNanos();
     if (core.role().kind() != Role.Kind.LEADER) { // heartbeats run a leader's loop anyway
-      next = earlier(next, core.config().nextBeatNanos(nowNanos));
+      next = Nanos.earlier(next, core.config().nextBeatNanos(nowNanos));
     }
-    next = earlier(next, dispatcher.nextDeadlineNanos(nowNanos));
+    next = Nanos.earlier(next, dispatcher.nextDeadlineNanos(nowNanos));
     return reading.nextDeadlineNanos(
-        handover.hasBegun() ? earlier(next, handover.deadlineNanos()) : next);
-  }
-
-  private static long earlier(long left, long right) {
-    return left - right < 0 ? left : right;
+        handover.hasBegun() ? Nanos.earlier(next, handover.deadlineNanos()) : next);
   }
 
   /** Whether the replica runs, and all members understand heartbeats between nodes. */

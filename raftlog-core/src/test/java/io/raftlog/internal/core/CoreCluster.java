@@ -3,6 +3,7 @@ package io.raftlog.internal.core;
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.state.CoreConfig;
 import io.raftlog.internal.core.state.HardState;
+import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.format.entry.Extent;
 import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.format.entry.Member;
@@ -141,14 +142,15 @@ final class CoreCluster {
         new CoreConfig(
             id,
             incarnation(id.value(), number),
-            configured.getOrDefault(id, ids),
+            MemberPlan.configured(configured.getOrDefault(id, ids)),
             millis(ELECTION_TIMEOUT_MILLIS),
             millis(HEARTBEAT_MILLIS),
             maxAppendBytes,
             16 << 20,
             64,
             64 << 20,
-            SETTINGS);
+            SETTINGS,
+            false);
     // Clocks that are near their overflow show comparisons that should be differences.
     long clockOffset = Long.MAX_VALUE - random.nextLong(millis(20_000));
     Server server = new Server(this, config, new SeededRandom(random.nextLong()), clockOffset);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.FollowerProgress.Mode;
 import io.raftlog.internal.core.state.CoreConfig;
+import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.format.entry.Member;
 import java.util.List;
@@ -26,7 +27,17 @@ final class FollowerProgressTest {
 
   private static final CoreConfig CONFIG =
       new CoreConfig(
-          new NodeId("n1"), FIRST, List.of(), 500, 100, 50, 1_000, 3, 9_999, new LogSettings(1, 1));
+          new NodeId("n1"),
+          FIRST,
+          MemberPlan.configured(List.of()),
+          500,
+          100,
+          50,
+          1_000,
+          3,
+          9_999,
+          new LogSettings(1, 1),
+          false);
 
   private final FollowerProgress progress =
       new FollowerProgress(new Member(new NodeId("n2"), FIRST), 201, 0, 0);

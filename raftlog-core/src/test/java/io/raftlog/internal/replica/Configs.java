@@ -3,6 +3,7 @@ package io.raftlog.internal.replica;
 import io.raftlog.NodeId;
 import io.raftlog.Retention;
 import io.raftlog.internal.core.state.CoreConfig;
+import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.replica.port.ReplicaConfig;
 import java.util.ArrayList;
@@ -43,14 +44,15 @@ public final class Configs {
         new CoreConfig(
             node(number),
             new UUID(7, number),
-            members,
+            MemberPlan.configured(members),
             ELECTION_NANOS,
             HEARTBEAT_NANOS,
             MAX_BATCH_BYTES,
             1 << 20,
             64,
             MAX_IN_FLIGHT_BYTES,
-            settings);
+            settings,
+            false);
     return new ReplicaConfig(
         "log",
         "log",

@@ -10,6 +10,7 @@ import io.raftlog.ReadResult;
 import io.raftlog.SubscribeOptions;
 import io.raftlog.internal.replica.memory.ReadBudget;
 import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.support.RateLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -42,9 +43,6 @@ final class LogSubscription implements Flow.Subscription {
 
   /** Pauses double from failure to failure, five times: up to 1.6 seconds. */
   private static final int MAX_DOUBLINGS = 5;
-
-  /** Least time between two warnings about failed reads. */
-  private static final long WARN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** A subscriber that takes less time for a batch may use the reserve of the node's budget. */
   private static final long PROMPT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -112,7 +110,7 @@ final class LogSubscription implements Flow.Subscription {
   /** How often in a row there was a temporary failure. */
   private int failures;
 
-  private long warnedNanos = System.nanoTime() - WARN_INTERVAL_NANOS;
+  private final RateLimit warnings = RateLimit.forWarnings();
 
   LogSubscription(
       String name,
@@ -343,9 +341,7 @@ final class LogSubscription implements Flow.Subscription {
   /** Waits before the next read, after a temporary failure. */
   private void pause(Throwable cause) {
     long delay = FIRST_PAUSE_NANOS << Math.min(failures, MAX_DOUBLINGS);
-    long now = System.nanoTime();
-    if (failures++ == 0 && now - warnedNanos >= WARN_INTERVAL_NANOS) {
-      warnedNanos = now;
+    if (failures++ == 0 && warnings.isDue(System.nanoTime())) {
       LOG.warn("{} subscription={} waits, will read again: {}", name, number, cause.getMessage());
     }
     CompletableFuture<Void> over = new CompletableFuture<>();

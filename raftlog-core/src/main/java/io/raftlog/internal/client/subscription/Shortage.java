@@ -1,5 +1,6 @@
 package io.raftlog.internal.client.subscription;
 
+import io.raftlog.internal.support.RateLimit;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -10,12 +11,10 @@ import java.util.function.BooleanSupplier;
  */
 public final class Shortage {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long WARN_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final DeliveryThreads threads;
   private final AtomicBoolean isWatched = new AtomicBoolean();
-  private volatile boolean hasWarned;
-  private volatile long warnedNanos;
+  private final RateLimit warnings = new RateLimit(TimeUnit.MINUTES.toNanos(1));
 
   public Shortage(DeliveryThreads threads) {
     this.threads = threads;
@@ -30,10 +29,7 @@ public final class Shortage {
 
   private void check(BooleanSupplier lasts, Runnable warn) {
     isWatched.set(false);
-    long now = threads.nowNanos();
-    if (lasts.getAsBoolean() && (!hasWarned || now - warnedNanos >= WARN_INTERVAL_NANOS)) {
-      warnedNanos = now;
-      hasWarned = true;
+    if (lasts.getAsBoolean() && warnings.isDue(threads.nowNanos())) {
       warn.run();
     }
   }

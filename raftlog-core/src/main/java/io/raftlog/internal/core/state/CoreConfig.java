@@ -3,7 +3,6 @@ package io.raftlog.internal.core.state;
 import io.raftlog.NodeId;
 import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.format.message.RaftMessage;
-import java.util.List;
 import java.util.UUID;
 
 /**
@@ -35,57 +34,6 @@ public record CoreConfig(
     long maxUncommittedBytes,
     LogSettings settings,
     boolean isReluctant) {
-  /** The settings of a node that leads as readily as any. */
-  public CoreConfig(
-      NodeId self,
-      UUID incarnation,
-      MemberPlan plan,
-      long electionTimeoutNanos,
-      long heartbeatNanos,
-      int maxAppendBytes,
-      long maxInflightBytes,
-      int maxInflightRequests,
-      long maxUncommittedBytes,
-      LogSettings settings) {
-    this(
-        self,
-        incarnation,
-        plan,
-        electionTimeoutNanos,
-        heartbeatNanos,
-        maxAppendBytes,
-        maxInflightBytes,
-        maxInflightRequests,
-        maxUncommittedBytes,
-        settings,
-        false);
-  }
-
-  /** The settings of a node that knows only its configured members. */
-  public CoreConfig(
-      NodeId self,
-      UUID incarnation,
-      List<NodeId> members,
-      long electionTimeoutNanos,
-      long heartbeatNanos,
-      int maxAppendBytes,
-      long maxInflightBytes,
-      int maxInflightRequests,
-      long maxUncommittedBytes,
-      LogSettings settings) {
-    this(
-        self,
-        incarnation,
-        MemberPlan.configured(members),
-        electionTimeoutNanos,
-        heartbeatNanos,
-        maxAppendBytes,
-        maxInflightBytes,
-        maxInflightRequests,
-        maxUncommittedBytes,
-        settings);
-  }
-
   /**
    * When the next heartbeat is due: at the next multiple of the interval, whenever the last message
    * was sent. So the heartbeats of all logs that a node leads are due together: they wake the node

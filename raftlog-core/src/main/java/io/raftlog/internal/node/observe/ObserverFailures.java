@@ -1,17 +1,17 @@
 package io.raftlog.internal.node.observe;
 
 import io.raftlog.NodeId;
-import java.util.function.BooleanSupplier;
+import io.raftlog.internal.support.RateLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs the exceptions of a node's observers, as often as {@code isDue} allows. Any thread. */
-record ObserverFailures(NodeId node, BooleanSupplier isDue) {
+/** Logs the exceptions of a node's observers, as often as the limit allows. Any thread. */
+record ObserverFailures(NodeId node, RateLimit warnings) {
   private static final Logger LOG = LoggerFactory.getLogger(ObserverFailures.class);
 
   void report(String logId, Throwable thrown) {
     try {
-      if (isDue.getAsBoolean()) {
+      if (warnings.isDue(System.nanoTime())) {
         LOG.warn("node={} log={} ignores an exception from an observer", node, logId, thrown);
       }
     } catch (Throwable ignored) {

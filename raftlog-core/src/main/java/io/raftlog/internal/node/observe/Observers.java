@@ -7,6 +7,8 @@ import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.log.Journal;
+import io.raftlog.internal.support.RateLimit;
+import io.raftlog.internal.support.threads.RoundThread;
 import io.raftlog.spi.NodeObserver;
 import java.util.List;
 import java.util.Map;
@@ -14,9 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,11 +34,11 @@ public final class Observers {
   private boolean isClosed;
 
   /** Runs only while there are observers. */
-  private volatile @Nullable Thread refresher;
+  private @Nullable RoundThread refresher;
 
-  public Observers(NodeId node, BooleanSupplier mayLog) {
+  public Observers(NodeId node) {
     this.node = node;
-    this.failures = new ObserverFailures(node, mayLog);
+    this.failures = new ObserverFailures(node, RateLimit.forWarnings());
   }
 
   /** Adds a log that was opened. */
@@ -78,39 +78,34 @@ public final class Observers {
     observations.add(observation);
     logs.values().forEach(log -> log.add(observation, observation.observer));
     if (refresher == null) {
-      Thread thread =
-          new Thread(null, this::keepRefreshing, "raftlog-" + node + "-observers", 0, false);
-      thread.setDaemon(true);
-      refresher = thread;
-      thread.start();
+      refresher = new RoundThread(this::newThread, this::refreshAll);
+      refresher.start(REFRESH_NANOS);
     }
+  }
+
+  /** An observer may block this thread, which inherits no thread-local values of its starter. */
+  private Thread newThread(Runnable task) {
+    Thread thread = new Thread(null, task, "raftlog-" + node + "-observers", 0, false);
+    thread.setDaemon(true);
+    return thread;
   }
 
   private void end(Observation observation) {
     observations.remove(observation);
     logs.values().forEach(log -> log.remove(observation));
-    Thread thread = refresher;
-    if (observations.isEmpty() && thread != null) {
+    if (observations.isEmpty() && refresher != null) {
+      refresher.end();
       refresher = null;
-      LockSupport.unpark(thread);
     }
   }
 
-  private void keepRefreshing() {
-    while (awaitRefresh()) {
-      try {
-        logs.keySet().forEach(logId -> locked(() -> refresh(logId)));
-      } catch (RuntimeException | Error e) {
-        failures.report("*", e); // usually out of memory; the next round tries again
-      }
+  private long refreshAll() {
+    try {
+      logs.keySet().forEach(logId -> locked(() -> refresh(logId)));
+    } catch (RuntimeException | Error e) {
+      failures.report("*", e); // usually out of memory; the next round tries again
     }
-  }
-
-  /** Pauses; returns false if this thread should end. */
-  private boolean awaitRefresh() {
-    Thread.interrupted(); // an observer's interrupt would end every pause at once
-    LockSupport.parkNanos(REFRESH_NANOS);
-    return Thread.currentThread().equals(refresher);
+    return REFRESH_NANOS;
   }
 
   private void refresh(String logId) {

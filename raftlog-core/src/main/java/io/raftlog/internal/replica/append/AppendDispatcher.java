@@ -7,6 +7,7 @@ import io.raftlog.internal.format.entry.EntryLayout;
 import io.raftlog.internal.format.message.ForwardResponse;
 import io.raftlog.internal.replica.port.MessageSender;
 import io.raftlog.internal.replica.port.ReplicaConfig;
+import io.raftlog.internal.support.Nanos;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -156,6 +157,6 @@ public final class AppendDispatcher {
             ? growingSinceNanos + core.config().heartbeatNanos()
             : nowNanos + core.config().electionTimeoutNanos();
     next = route == null ? next : route.nextDeadlineNanos(next);
-    return pending.isEmpty() ? next : Route.earlier(next, pending.firstDeadlineNanos());
+    return pending.isEmpty() ? next : Nanos.earlier(next, pending.firstDeadlineNanos());
   }
 }

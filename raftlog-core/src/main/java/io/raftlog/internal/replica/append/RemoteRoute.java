@@ -8,6 +8,7 @@ import io.raftlog.internal.format.message.ForwardResponse;
 import io.raftlog.internal.format.message.ForwardResponse.Status;
 import io.raftlog.internal.format.message.Verdict;
 import io.raftlog.internal.replica.port.MessageSender;
+import io.raftlog.internal.support.Nanos;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -196,7 +197,9 @@ final class RemoteRoute extends Route {
   long nextDeadlineNanos(long nextNanos) {
     long next = super.nextDeadlineNanos(nextNanos);
     Forward oldest = unanswered.peek();
-    return oldest == null ? next : earlier(next, oldest.awaitedSinceNanos + answerTimeoutNanos());
+    return oldest == null
+        ? next
+        : Nanos.earlier(next, oldest.awaitedSinceNanos + answerTimeoutNanos());
   }
 
   /**

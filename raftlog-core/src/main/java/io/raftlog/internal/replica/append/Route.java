@@ -2,6 +2,7 @@ package io.raftlog.internal.replica.append;
 
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.format.message.Verdict;
+import io.raftlog.internal.support.Nanos;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -42,7 +43,7 @@ abstract sealed class Route permits LocalRoute, RemoteRoute {
 
   /** When {@link #tick} has to be called again, if that is before {@code nextNanos}. */
   long nextDeadlineNanos(long nextNanos) {
-    return paused ? earlier(nextNanos, pausedUntilNanos) : nextNanos;
+    return paused ? Nanos.earlier(nextNanos, pausedUntilNanos) : nextNanos;
   }
 
   /** Has all appends without an outcome sent again. */
@@ -61,9 +62,5 @@ abstract sealed class Route permits LocalRoute, RemoteRoute {
     if (!pending.decide(verdicts, requestId)) {
       pauseAndRestart(1, nowNanos);
     }
-  }
-
-  static long earlier(long left, long right) {
-    return left - right < 0 ? left : right;
   }
 }

@@ -1,6 +1,7 @@
 package io.raftlog.internal.replica.log;
 
 import io.raftlog.NodeId;
+import io.raftlog.internal.support.RateLimit;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -27,12 +28,10 @@ final class Timestamps {
 
   private final LongSupplier wallMillis;
   private final ReplicaLogger log;
+  private final RateLimit warnings = new RateLimit(INTERVAL_NANOS);
 
   /** The timestamp of the last entry. */
   private long last;
-
-  private boolean hasTold;
-  private long toldNanos;
 
   /**
    * Continues the timestamps of a log.
@@ -57,7 +56,7 @@ final class Timestamps {
       return Math.max(last, wall);
     }
     boolean isSet = wall >= EARLIEST_MILLIS;
-    if (mayTell(nowNanos)) {
+    if (warnings.isDue(nowNanos)) {
       log.behindLastEntry(last - wall, isSet);
     }
     return isSet ? wall : last;
@@ -69,17 +68,8 @@ final class Timestamps {
    */
   void received(NodeId leader, long timestamp, long nowNanos) {
     long ahead = timestamp - wallMillis.getAsLong();
-    if (ahead > MAX_DIFFERENCE_MILLIS && mayTell(nowNanos)) {
+    if (ahead > MAX_DIFFERENCE_MILLIS && warnings.isDue(nowNanos)) {
       log.leaderIsAhead(leader, ahead);
     }
-  }
-
-  private boolean mayTell(long nowNanos) {
-    if (hasTold && nowNanos - toldNanos < INTERVAL_NANOS) {
-      return false;
-    }
-    hasTold = true;
-    toldNanos = nowNanos;
-    return true;
   }
 }

@@ -4,6 +4,7 @@ import io.raftlog.internal.replica.log.BackgroundRead;
 import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.log.ReplicaParts;
 import io.raftlog.internal.replica.log.SparseIndex;
+import io.raftlog.internal.support.RateLimit;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -21,15 +22,14 @@ final class LogMeasurement {
 
   private final ReplicaParts parts;
   private final BackgroundRead reads;
+  private final RateLimit progress = new RateLimit(PROGRESS_NANOS);
   private SparseIndex measured = new SparseIndex();
 
   private long nextIndex = 1;
-  private long loggedNanos;
 
-  LogMeasurement(ReplicaParts parts, Executor reads, long nowNanos) {
+  LogMeasurement(ReplicaParts parts, Executor reads) {
     this.parts = parts;
     this.reads = new BackgroundRead(parts, reads, false);
-    this.loggedNanos = nowNanos - PROGRESS_NANOS;
   }
 
   void work(long nowNanos) {
@@ -37,8 +37,7 @@ final class LogMeasurement {
     if (toIndex == 0 || !parts.applier().tables().trim().isUsed()) {
       return;
     }
-    if (nowNanos - loggedNanos >= PROGRESS_NANOS) {
-      loggedNanos = nowNanos;
+    if (progress.isDue(nowNanos)) {
       parts.log().info("reads its old entries to trim them: at " + nextIndex + " of " + toIndex);
     }
     reads.tryRead(nextIndex, this::add, this::skip);

@@ -10,6 +10,7 @@ import io.raftlog.internal.replica.log.ReplicaParts;
 import io.raftlog.internal.replica.log.ReplicatedTables;
 import io.raftlog.internal.replica.log.SparseIndex;
 import io.raftlog.internal.replica.port.FeatureLevels;
+import io.raftlog.internal.support.RateLimit;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -26,15 +27,14 @@ final class TrimProposer {
 
   private final ReplicaParts parts;
   private final RaftCore core;
+  private final RateLimit warnings = new RateLimit(WARN_INTERVAL_NANOS);
   private long checkedNanos;
   private long checkedBytes;
-  private long warnedNanos;
 
   TrimProposer(ReplicaParts parts, long nowNanos) {
     this.parts = parts;
     this.core = parts.core();
     this.checkedNanos = nowNanos - core.config().electionTimeoutNanos();
-    this.warnedNanos = nowNanos - WARN_INTERVAL_NANOS;
   }
 
   /** Applies the retention, once in an election timeout or a checkpoint interval. */
@@ -159,8 +159,7 @@ final class TrimProposer {
   }
 
   private void warn(String message, long nowNanos) {
-    if (nowNanos - warnedNanos >= WARN_INTERVAL_NANOS) {
-      warnedNanos = nowNanos;
+    if (warnings.isDue(nowNanos)) {
       parts.log().warn(message);
     }
   }

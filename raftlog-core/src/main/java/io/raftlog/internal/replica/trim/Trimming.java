@@ -41,7 +41,7 @@ public final class Trimming {
     calls = new TrimCalls(parts, proposer, completions);
     start = new StartPlace(parts, catchUpReads);
     checkpoints = new Checkpoints(parts, calls.holds(), start, nowNanos);
-    measurement = new LogMeasurement(parts, catchUpReads, nowNanos);
+    measurement = new LogMeasurement(parts, catchUpReads);
     sender = new CheckpointSender(parts);
     receiver = new CheckpointReceiver(parts, pending);
   }

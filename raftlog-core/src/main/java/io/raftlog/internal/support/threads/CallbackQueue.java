@@ -2,7 +2,7 @@ package io.raftlog.internal.support.threads;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.support.Callbacks;
-import io.raftlog.internal.support.LogLineLimiter;
+import io.raftlog.internal.support.RateLimit;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -43,7 +43,7 @@ public final class CallbackQueue implements Callbacks {
   private final RefusedCallbacks refused = new RefusedCallbacks();
   private final Runnable turn = this::runWaiting;
   private final Deque<Batch> waiting = new ConcurrentLinkedDeque<>();
-  private final LogLineLimiter warnings = new LogLineLimiter();
+  private final RateLimit warnings = RateLimit.forWarnings();
   private final ReentrantLock lock = new ReentrantLock();
 
   /** The batch that the thread with the queue is running; null when it has nothing to do. */
@@ -206,7 +206,7 @@ public final class CallbackQueue implements Callbacks {
       submitTurn();
       allowThreads();
     }
-    if (warnings.isDue()) {
+    if (warnings.isDue(System.nanoTime())) {
       LOG.warn(
           "node={} a callback blocks thread {} while other futures are due; they {}. In a callback,"
               + " compose futures (thenCompose) instead of waiting for them, or give the node a"

@@ -1,7 +1,7 @@
 package io.raftlog.internal.support.threads;
 
 import io.raftlog.internal.support.Callbacks;
-import io.raftlog.internal.support.LogLineLimiter;
+import io.raftlog.internal.support.RateLimit;
 import java.util.concurrent.ThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -15,7 +15,7 @@ final class RefusedCallbacks {
   private static final Logger LOG = LoggerFactory.getLogger(RefusedCallbacks.class);
 
   private final ThreadPoolExecutor threads = NodeThreads.refusedCallbacks();
-  private final LogLineLimiter warnings = new LogLineLimiter();
+  private final RateLimit warnings = RateLimit.forWarnings();
 
   /**
    * Runs a turn on a spare thread, or on the calling thread if there is none. Never throws.
@@ -25,7 +25,7 @@ final class RefusedCallbacks {
    */
   void execute(Runnable turn, @Nullable Throwable refusal) {
     try {
-      if (refusal != null && warnings.isDue()) {
+      if (refusal != null && warnings.isDue(System.nanoTime())) {
         LOG.warn("the callback executor refused a task; other threads complete futures", refusal);
       }
       NodeThreads.executeOrRefuse(threads, turn);

@@ -1,7 +1,7 @@
 package io.raftlog.internal.support.threads;
 
 import io.raftlog.internal.support.Callbacks;
-import io.raftlog.internal.support.LogLineLimiter;
+import io.raftlog.internal.support.RateLimit;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -31,7 +31,7 @@ public final class SharedCallbacks implements Callbacks {
   /** Turns that were submitted to the executor and have not begun. */
   private final AtomicInteger turns = new AtomicInteger();
 
-  private final LogLineLimiter warnings = new LogLineLimiter();
+  private final RateLimit warnings = RateLimit.forWarnings();
 
   // Used by the watching thread only.
   private @Nullable Runnable seen;
@@ -59,7 +59,8 @@ public final class SharedCallbacks implements Callbacks {
     if (oldest == null || oldest != seen) {
       seen = oldest;
       seenSinceNanos = nowNanos;
-    } else if (nowNanos - seenSinceNanos >= CallbackQueue.PATIENCE_NANOS && warnings.isDue()) {
+    } else if (nowNanos - seenSinceNanos >= CallbackQueue.PATIENCE_NANOS
+        && warnings.isDue(nowNanos)) {
       LOG.warn(
           "the callbackExecutor has run nothing for {} s though futures are due: all its threads"
               + " are busy, or blocked by callbacks that wait for these futures. Give it more"

@@ -9,6 +9,7 @@ import io.raftlog.internal.core.Send;
 import io.raftlog.internal.core.state.CoreConfig;
 import io.raftlog.internal.core.state.EntryLog;
 import io.raftlog.internal.core.state.HardState;
+import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.core.state.Recovered;
 import io.raftlog.internal.format.entry.EntryLayout;
 import io.raftlog.internal.format.entry.Extent;
@@ -80,14 +81,15 @@ public class CoreKernel {
         new CoreConfig(
             MEMBERS.get(0).node(),
             MEMBERS.get(0).incarnation(),
-            MEMBERS.stream().map(Member::node).toList(),
+            MemberPlan.configured(MEMBERS.stream().map(Member::node).toList()),
             LogOptions.DEFAULT_ELECTION_TIMEOUT.toNanos(),
             LogOptions.DEFAULT_HEARTBEAT_INTERVAL.toNanos(),
             1 << 20,
             16 << 20,
             256,
             64 << 20,
-            SETTINGS);
+            SETTINGS,
+            false);
     Membership membership = new Membership(MEMBERS, List.of(), SETTINGS);
     Recovered recovered =
         new Recovered(

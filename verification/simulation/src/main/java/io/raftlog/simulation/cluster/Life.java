@@ -196,7 +196,8 @@ public final class Life implements SimulatedProcess {
             s.maxFollowerBytes(),
             s.maxFollowerRequests(),
             s.maxInFlightBytes(),
-            s.log());
+            s.log(),
+            false);
     return new ReplicaConfig(
         logId,
         logId,

@@ -1,0 +1,40 @@
+package io.raftlog.internal.support;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Limits a repeated action, usually a log line, to one per interval. Any thread. */
+public final class RateLimit {
+  private static final long NEVER = Long.MIN_VALUE;
+
+  private final long intervalNanos;
+  private final AtomicLong lastNanos;
+
+  /** The first action is due at once. */
+  public RateLimit(long intervalNanos) {
+    this(intervalNanos, NEVER);
+  }
+
+  /** The first action is due one interval after the start. */
+  public RateLimit(long intervalNanos, long startNanos) {
+    this.intervalNanos = intervalNanos;
+    this.lastNanos = new AtomicLong(startNanos);
+  }
+
+  /** The usual limit for a warning: the first at once, then one per 10 s. */
+  public static RateLimit forWarnings() {
+    return new RateLimit(TimeUnit.SECONDS.toNanos(10));
+  }
+
+  /** True for one caller in an interval, which then begins anew. */
+  public boolean isDue(long nowNanos) {
+    long last = lastNanos.get();
+    return (last == NEVER || nowNanos - last >= intervalNanos)
+        && lastNanos.compareAndSet(last, nowNanos);
+  }
+
+  /** Begins an interval without an action. */
+  public void restart(long nowNanos) {
+    lastNanos.set(nowNanos);
+  }
+}
