@@ -36,8 +36,8 @@ public final class AgentMutants {
                   "a node that has just returned names a new log's voters",
                   "a created log never got a leader",
                   "cluster/CatalogLog.java",
-                  "return Objects.requireNonNull(machine).query(read, catalog -> state);",
-                  "return CompletableFuture.completedFuture(state);"),
+                  "return Objects.requireNonNull(machine)\n        .query(read, catalog -> state)",
+                  "return CompletableFuture.completedFuture(state)"),
               Mutant.of(
                       "a repeated question drops the answer of a far leader",
                       "linearizable reads never ended",
