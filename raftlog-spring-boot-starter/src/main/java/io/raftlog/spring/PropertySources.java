@@ -120,8 +120,7 @@ final class PropertySources {
             .ifPresentOrElse(
                 name ->
                     translated.put(
-                        name,
-                        OriginTrackedValue.of(withoutLineEnd(variable), variable.getOrigin())),
+                        name, OriginTrackedValue.of(textOf(variable, name), variable.getOrigin())),
                 () -> ignore(variable));
       }
     }
@@ -131,8 +130,13 @@ final class PropertySources {
   }
 
   /** A file of variables that was saved on Windows leaves a carriage return in each value. */
-  private static String withoutLineEnd(ConfigurationProperty variable) {
-    return variable.getValue().toString().replaceFirst("[\r\n]+$", "");
+  private static String textOf(ConfigurationProperty variable, String property) {
+    String text = variable.getValue().toString().replaceFirst("[\r\n]+$", "");
+    // A template that lacks a value leaves such a variable. It must not drop an age or TLS.
+    Assert.isTrue(
+        !text.isBlank() || !(property.contains(".retention") || property.endsWith(".bundle")),
+        variable.getOrigin() + " is empty; give it a value, or remove it");
+    return text;
   }
 
   private void findIgnoredIn(ConfigurationPropertySource source, VariableNames names) {
@@ -170,24 +174,31 @@ final class PropertySources {
   }
 
   private Map<String, String> membersIn(ConfigurationProperty text) {
-    return PropertyValues.members(
-        String.valueOf(placeholders.resolvePlaceholders(text.getValue())));
+    return PropertyValues.members(valueOf(text));
   }
 
   private Map<String, String> entriesIn(ConfigurationPropertySource source) {
-    return new Binder(List.of(source.filter(MEMBERS::isAncestorOf)), placeholders)
+    Map<String, String> entries = new LinkedHashMap<>();
+    new Binder(List.of(source.filter(MEMBERS::isAncestorOf)), placeholders)
         .bind(MEMBERS, Bindable.mapOf(String.class, String.class))
-        .orElse(Map.of());
+        .orElse(Map.of())
+        .forEach(
+            (key, value) -> {
+              boolean isOfList = key.matches("[0-9]+") && value.contains("=");
+              entries.putAll(isOfList ? PropertyValues.members(value) : Map.of(key, value));
+            });
+    return entries;
   }
 
   private void separateRetentions() {
     for (int i = 0; i < sources.size(); i++) {
       for (ConfigurationProperty property : propertiesOf(sources.get(i))) {
-        if (property
-            .getName()
-            .getLastElement(ConfigurationPropertyName.Form.UNIFORM)
-            .equals("retention")) {
-          separate(i, property.getName());
+        ConfigurationPropertyName name = property.getName();
+        if (lastElement(name).equals("retention")) {
+          separate(i, name);
+        } else if (isOfRetention(name)) {
+          PropertyValues.checkRetention(
+              name.toString(), lastElement(name), valueOf(property).strip());
         }
       }
     }
@@ -220,9 +231,20 @@ final class PropertySources {
   }
 
   private boolean isFloor(ConfigurationProperty option) {
-    return Set.of("age", "bytes", "minbytes")
-            .contains(option.getName().getLastElement(ConfigurationPropertyName.Form.UNIFORM))
-        && !String.valueOf(placeholders.resolvePlaceholders(option.getValue())).isBlank();
+    return Set.of("age", "bytes", "minbytes").contains(lastElement(option.getName()))
+        && !valueOf(option).isBlank();
+  }
+
+  private static boolean isOfRetention(ConfigurationPropertyName name) {
+    return lastElement(name.getParent()).equals("retention");
+  }
+
+  private static String lastElement(ConfigurationPropertyName name) {
+    return name.getLastElement(ConfigurationPropertyName.Form.UNIFORM);
+  }
+
+  private String valueOf(ConfigurationProperty property) {
+    return String.valueOf(placeholders.resolvePlaceholders(property.getValue()));
   }
 
   private void hide(int position, Predicate<ConfigurationPropertyName> hidden) {

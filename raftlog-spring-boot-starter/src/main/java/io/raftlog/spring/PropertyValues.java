@@ -48,6 +48,27 @@ final class PropertyValues {
     };
   }
 
+  /**
+   * Refuses values of a retention that would delete more than their writer can have meant.
+   *
+   * @param option the last element of the property's name, in Spring's uniform form
+   */
+  static void checkRetention(String property, String option, String value) {
+    String refusal = property + " is \"" + value + "\"";
+    if (option.equals("age")) {
+      Assert.isTrue(
+          !value.matches("[0-9]+M"),
+          refusal
+              + ", which Spring reads as minutes; write months as days, such as 180d, and minutes with m");
+      Assert.isTrue(
+          !value.equalsIgnoreCase("forever"),
+          refusal + "; write retention=forever, without an age");
+    } else if (option.equals("maxbytes")) {
+      Assert.isTrue(
+          !value.matches("[1-9][0-9]{0,2}"), refusal + ", which is bytes; add a unit, such as GB");
+    }
+  }
+
   /** Parses {@code a=host:port,b=host:port}. */
   static Map<String, String> members(String text) {
     Map<String, String> members = new LinkedHashMap<>();

@@ -182,8 +182,12 @@ public record RaftLogProperties(
         if (defaults == null || defaults.equals(FOREVER)) {
           return this;
         }
+        // A ceiling alone keeps all that fits, and a floor that is added must not keep less.
+        boolean keepsAllThatFits =
+            defaults.age == null && defaults.minBytes == null && defaults.maxBytes != null;
+        Duration defaultAge = keepsAllThatFits && minBytes != null ? FOREVER.age : defaults.age;
         return new Retention(
-            age != null ? age : defaults.age,
+            age != null ? age : defaultAge,
             null,
             heldBytes != null ? heldBytes : defaults.heldBytes,
             minBytes != null ? minBytes : defaults.minBytes,

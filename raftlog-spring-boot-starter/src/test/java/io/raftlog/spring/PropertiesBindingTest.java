@@ -187,6 +187,31 @@ class PropertiesBindingTest {
         .hasMessageContaining("such as 500MB");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "defaults.retention.age=6M, minutes",
+    "options.a.retention.age=forever, retention=forever",
+    "RAFTLOG_DEFAULTS_RETENTION_MAX_BYTES=50, add a unit",
+    "RAFTLOG_OPTIONS_A_RETENTION_AGE=, is empty",
+    "RAFTLOG_TLS_BUNDLE=, is empty"
+  })
+  void shouldRefuseAValueThatCannotBeMeant(String setting, String advice) {
+    assertThatThrownBy(() -> retention(setting)).rootCause().hasMessageContaining(advice);
+  }
+
+  @Test
+  void shouldTakeMembersAsAList() {
+    assertThat(bind("members[0]=a=h:1", "members[1]=b=h:2").members())
+        .isEqualTo(Map.of("a", "h:1", "b", "h:2"));
+  }
+
+  @Test
+  void shouldKeepAllThatFitsWhenAFloorIsAddedToACeiling() {
+    assertThat(retention("defaults.retention.max-bytes=1GB", "options.a.retention.min-bytes=1KB"))
+        .returns(Retention.FOREVER.age(), Retention::age)
+        .returns(1L << 30, Retention::maxBytes);
+  }
+
   @Test
   void shouldMergeARetentionOptionByOption() {
     assertThat(
