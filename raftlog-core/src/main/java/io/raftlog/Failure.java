@@ -1,6 +1,5 @@
 package io.raftlog;
 
-import io.raftlog.internal.replica.port.LogDroppedException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -116,9 +115,13 @@ public final class Failure {
         || cause instanceof InterruptedException) {
       return Retry.LATER;
     }
-    boolean isDeleted = cause.getCause() instanceof LogDroppedException;
+    if (cause instanceof LogFailedException failed) {
+      return switch (failed.reason()) {
+        case REPLICA_STOPPED, READ_FAILED -> Retry.ELSEWHERE;
+        case LOG_DELETED, STATE_MACHINE_REMOVED -> Retry.NEVER;
+      };
+    }
     if (cause instanceof NodeClosedException
-        || (cause instanceof LogFailedException && !isDeleted)
         || cause instanceof CorruptedLogException
         || cause instanceof StateMachineStoppedException) {
       return Retry.ELSEWHERE;

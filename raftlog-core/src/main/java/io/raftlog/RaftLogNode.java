@@ -61,12 +61,21 @@ public final class RaftLogNode implements AutoCloseable {
    *     one that was just created elsewhere
    */
   public RaftLog log(String logId) {
-    RaftLog log = node.log(Objects.requireNonNull(logId, "log id must not be null"));
-    if (log == null) {
-      throw new IllegalArgumentException(
-          "log \"" + logId + "\" is not configured on node " + node.id());
-    }
-    return log;
+    return findLog(logId)
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "log \"" + logId + "\" is not configured on node " + node.id()));
+  }
+
+  /**
+   * Looks for one of this node's logs. Does not block, and does not ask other nodes.
+   *
+   * @param logId the log's name
+   * @return the log; empty if it does not exist, was deleted, or has not reached this node yet
+   */
+  public Optional<RaftLog> findLog(String logId) {
+    return Optional.ofNullable(node.log(Objects.requireNonNull(logId, "log id must not be null")));
   }
 
   /**

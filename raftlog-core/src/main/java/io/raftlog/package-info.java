@@ -1,7 +1,36 @@
 /**
- * The API for applications: start with {@link io.raftlog.RaftLogNode#builder}, then {@link
- * io.raftlog.RaftLog#append} and {@link io.raftlog.RaftLog#read}. Any package may depend on this
- * one.
+ * The API for applications. Start a node with {@link RaftLogNode#builder}, then call {@link
+ * RaftLog#append} and {@link RaftLog#read}.
+ *
+ * <ul>
+ *   <li><b>A node and its logs:</b> {@link RaftLogNode}, {@link NodeId}, {@link RaftLog}, {@link
+ *       LogOptions}, {@link Retention}
+ *   <li><b>Appending:</b> {@link Producer}, {@link Message}, {@link Header}, {@link AppendResult}
+ *   <li><b>Reading:</b> {@link LogRecord}, {@link ReadOptions}, {@link Consistency}, {@link
+ *       ReadResult}
+ *   <li><b>Subscribing:</b> {@link Feed}, {@link StartAt}, {@link SubscribeOptions}, {@link
+ *       OnTrimmed}, {@link GapListener}, {@link Subscription}
+ *   <li><b>Blocking calls:</b> {@link BlockingRaftLog}, {@link BlockingProducer}
+ *   <li><b>State machines:</b> {@link StateMachine}, {@link StateOptions}, {@link Replicated},
+ *       {@link Answer}
+ *   <li><b>State machines with types:</b> {@link TypedStateMachine}, {@link Codec}, {@link
+ *       TypedReplicated}, {@link TypedAnswer}
+ *   <li><b>Operating:</b> {@link Members}, {@link LogBackup}
+ *   <li><b>Status:</b> {@link LogStatus}, {@link PeerStatus}, {@link SubscriptionStatus}, {@link
+ *       StateStatus}, {@link ClusterStatus}, {@link MemberStatus}, {@link DiskSpace}, {@link
+ *       CertificateStatus}
+ *   <li><b>Failures, and what to do about each:</b> {@link Failure}, {@link RaftLogException}
+ *   <li><b>Failures of any call:</b> {@link NoLeaderException}, {@link BackpressureException},
+ *       {@link NodeClosedException}, {@link LogFailedException}, {@link NodeStartException}
+ *   <li><b>Failures of appends:</b> {@link AppendOutcomeUnknownException}, {@link
+ *       SequenceGapException}, {@link SequenceReusedException}, {@link ProducerFencedException},
+ *       {@link UnknownProducerException}
+ *   <li><b>Failures of reads and subscriptions:</b> {@link StaleReadException}, {@link
+ *       OffsetOutOfRangeException}, {@link OffsetTrimmedException}, {@link CorruptedLogException},
+ *       {@link SubscriptionFencedException}, {@link TooManySubscriptionsException}
+ *   <li><b>Failures of state machines:</b> {@link CommandSkippedException}, {@link
+ *       StateMachineStoppedException}, {@link UnreadableAnswerException}
+ * </ul>
  */
 @NullMarked
 package io.raftlog;

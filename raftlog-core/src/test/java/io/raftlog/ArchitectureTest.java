@@ -119,6 +119,8 @@ class ArchitectureTest {
           "java.util.concurrent.ForkJoinPool",
           "java.util.concurrent.ThreadLocalRandom");
 
+  private static final Path SOURCES =
+      Path.of(System.getProperty("basedir", ""), "src", "main", "java");
   private static final int MAX_LINES = 500;
   private static final Pattern COMMENT = Pattern.compile("\\s*(/?\\*|//)");
 
@@ -407,6 +409,15 @@ class ArchitectureTest {
   }
 
   @Test
+  void shouldNameEveryTypeOfTheApiOnItsPackagePage() throws IOException {
+    String page = Files.readString(SOURCES.resolve("io/raftlog/package-info.java"));
+
+    assertThat(OURS.getPackage(API).getClasses())
+        .filteredOn(c -> c.isTopLevelClass() && !c.isArray() && isVisible(c))
+        .allSatisfy(c -> assertThat(page).contains(" " + c.getSimpleName() + "}"));
+  }
+
+  @Test
   void shouldKeepFilesShort() throws IOException {
     List<String> tooLong = new ArrayList<>();
     for (Path file : sources()) {
@@ -435,8 +446,7 @@ class ArchitectureTest {
   }
 
   private static List<Path> sources() throws IOException {
-    Path root = Path.of(System.getProperty("basedir", ""), "src", "main", "java");
-    try (Stream<Path> files = Files.walk(root)) {
+    try (Stream<Path> files = Files.walk(SOURCES)) {
       List<Path> sources = files.filter(file -> file.toString().endsWith(".java")).toList();
       assertThat(sources).isNotEmpty();
       return sources;

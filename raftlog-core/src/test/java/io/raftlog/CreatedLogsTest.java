@@ -2,6 +2,7 @@ package io.raftlog;
 
 import static io.raftlog.ElasticCluster.soon;
 import static io.raftlog.ElasticCluster.thrown;
+import static io.raftlog.LogFailedException.Reason.LOG_DELETED;
 import static io.raftlog.TestCluster.bytes;
 import static io.raftlog.TestCluster.failure;
 import static io.raftlog.TestCluster.get;
@@ -70,9 +71,14 @@ class CreatedLogsTest {
     get(cluster.node("a").deleteLog("t"));
 
     assertThat(cluster.node("a").logs()).containsExactly("orders");
-    assertThat(failure(feed.ended(), LogFailedException.class)).hasMessageContaining("deleted");
+    assertThat(cluster.node("a").findLog("t")).isEmpty();
+    assertThat(cluster.node("a").findLog("orders")).containsSame(cluster.log("a"));
+    assertThat(failure(feed.ended(), LogFailedException.class))
+        .hasMessageContaining("deleted")
+        .returns(LOG_DELETED, LogFailedException::reason);
     assertThat(get(cluster.create("b", "t").append("p", 0, bytes("new"))).offset()).isZero();
-    failure(old.append("p", 1, bytes("late")), LogFailedException.class);
+    assertThat(failure(old.append("p", 1, bytes("late")), LogFailedException.class).reason())
+        .isEqualTo(LOG_DELETED);
     cluster.start("c");
     ReadResult read =
         get(

@@ -114,7 +114,8 @@ class ProducerContractTest {
     assertThat(second.lastSequence()).isEqualTo(1);
     assertThat(second.lastOffset()).isEqualTo(1);
     assertThat(get(cluster.log("n3").producer("registered only")).lastSequence()).isEqualTo(-1);
-    failure(first.append(bytes("2")), NodeClosedException.class);
+    assertThat(failure(first.append(bytes("2")), NodeClosedException.class).reason())
+        .isEqualTo(NodeClosedException.Reason.NODE_CLOSED);
   }
 
   @Test
@@ -354,7 +355,8 @@ class ProducerContractTest {
     producer.close();
     producer.close();
     assertAppended(0, get(underWay));
-    failure(producer.append(bytes("1")), NodeClosedException.class);
+    assertThat(failure(producer.append(bytes("1")), NodeClosedException.class).reason())
+        .isEqualTo(NodeClosedException.Reason.HANDLE_CLOSED);
     assertThat(get(cluster.log("n1").producer("p")).lastSequence()).isZero();
   }
 

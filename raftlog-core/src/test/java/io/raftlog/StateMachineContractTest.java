@@ -151,7 +151,8 @@ class StateMachineContractTest {
       assertThatThrownBy(() -> cluster.startMachine("n1")).hasMessageContaining("already");
       cluster.nodes.stop("n1");
       failure(waiting, NodeClosedException.class);
-      failure(machine.submit(bytes("a")), NodeClosedException.class);
+      assertThat(failure(machine.submit(bytes("a")), NodeClosedException.class).reason())
+          .isEqualTo(NodeClosedException.Reason.NODE_CLOSED);
     }
   }
 

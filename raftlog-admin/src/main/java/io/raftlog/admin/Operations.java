@@ -68,26 +68,18 @@ final class Operations {
 
   private RaftLog log(AdminRequest request) {
     String name = request.required("log");
-    return find(name)
+    return node.findLog(name)
         .orElseThrow(
             () ->
                 new ProblemException(
                     Problem.Kind.NOT_FOUND, "node " + node.id() + " has no log \"" + name + "\""));
   }
 
-  private Optional<RaftLog> find(String name) {
-    try {
-      return Optional.of(node.log(name));
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
-  }
-
   private NodeView status(AdminRequest request) {
     Stream<RaftLog> logs =
         request.optional("log").isPresent()
             ? Stream.of(log(request))
-            : node.logs().stream().flatMap(name -> find(name).stream());
+            : node.logs().stream().flatMap(name -> node.findLog(name).stream());
     boolean ready = node.isReady();
     return new NodeView(
         node.id().value(),
@@ -188,7 +180,7 @@ final class Operations {
   private NodeView.LogChange create(AdminRequest request) throws IOException {
     String name = request.required("log");
     LogOptions options = LogOptions.builder().retention(retention(request)).build();
-    boolean existed = find(name).isPresent();
+    boolean existed = node.findLog(name).isPresent();
     RaftLog log = request.awaitChange(node.createLog(name, options));
     return new NodeView.LogChange(name, existed, NodeView.Kept.of(log.retention()));
   }
@@ -209,7 +201,7 @@ final class Operations {
 
   private NodeView.LogChange delete(AdminRequest request) throws IOException {
     String name = request.required("log");
-    boolean existed = find(name).isPresent();
+    boolean existed = node.findLog(name).isPresent();
     request.awaitChange(node.deleteLog(name));
     return new NodeView.LogChange(name, existed, null);
   }

@@ -181,7 +181,10 @@ final class LazyProducer {
   private void advance() {
     if (closed) {
       dropProducer();
-      failQueue(new NodeClosedException("the RaftLogTemplate is closed; nothing was appended"));
+      failQueue(
+          new NodeClosedException(
+              NodeClosedException.Reason.HANDLE_CLOSED,
+              "the RaftLogTemplate is closed; nothing was appended"));
     }
     Producer current = producer;
     if (current != null) {

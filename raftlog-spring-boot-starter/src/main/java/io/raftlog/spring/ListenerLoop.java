@@ -160,7 +160,7 @@ final class ListenerLoop implements Runnable {
 
   /** A created log is missing before its creation, and on a node with an empty disk. */
   private void awaitLog(String id) throws Tenure.Ended, InterruptedException {
-    for (long polls = 0; !node.logs().contains(id); polls++) {
+    for (long polls = 0; node.findLog(id).isEmpty(); polls++) {
       if (polls % POLLS_PER_WARNING == 0) {
         String problem =
             "waits for log \"" + id + "\", which is neither in raftlog.logs nor created yet";

@@ -536,6 +536,7 @@ final class ProducerHandle implements Producer {
   public void close() {
     RaftLogException cause =
         new NodeClosedException(
+            NodeClosedException.Reason.HANDLE_CLOSED,
             "producer \"" + producer + "\" was closed by its owner; nothing was appended");
     lock.lock();
     try {

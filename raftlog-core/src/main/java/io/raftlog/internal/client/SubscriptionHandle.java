@@ -205,6 +205,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
       if (passed != null && ended == null) {
         ended =
             new NodeClosedException(
+                NodeClosedException.Reason.HANDLE_CLOSED,
                 "subscription \""
                     + id
                     + "\" is closed: a commit would have skipped the results for offset "
@@ -455,7 +456,10 @@ final class SubscriptionHandle implements Subscription, RecordSource {
 
   @Override
   public void close() {
-    end(new NodeClosedException("subscription \"" + id + "\" was closed by its owner"));
+    end(
+        new NodeClosedException(
+            NodeClosedException.Reason.HANDLE_CLOSED,
+            "subscription \"" + id + "\" was closed by its owner"));
   }
 
   // ---- where its publishers get their records

@@ -211,6 +211,7 @@ public final class LogCalls {
             .orElseThrow(
                 () ->
                     new LogFailedException(
+                        LogFailedException.Reason.LOG_DELETED,
                         RaftLogException.Fate.NOT_APPENDED,
                         "log " + name + " was deleted meanwhile",
                         null));

@@ -13,7 +13,6 @@ import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.log.ControlOutcome;
 import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.port.FeatureLevels;
-import io.raftlog.internal.replica.port.LogDroppedException;
 import io.raftlog.internal.replica.port.ReplicaConfig;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.replica.tables.Subscribed;
@@ -74,12 +73,12 @@ public final class MachineLog {
     boolean hadClaim = wasClaimed;
     Subscribed snapshot = replica.positions().get(SubscriptionId.SNAPSHOT);
     if (snapshot == null && hadClaim && !isClosed()) {
-      LogDroppedException removal = new LogDroppedException("its state machine was removed");
       close(
           new LogFailedException(
+              LogFailedException.Reason.STATE_MACHINE_REMOVED,
               RaftLogException.Fate.NOT_APPENDED,
-              message(String.valueOf(removal.getMessage())),
-              removal));
+              message("its state machine was removed"),
+              null));
       warn("was removed from the cluster, and closes", null);
     } else if (snapshot != null && !hadClaim) {
       wasClaimed = true;

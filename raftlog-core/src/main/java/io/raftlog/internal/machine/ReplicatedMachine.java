@@ -281,7 +281,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   @Override
   public void close() {
     markApplied();
-    beginClose(closed());
+    beginClose(closed(NodeClosedException.Reason.HANDLE_CLOSED));
     awaitClose();
   }
 
@@ -296,10 +296,14 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     endCalls(Objects.requireNonNull(log.closed()));
   }
 
-  /** The failure of calls on a closed machine. */
+  /** The failure of calls on a machine whose node is closed. */
   public NodeClosedException closed() {
+    return closed(NodeClosedException.Reason.NODE_CLOSED);
+  }
+
+  private NodeClosedException closed(NodeClosedException.Reason reason) {
     return new NodeClosedException(
-        log.message("the state machine is closed on this node; nothing was appended"));
+        reason, log.message("the state machine is closed on this node; nothing was appended"));
   }
 
   /** Any thread, any number of times. */

@@ -47,11 +47,7 @@ record NodeReport(RaftLogNode node, RaftLogListeners listeners) {
 
   /** A log may be deleted at any time. */
   Optional<RaftLog> findLog(String id) {
-    try {
-      return Optional.of(node.log(id));
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
+    return node.findLog(id);
   }
 
   private Map<String, Object> summaryOf(String logId, LogStatus status) {

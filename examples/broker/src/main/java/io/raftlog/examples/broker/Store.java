@@ -67,11 +67,7 @@ final class Store {
 
   /** Returns a topic's log; empty if this node does not have it yet, or any more. */
   Optional<RaftLog> log(String topicId) {
-    try {
-      return Optional.of(node.log(topicId));
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
+    return node.findLog(topicId);
   }
 
   /** Ignores interrupts, so that a consumer that disconnects still learns which lease to return. */

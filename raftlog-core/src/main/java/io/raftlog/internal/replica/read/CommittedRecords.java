@@ -503,7 +503,13 @@ final class CommittedRecords {
             + AppendFailures.reason(cause);
     return LogEntry.isDamage(cause)
         ? new CorruptedLogException(message, cause)
-        : new LogFailedException(RaftLogException.Fate.NOT_APPENDED, message, cause);
+        : new LogFailedException(
+            stops
+                ? LogFailedException.Reason.REPLICA_STOPPED
+                : LogFailedException.Reason.READ_FAILED,
+            RaftLogException.Fate.NOT_APPENDED,
+            message,
+            cause);
   }
 
   private RaftLogException tooManyReads() {

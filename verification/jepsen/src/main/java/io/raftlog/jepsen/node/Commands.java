@@ -142,7 +142,8 @@ final class Commands {
   /** A node that lags may lack the log, or still have an earlier one of that name. */
   private void onCreatedLog(String[] fields, Consumer<String> reply) {
     String name = fields[2].split("@", 2)[0];
-    Optional<RaftLog> created = find(name).filter(found -> id(name, found).equals(fields[2]));
+    Optional<RaftLog> created =
+        node.findLog(name).filter(found -> id(name, found).equals(fields[2]));
     String[] request = Arrays.copyOfRange(fields, 2, fields.length);
     if (created.isEmpty()) {
       reply.accept("fail " + NodeMain.NO_SUCH_LOG + " -1");
@@ -150,14 +151,6 @@ final class Commands {
       append(created.get(), request, reply);
     } else {
       read(created.get(), request, reply);
-    }
-  }
-
-  private Optional<RaftLog> find(String name) {
-    try {
-      return Optional.of(node.log(name));
-    } catch (IllegalArgumentException absent) {
-      return Optional.empty();
     }
   }
 
@@ -170,7 +163,7 @@ final class Commands {
     List<String> leaderless = new ArrayList<>();
     for (String name : node.logs()) {
       if (!name.equals(NodeMain.LOG_ID) && !name.equals(NodeMain.MACHINE_LOG_ID)) {
-        find(name)
+        node.findLog(name)
             .ifPresent(
                 one -> (one.status().leader().isPresent() ? led : leaderless).add(id(name, one)));
       }
@@ -217,7 +210,7 @@ final class Commands {
   }
 
   private Stream<LogStatus> statuses() {
-    return node.logs().stream().flatMap(name -> find(name).stream()).map(RaftLog::status);
+    return node.logs().stream().flatMap(name -> node.findLog(name).stream()).map(RaftLog::status);
   }
 
   private static Consistency consistency(String name) {

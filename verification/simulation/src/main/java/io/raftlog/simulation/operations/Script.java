@@ -1,6 +1,7 @@
 package io.raftlog.simulation.operations;
 
 import io.raftlog.RaftLogException;
+import io.raftlog.StaleReadException;
 import io.raftlog.internal.cluster.ClusterAgent;
 import io.raftlog.internal.support.Futures;
 import io.raftlog.simulation.checkers.Violation;
@@ -127,7 +128,7 @@ final class Script {
     call.process().trace("called", call.what() + ": " + (call.hasSucceeded() ? "done" : failure));
     Violation.unless(
         failure == null
-            || failure instanceof RaftLogException
+            || (failure instanceof RaftLogException && !(failure instanceof StaleReadException))
             || failure instanceof IllegalStateException,
         "FailsAsDocumented",
         () -> call.what() + " failed with " + failure);
