@@ -6,12 +6,21 @@
 
   <parent>
     <groupId>io.raftlog</groupId>
-    <artifactId>raftlog-bom</artifactId>
+    <artifactId>raftlog-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>raftlog-bom/pom.xml</relativePath>
+    <relativePath>raftlog-parent/pom.xml</relativePath>
   </parent>
 
-  <artifactId>raftlog-parent</artifactId>
+  <!--
+    The aggregator: it chooses the modules, checks the format, and runs the programs. What modules share is in raftlog-parent.
+
+    "mvn -q -PNAME", without a goal, compiles the modules of the profile NAME and runs its program. The profile has:
+    - modules: all that the program needs, apart from those of tests. Maven fetches nothing for the others.
+    - dependencies: the program's class path.
+    - program.main and program.flags, and a property for each option with its default. Programs treat an empty option as absent.
+    Relative paths in options start where mvn was called.
+  -->
+  <artifactId>raftlog-build</artifactId>
   <packaging>pom</packaging>
 
   <name>raftlog</name>
@@ -19,527 +28,18 @@
 
   <modules>
     <module>raftlog-bom</module>
+    <module>raftlog-parent</module>
     <module>raftlog-core</module>
-    <module>raftlog-admin</module>
-    <module>raftlog-micrometer</module>
-    <module>raftlog-transport-netty</module>
-    <module>raftlog-storage-rocksdb</module>
-    <module>raftlog-junit</module>
-    <module>raftlog-cli</module>
-    <module>raftlog-spring-boot-starter</module>
-    <module>verification/lint</module>
-    <module>verification/testkit</module>
-    <module>verification/faults</module>
-    <module>verification/documents</module>
-    <module>verification/packaging</module>
-    <module>verification/simulation</module>
-    <module>verification/jepsen</module>
-    <module>verification/benchmarks/dledger</module>
-    <module>verification/benchmarks/jraft</module>
-    <module>verification/benchmarks/kafka</module>
-    <module>verification/benchmarks</module>
-    <module>examples/quickstart</module>
-    <module>examples/outbox</module>
-    <module>examples/web</module>
-    <module>examples/jobs</module>
-    <module>examples/shop</module>
-    <module>verification/trials</module>
-    <module>examples/broker</module>
-    <module>verification/broker</module>
-    <module>examples/spring-boot</module>
-    <module>examples/deploy</module>
-    <module>verification/summary</module>
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
-    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
-    <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
-
-    <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
-
-    <!--
-      For JVMs that we start. Netty, RocksDB and protobuf use native code and Unsafe, which newer JDKs warn of
-      unless told that it is wanted; older ones do not know these options, hence the first.
-    -->
-    <jvm.flags>-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
-    <!-- With a small young generation a JVM reuses its memory, instead of having the kernel clear more. -->
-    <test.jvm.flags>-Xmx1g -Xmn32m -Djava.awt.headless=true ${jvm.flags} -XX:+UseSerialGC -XX:+UseTransparentHugePages ${test.jit.flags} ${test.module.flags}</test.jvm.flags>
-    <test.module.flags/>
-    <!-- Most tests end before the optimizing compiler pays off. -->
-    <test.jit.flags>-XX:TieredStopAtLevel=1</test.jit.flags>
-
-    <!-- A test that fails runs once more. If it passes then, verification/summary names it as flaky. -->
-    <test.reruns>1</test.reruns>
-    <!-- Modules and test classes run in parallel, so each class writes its output to a file beside its report. -->
-    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-    <!-- A JVM runs one class at a time, so Surefire need not walk the stack to find the class of each printed line. -->
-    <surefire.stackTraceMaxFrames>0</surefire.stackTraceMaxFrames>
-
-    <!--
-      The profiles that run a program set these to "none", so that nothing is fetched or compiled for a module which that
-      program does not need; the modules that it needs set compile.phase back.
-    -->
-    <generate.phase>generate-sources</generate.phase>
-    <compile.phase>compile</compile.phase>
-    <enforce.phase>validate</enforce.phase>
-
-    <!-- What we ship with. -->
-    <gson.version>2.15.0</gson.version>
-    <jspecify.version>1.0.1</jspecify.version>
-    <!-- That of Spring Boot 3.5. Not in dependencyManagement, where it would replace that of Spring Boot 4. -->
-    <micrometer.version>1.15.12</micrometer.version>
-    <netty.version>4.2.18.Final</netty.version>
-    <picocli.version>4.7.7</picocli.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <slf4j.version>2.0.20</slf4j.version>
-
-    <!-- What we test with. -->
-    <archunit.version>1.5.0</archunit.version>
-    <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jmh.version>1.37</jmh.version>
-    <junit.version>5.14.4</junit.version>
-    <netty-4.1.version>4.1.137.Final</netty-4.1.version>
-    <reactive-streams.version>1.0.4</reactive-streams.version>
-    <!-- Not in dependencyManagement, where these three would replace the versions that Spring brings to its examples. -->
-    <jackson.version>2.21.4</jackson.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
-    <jackson-3.version>3.1.8</jackson-3.version>
-    <spring-boot-3.version>3.5.16</spring-boot-3.version>
-    <spring-boot-4.version>4.2.0</spring-boot-4.version>
-    <testcontainers.version>2.0.5</testcontainers.version>
-    <!-- For the broker example. Vert.x must not ask for a newer Netty than ours. -->
-    <vertx.version>5.0.7</vertx.version>
-    <xchart.version>3.8.8</xchart.version>
-
-    <!-- Whom we compare with. -->
-    <aeron.version>1.51.0</aeron.version>
-    <dledger.version>0.4.3</dledger.version>
-    <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
-    <jraft.version>1.4.1</jraft.version>
-    <kafka.version>4.1.1</kafka.version>
-    <ratis.version>3.3.0</ratis.version>
-
-    <!-- What we check with. Error Prone and google-java-format: the last that run on JDK 17. -->
-    <errorprone.version>2.42.0</errorprone.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <program.arguments/>
   </properties>
 
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>io.raftlog</groupId>
-        <artifactId>raftlog-cli</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.raftlog</groupId>
-        <artifactId>raftlog-testkit</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.raftlog</groupId>
-        <artifactId>raftlog-faults</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.raftlog</groupId>
-        <artifactId>raftlog-simulation</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.raftlog</groupId>
-        <artifactId>raftlog-trials</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.raftlog</groupId>
-        <artifactId>raftlog-broker</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.raftlog</groupId>
-        <artifactId>raftlog-outbox</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.raftlog</groupId>
-        <artifactId>raftlog-examples-web</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.raftlog</groupId>
-        <artifactId>raftlog-shop</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.raftlog</groupId>
-        <artifactId>raftlog-jobs</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-
-      <dependency>
-        <groupId>org.slf4j</groupId>
-        <artifactId>slf4j-api</artifactId>
-        <version>${slf4j.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.slf4j</groupId>
-        <artifactId>slf4j-simple</artifactId>
-        <version>${slf4j.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.jspecify</groupId>
-        <artifactId>jspecify</artifactId>
-        <version>${jspecify.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.google.protobuf</groupId>
-        <artifactId>protobuf-java</artifactId>
-        <version>${protobuf.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-bom</artifactId>
-        <version>${netty.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>info.picocli</groupId>
-        <artifactId>picocli</artifactId>
-        <version>${picocli.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.rocksdb</groupId>
-        <artifactId>rocksdbjni</artifactId>
-        <version>${rocksdb.version}</version>
-      </dependency>
-
-      <dependency>
-        <groupId>org.junit</groupId>
-        <artifactId>junit-bom</artifactId>
-        <version>${junit.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>org.assertj</groupId>
-        <artifactId>assertj-core</artifactId>
-        <version>${assertj.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.awaitility</groupId>
-        <artifactId>awaitility</artifactId>
-        <version>${awaitility.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.reactivestreams</groupId>
-        <artifactId>reactive-streams-tck-flow</artifactId>
-        <version>${reactive-streams.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit-junit5</artifactId>
-        <version>${archunit.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.google.code.gson</groupId>
-        <artifactId>gson</artifactId>
-        <version>${gson.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.hdrhistogram</groupId>
-        <artifactId>HdrHistogram</artifactId>
-        <version>${hdrhistogram.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.google.protobuf</groupId>
-        <artifactId>protobuf-java-util</artifactId>
-        <version>${protobuf.version}</version>
-        <!-- Gson brings a newer version. -->
-        <exclusions>
-          <exclusion>
-            <groupId>com.google.errorprone</groupId>
-            <artifactId>error_prone_annotations</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-core</artifactId>
-        <version>${vertx.version}</version>
-        <!-- The broker takes our newer Jackson instead. -->
-        <exclusions>
-          <exclusion>
-            <groupId>com.fasterxml.jackson.core</groupId>
-            <artifactId>jackson-core</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-grpc-client</artifactId>
-        <version>${vertx.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-grpc-server</artifactId>
-        <version>${vertx.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-web</artifactId>
-        <version>${vertx.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.knowm.xchart</groupId>
-        <artifactId>xchart</artifactId>
-        <version>${xchart.version}</version>
-        <!-- What it needs for formats other than PNG. -->
-        <exclusions>
-          <exclusion>
-            <groupId>*</groupId>
-            <artifactId>*</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>io.aeron</groupId>
-        <artifactId>aeron-cluster</artifactId>
-        <version>${aeron.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.ratis</groupId>
-        <artifactId>ratis-grpc</artifactId>
-        <version>${ratis.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.ratis</groupId>
-        <artifactId>ratis-metrics-default</artifactId>
-        <version>${ratis.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.ratis</groupId>
-        <artifactId>ratis-server</artifactId>
-        <version>${ratis.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.alipay.sofa</groupId>
-        <artifactId>jraft-core</artifactId>
-        <version>${jraft.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.openmessaging.storage</groupId>
-        <artifactId>dledger</artifactId>
-        <version>${dledger.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.kafka</groupId>
-        <artifactId>kafka-clients</artifactId>
-        <version>${kafka.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.jgroups</groupId>
-        <artifactId>jgroups-raft</artifactId>
-        <version>${jgroups-raft.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.testcontainers</groupId>
-        <artifactId>testcontainers</artifactId>
-        <version>${testcontainers.version}</version>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
-
   <build>
-    <resources>
-      <resource>
-        <directory>${project.basedir}/src/main/resources</directory>
-      </resource>
-      <resource>
-        <directory>${maven.multiModuleProjectDirectory}</directory>
-        <targetPath>META-INF</targetPath>
-        <includes>
-          <include>LICENSE</include>
-        </includes>
-      </resource>
-    </resources>
-
-    <pluginManagement>
-      <plugins>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-clean-plugin</artifactId>
-          <configuration>
-            <filesets>
-              <fileset>
-                <directory>${project.basedir}</directory>
-                <includes>
-                  <include>dependency-reduced-pom.xml</include>
-                </includes>
-              </fileset>
-            </filesets>
-          </configuration>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.16.0</version>
-          <configuration>
-            <proc>none</proc>
-            <compilerArgs>
-              <arg>-Xlint:all</arg>
-            </compilerArgs>
-          </configuration>
-          <executions>
-            <execution>
-              <id>default-compile</id>
-              <phase>${compile.phase}</phase>
-            </execution>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <!-- On the class path, also when an earlier build has left a module descriptor among the classes. -->
-                <useModulePath>false</useModulePath>
-              </configuration>
-            </execution>
-          </executions>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.11.0</version>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
-          <configuration>
-            <useModulePath>false</useModulePath>
-            <argLine>${test.jvm.flags}</argLine>
-            <trimStackTrace>false</trimStackTrace>
-            <runOrder>alphabetical</runOrder>
-            <rerunFailingTestsCount>${test.reruns}</rerunFailingTestsCount>
-            <!-- A test that hangs fails, with the name of its class, rather than holding the build for ever. -->
-            <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
-          </configuration>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.1</version>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-resources-plugin</artifactId>
-          <version>3.5.0</version>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-shade-plugin</artifactId>
-          <version>3.6.2</version>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-site-plugin</artifactId>
-          <version>3.22.0</version>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
-          <configuration>
-            <useModulePath>false</useModulePath>
-            <!-- Unit tests run classes straight from javac. Integration tests run the shaded jars, so their bytecode is verified. -->
-            <argLine>${test.jvm.flags} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</argLine>
-            <trimStackTrace>false</trimStackTrace>
-            <runOrder>alphabetical</runOrder>
-            <rerunFailingTestsCount>${test.reruns}</rerunFailingTestsCount>
-            <!-- A test that hangs fails, with the name of its class, rather than holding the build for ever. -->
-            <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
-          </configuration>
-        </plugin>
-        <plugin>
-          <groupId>org.codehaus.mojo</groupId>
-          <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
-        </plugin>
-        <plugin>
-          <groupId>com.diffplug.spotless</groupId>
-          <artifactId>spotless-maven-plugin</artifactId>
-          <configuration>
-            <lineEndings>UNIX</lineEndings>
-            <java>
-              <!-- The parent's own check so covers every module, and fails at once rather than after the tests. -->
-              <includes>
-                <include>**/src/*/java/**/*.java</include>
-              </includes>
-              <excludes>
-                <exclude>**/target/**</exclude>
-              </excludes>
-              <googleJavaFormat>
-                <version>${google-java-format.version}</version>
-              </googleJavaFormat>
-            </java>
-          </configuration>
-        </plugin>
-        <plugin>
-          <groupId>io.github.ascopes</groupId>
-          <artifactId>protobuf-maven-plugin</artifactId>
-          <!-- Later ones need Maven 3.9. -->
-          <version>3.10.3</version>
-        </plugin>
-        <plugin>
-          <groupId>com.github.siom79.japicmp</groupId>
-          <artifactId>japicmp-maven-plugin</artifactId>
-          <version>0.27.0</version>
-        </plugin>
-      </plugins>
-    </pluginManagement>
-
+    <defaultGoal>process-classes</defaultGoal>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>enforce</id>
-            <phase>${enforce.phase}</phase>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <requireJavaVersion>
-                  <version>[17,)</version>
-                </requireJavaVersion>
-                <requireMavenVersion>
-                  <version>[3.8,)</version>
-                </requireMavenVersion>
-                <banDuplicatePomDependencyVersions/>
-                <dependencyConvergence/>
-                <requireUpperBoundDeps/>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
@@ -555,15 +55,23 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <inherited>false</inherited>
         <executions>
           <execution>
-            <id>integration-tests</id>
+            <id>program</id>
+            <phase>process-classes</phase>
             <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
+              <goal>exec</goal>
             </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <workingDirectory>${user.dir}</workingDirectory>
+              <inheritIo>true</inheritIo>
+              <!-- Since JDK 22 the default console would claim to be a terminal always. -->
+              <commandlineArgs>${jvm.flags} -Djdk.console=java.base ${program.flags} -classpath %classpath ${program.main} ${program.arguments}</commandlineArgs>
+            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -572,243 +80,394 @@
 
   <profiles>
     <profile>
-      <!-- The gate leaves the tests with the tag "long" to CI. -->
-      <id>gate</id>
+      <!-- Active unless another profile of this file is. So put a profile that is no program into raftlog-parent. -->
+      <id>all</id>
       <activation>
-        <property>
-          <name>!effort</name>
-        </property>
+        <activeByDefault>true</activeByDefault>
       </activation>
+      <modules>
+        <module>raftlog-admin</module>
+        <module>raftlog-micrometer</module>
+        <module>raftlog-transport-netty</module>
+        <module>raftlog-storage-rocksdb</module>
+        <module>raftlog-junit</module>
+        <module>raftlog-cli</module>
+        <module>raftlog-spring-boot-starter</module>
+        <module>verification/lint</module>
+        <module>verification/testkit</module>
+        <module>verification/faults</module>
+        <module>verification/documents</module>
+        <module>verification/packaging</module>
+        <module>verification/simulation</module>
+        <module>verification/jepsen</module>
+        <module>verification/benchmarks</module>
+        <module>examples/quickstart</module>
+        <module>examples/outbox</module>
+        <module>examples/web</module>
+        <module>examples/jobs</module>
+        <module>examples/shop</module>
+        <module>verification/trials</module>
+        <module>examples/broker</module>
+        <module>verification/broker</module>
+        <module>examples/spring-boot/boot-3</module>
+        <module>examples/spring-boot/boot-4</module>
+        <module>examples/deploy</module>
+        <module>verification/summary</module>
+      </modules>
       <properties>
-        <excludedGroups>long</excludedGroups>
+        <exec.skip>true</exec.skip>
       </properties>
+      <build>
+        <!-- None, so that a misspelt program is an error. -->
+        <defaultGoal/>
+      </build>
     </profile>
 
     <profile>
-      <!-- -Dbaseline=DIRECTORY: fails if a published module breaks code that was written against its jar in that directory. -->
-      <id>baseline</id>
-      <activation>
-        <property>
-          <name>baseline</name>
-        </property>
-      </activation>
+      <!-- Three nodes in one process publish a file. -->
+      <id>quickstart</id>
+      <modules>
+        <module>raftlog-transport-netty</module>
+        <module>raftlog-storage-rocksdb</module>
+        <module>examples/quickstart</module>
+      </modules>
       <properties>
-        <japicmp.skip>${maven.deploy.skip}</japicmp.skip>
+        <program.main>io.raftlog.examples.quickstart.Quickstart</program.main>
+        <program.flags>"-Ddata=${project.basedir}/examples/quickstart/target" "-Dinput=${input}" "-Drecords=${records}"</program.flags>
+        <input>${project.basedir}/examples/quickstart/orders.txt</input>
+        <records/>
       </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.raftlog</groupId>
+          <artifactId>raftlog-quickstart</artifactId>
+          <version>${project.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
+
+    <profile>
+      <!-- Cuts a leader off from its network and its disk. -->
+      <id>failover</id>
+      <modules>
+        <module>verification/trials/modules.xml</module>
+      </modules>
+      <properties>
+        <program.main>io.raftlog.trials.failover.Failover</program.main>
+        <program.flags>"-Ddata=${project.basedir}/verification/trials/target" "-Dinput=${input}" "-Drecords=${records}"</program.flags>
+        <input/>
+        <records/>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.raftlog</groupId>
+          <artifactId>raftlog-trials</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+
+    <profile>
+      <!-- Kills the process that leads, again and again. -->
+      <id>kill9</id>
+      <modules>
+        <module>verification/trials/modules.xml</module>
+      </modules>
+      <properties>
+        <program.main>io.raftlog.trials.failover.KillNine</program.main>
+        <program.flags>"-Ddata=${project.basedir}/verification/trials/target" "-Drounds=${rounds}"</program.flags>
+        <rounds/>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.raftlog</groupId>
+          <artifactId>raftlog-trials</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+
+    <profile>
+      <!-- Grows one process to three, then five, and moves to three others. -->
+      <id>grow</id>
+      <modules>
+        <module>verification/trials/modules.xml</module>
+      </modules>
+      <properties>
+        <program.main>io.raftlog.trials.grow.GrowTrial</program.main>
+        <program.flags>"-Ddata=${project.basedir}/verification/trials/target"</program.flags>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.raftlog</groupId>
+          <artifactId>raftlog-trials</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+
+    <profile>
+      <!-- Kills the producer and the consumer of examples/outbox. -->
+      <id>outbox</id>
+      <modules>
+        <module>verification/trials/modules.xml</module>
+      </modules>
+      <properties>
+        <program.main>io.raftlog.trials.outbox.OutboxTrial</program.main>
+        <program.flags>
+          "-Ddata=${project.basedir}/verification/trials/target" "-Dinput=${input}" "-Drecords=${records}"
+          "-Dkills=${kills}"
+        </program.flags>
+        <input/>
+        <records/>
+        <kills/>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.raftlog</groupId>
+          <artifactId>raftlog-trials</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+
+    <profile>
+      <!-- Runs the shop in five processes and kills the leader. See examples/shop/README.md. -->
+      <id>shop</id>
+      <modules>
+        <module>verification/trials/modules.xml</module>
+      </modules>
+      <properties>
+        <program.main>io.raftlog.trials.shop.ShopTrial</program.main>
+        <program.flags>"-Ddata=${project.basedir}/verification/trials/target"</program.flags>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.raftlog</groupId>
+          <artifactId>raftlog-trials</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.raftlog</groupId>
+          <artifactId>raftlog-shop</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+
+    <profile>
+      <!-- Checks and measures the job queue. See examples/jobs/README.md. -->
+      <id>jobs</id>
+      <modules>
+        <module>verification/trials/modules.xml</module>
+      </modules>
+      <properties>
+        <program.main>io.raftlog.trials.jobs.JobsTrial</program.main>
+        <program.flags>
+          -Djava.awt.headless=true -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
+          "-Ddata=${project.basedir}/verification/trials/target" "-Dkills=${kills}" "-Dnodes=${nodes}" "-Djobs=${jobs}"
+          "-Dout=${out}"
+        </program.flags>
+        <kills/>
+        <nodes/>
+        <jobs/>
+        <out/>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.raftlog</groupId>
+          <artifactId>raftlog-trials</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.raftlog</groupId>
+          <artifactId>raftlog-jobs</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>org.knowm.xchart</groupId>
+          <artifactId>xchart</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+
+    <profile>
+      <!-- Runs the broker in five processes and kills two. See examples/broker/README.md. -->
+      <id>broker</id>
+      <modules>
+        <module>verification/trials/modules.xml</module>
+        <module>raftlog-micrometer</module>
+        <module>examples/broker</module>
+        <module>verification/broker</module>
+      </modules>
+      <properties>
+        <program.main>io.raftlog.trials.broker.BrokerTrial</program.main>
+        <program.flags>
+          -XX:TieredStopAtLevel=1 "-Ddata=${project.basedir}/verification/broker/target" "-Dmode=${mode}"
+          "-Drounds=${rounds}" "-Dstages=${stages}" "-Dthresholds=${thresholds}"
+        </program.flags>
+        <mode>kill</mode>
+        <rounds>1</rounds>
+        <stages>10s:20,10s:100,10s:100,5s:0</stages>
+        <thresholds>publish.p95&lt;250,deliver.p99&lt;1000,failed&lt;1</thresholds>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.raftlog</groupId>
+          <artifactId>raftlog-broker-trials</artifactId>
+          <version>${project.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
+
+    <profile>
+      <!-- Runs the simulator. See verification/simulation/README.md. -->
+      <id>simulate</id>
+      <modules>
+        <module>verification/simulation</module>
+      </modules>
+      <properties>
+        <program.main>io.raftlog.simulation.SimulateMain</program.main>
+        <program.flags>
+          "-Dseeds=${seeds}" "-Dstart=${start}" "-Dseconds=${seconds}" "-Dseed=${seed}" "-Dtrace=${trace}"
+          "-Dthreads=${threads}" "-Delections=${elections}" "-Dforgetting=${forgetting}" "-Dmachines=${machines}"
+          "-Doperations=${operations}" "-Drestoring=${restoring}"
+        </program.flags>
+        <seeds/>
+        <start/>
+        <seconds/>
+        <seed/>
+        <trace/>
+        <threads/>
+        <elections/>
+        <forgetting/>
+        <machines/>
+        <operations/>
+        <restoring/>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.raftlog</groupId>
+          <artifactId>raftlog-simulation</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+
+    <profile>
+      <!-- Runs nodes in containers under a nemesis. See verification/jepsen/README.md. -->
+      <id>jepsen</id>
+      <modules>
+        <module>raftlog-transport-netty</module>
+        <module>raftlog-storage-rocksdb</module>
+        <module>verification/simulation</module>
+        <module>verification/jepsen</module>
+      </modules>
+      <properties>
+        <program.main>io.raftlog.jepsen.JepsenMain</program.main>
+        <program.flags>
+          -Xmx3g "-Dsources=${project.basedir}" "-Dnodes=${nodes}" "-Dminutes=${minutes}" "-Dnemesis=${nemesis}"
+          "-Dworkload=${workload}" "-Dseed=${seed}" "-Drate=${rate}" "-Dmembers=${members}" "-Dretention=${retention}"
+          "-Dimage=${image}" "-Dsubnet=${subnet}" "-Dmutant=${mutant}" "-Ddisk=${disk}" "-Dcheck=${check}"
+          "-Dexpect=${expect}" "-Druns=${runs}"
+        </program.flags>
+        <nodes/>
+        <minutes/>
+        <nemesis/>
+        <workload/>
+        <seed/>
+        <rate/>
+        <members/>
+        <retention/>
+        <image/>
+        <subnet/>
+        <mutant/>
+        <disk/>
+        <check/>
+        <expect/>
+        <runs>${project.basedir}/verification/jepsen/target/runs</runs>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.raftlog</groupId>
+          <artifactId>raftlog-jepsen</artifactId>
+          <version>${project.version}</version>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>
-            <groupId>com.github.siom79.japicmp</groupId>
-            <artifactId>japicmp-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>compare-api</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-                <configuration>
-                  <oldVersion>
-                    <file>
-                      <path>${baseline}/${project.artifactId}.jar</path>
-                    </file>
-                  </oldVersion>
-                  <parameter>
-                    <excludes>
-                      <exclude>*.internal</exclude>
-                      <!-- Not exported by its module. -->
-                      <exclude>io.raftlog.rocksdb.files</exclude>
-                    </excludes>
-                    <onlyModified>true</onlyModified>
-                    <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-                    <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                    <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
-                    <skipHtmlReport>true</skipHtmlReport>
-                    <skipMarkdownReport>true</skipMarkdownReport>
-                    <skipXmlReport>true</skipXmlReport>
-                  </parameter>
-                </configuration>
-              </execution>
-            </executions>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <configuration>
+              <environmentVariables>
+                <!-- The harness removes its containers itself, and fetches no image for that, or for a check. -->
+                <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
+                <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
+                <TESTCONTAINERS_CHECKS_DISABLE>true</TESTCONTAINERS_CHECKS_DISABLE>
+              </environmentVariables>
+            </configuration>
           </plugin>
         </plugins>
       </build>
     </profile>
 
     <profile>
-      <!-- JDK 17 decides what is a warning: each newer one invents some. -->
-      <id>newer-jdk</id>
-      <activation>
-        <jdk>[18,)</jdk>
-      </activation>
-      <properties>
-        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
-      </properties>
-    </profile>
-
-    <profile>
-      <!-- google-java-format 1.28.0 does not run there. -->
-      <id>no-format-check</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <properties>
-        <spotless.check.skip>true</spotless.check.skip>
-      </properties>
-    </profile>
-
-    <profile>
-      <!-- mvn -q -Pquickstart: compiles what the quickstart needs, without the gates, and runs it. See examples/quickstart/pom.xml. -->
-      <id>quickstart</id>
-      <properties>
-        <generate.phase>none</generate.phase>
-        <compile.phase>none</compile.phase>
-        <enforce.phase>none</enforce.phase>
-        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
-      </properties>
-      <build>
-        <defaultGoal>process-classes</defaultGoal>
-      </build>
-    </profile>
-
-    <profile>
-      <!-- mvn -q -Pfailover: the same for a leader that is cut off. See verification/trials/pom.xml. -->
-      <id>failover</id>
-      <properties>
-        <generate.phase>none</generate.phase>
-        <compile.phase>none</compile.phase>
-        <enforce.phase>none</enforce.phase>
-        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
-      </properties>
-      <build>
-        <defaultGoal>process-classes</defaultGoal>
-      </build>
-    </profile>
-
-    <profile>
-      <!-- mvn -q -Pkill9: the same for three processes that are killed. See verification/trials/pom.xml. -->
-      <id>kill9</id>
-      <properties>
-        <generate.phase>none</generate.phase>
-        <compile.phase>none</compile.phase>
-        <enforce.phase>none</enforce.phase>
-        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
-      </properties>
-      <build>
-        <defaultGoal>process-classes</defaultGoal>
-      </build>
-    </profile>
-
-    <profile>
-      <!-- mvn -q -Pgrow: the same for a growing cluster. See verification/trials/pom.xml. -->
-      <id>grow</id>
-      <properties>
-        <generate.phase>none</generate.phase>
-        <compile.phase>none</compile.phase>
-        <enforce.phase>none</enforce.phase>
-        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
-      </properties>
-      <build>
-        <defaultGoal>process-classes</defaultGoal>
-      </build>
-    </profile>
-
-    <profile>
-      <!-- mvn -q -Poutbox: the same for the outbox. See verification/trials/pom.xml. -->
-      <id>outbox</id>
-      <properties>
-        <generate.phase>none</generate.phase>
-        <compile.phase>none</compile.phase>
-        <enforce.phase>none</enforce.phase>
-        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
-      </properties>
-      <build>
-        <defaultGoal>process-classes</defaultGoal>
-      </build>
-    </profile>
-
-    <profile>
-      <!-- mvn -q -Pbroker: the same for the broker. See verification/broker/pom.xml. -->
-      <id>broker</id>
-      <properties>
-        <generate.phase>none</generate.phase>
-        <compile.phase>none</compile.phase>
-        <enforce.phase>none</enforce.phase>
-        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
-      </properties>
-      <build>
-        <defaultGoal>process-classes</defaultGoal>
-      </build>
-    </profile>
-
-    <profile>
-      <!-- mvn -q -Pshop: the same for the shop. See verification/trials/pom.xml. -->
-      <id>shop</id>
-      <properties>
-        <generate.phase>none</generate.phase>
-        <compile.phase>none</compile.phase>
-        <enforce.phase>none</enforce.phase>
-        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
-      </properties>
-      <build>
-        <defaultGoal>process-classes</defaultGoal>
-      </build>
-    </profile>
-
-    <profile>
-      <!-- mvn -q -Pjobs: the same for the job queue. See verification/trials/pom.xml. -->
-      <id>jobs</id>
-      <properties>
-        <generate.phase>none</generate.phase>
-        <compile.phase>none</compile.phase>
-        <enforce.phase>none</enforce.phase>
-        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
-      </properties>
-      <build>
-        <defaultGoal>process-classes</defaultGoal>
-      </build>
-    </profile>
-
-    <profile>
-      <!-- mvn -q -Psimulate: the same for the simulator. See verification/simulation/pom.xml. -->
-      <id>simulate</id>
-      <properties>
-        <generate.phase>none</generate.phase>
-        <compile.phase>none</compile.phase>
-        <enforce.phase>none</enforce.phase>
-        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
-      </properties>
-      <build>
-        <defaultGoal>process-classes</defaultGoal>
-      </build>
-    </profile>
-
-    <profile>
-      <!-- mvn -q -Pbench: the same for the benchmarks. See verification/benchmarks/pom.xml. -->
+      <!-- Measures the log and its peers. See verification/benchmarks/README.md. -->
       <id>bench</id>
+      <modules>
+        <module>raftlog-transport-netty</module>
+        <module>raftlog-storage-rocksdb</module>
+        <module>raftlog-micrometer</module>
+        <module>verification/faults</module>
+        <module>verification/benchmarks</module>
+        <module>verification/benchmarks/dledger</module>
+        <module>verification/benchmarks/jraft</module>
+        <module>verification/benchmarks/kafka</module>
+      </modules>
       <properties>
-        <generate.phase>none</generate.phase>
-        <compile.phase>none</compile.phase>
-        <enforce.phase>none</enforce.phase>
-        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
+        <program.main>io.raftlog.benchmarks.BenchMain</program.main>
+        <program.flags>
+          -Xmx1g "-Dsources=${project.basedir}" "-Dmodule=${project.basedir}/verification/benchmarks" -Draftlog.version=${project.version}
+        </program.flags>
+        <program.arguments>${bench.args}</program.arguments>
+        <bench.args/>
       </properties>
-      <build>
-        <defaultGoal>process-classes</defaultGoal>
-      </build>
-    </profile>
-
-    <profile>
-      <!-- mvn -q -Pjepsen: the same for clusters in containers. See verification/jepsen/pom.xml. -->
-      <id>jepsen</id>
-      <properties>
-        <generate.phase>none</generate.phase>
-        <compile.phase>none</compile.phase>
-        <enforce.phase>none</enforce.phase>
-        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
-      </properties>
-      <build>
-        <defaultGoal>process-classes</defaultGoal>
-      </build>
+      <dependencies>
+        <dependency>
+          <groupId>io.raftlog</groupId>
+          <artifactId>raftlog-benchmarks</artifactId>
+          <version>${project.version}</version>
+        </dependency>
+        <!-- For the order of a parallel build: these modules write class paths that the program reads. -->
+        <dependency>
+          <groupId>io.raftlog</groupId>
+          <artifactId>raftlog-benchmarks-dledger</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.raftlog</groupId>
+          <artifactId>raftlog-benchmarks-jraft</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.raftlog</groupId>
+          <artifactId>raftlog-benchmarks-kafka</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
     </profile>
   </profiles>
 </project>

@@ -77,6 +77,11 @@
         <artifactId>raftlog-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.raftlog</groupId>
+        <artifactId>raftlog-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -144,7 +149,7 @@
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>3.12.0</version>
             <configuration>
-              <excludePackageNames>io.raftlog.internal:io.raftlog.internal.*:io.raftlog.admin.internal</excludePackageNames>
+              <excludePackageNames>io.raftlog.internal:io.raftlog.internal.*:io.raftlog.admin.internal:io.raftlog.testkit.internal</excludePackageNames>
               <!-- Private fields of serializable classes would count as missing. -->
               <doclint>all,-missing</doclint>
               <failOnWarnings>true</failOnWarnings>

@@ -8,7 +8,7 @@
     <groupId>io.raftlog</groupId>
     <artifactId>raftlog-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../pom.xml</relativePath>
+    <relativePath>../raftlog-parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>raftlog-core</artifactId>
@@ -16,8 +16,8 @@
   <description>The replicated log: API, SPIs and the Raft algorithm.</description>
 
   <properties>
+    <module.name>io.raftlog.core</module.name>
     <generated.sources>${project.build.directory}/generated-sources/protobuf</generated.sources>
-    <module.classes>${project.build.directory}/module-classes</module.classes>
     <!-- Surefire's: most of what the tests of the contract do is wait, for elections and expiries. Each JVM costs 5 s of processor time. -->
     <forkCount>6</forkCount>
   </properties>
@@ -111,36 +111,12 @@
               <compilerArgs combine.self="override"/>
             </configuration>
           </execution>
-          <execution>
-            <!--
-              Compiled apart, and put into the jar only when it is shaded: before that, protobuf would be a module of its own
-              that ours had to require, and its classes could not be seen from tests.
-            -->
-            <id>compile-module</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>compile</goal>
-            </goals>
-            <configuration>
-              <compileSourceRoots>
-                <compileSourceRoot>${project.basedir}/src/module/java</compileSourceRoot>
-              </compileSourceRoots>
-              <outputDirectory>${module.classes}</outputDirectory>
-              <compilerArgs combine.self="override">
-                <arg>-Xlint:all</arg>
-                <arg>--patch-module</arg>
-                <arg>io.raftlog.core=${project.build.outputDirectory}</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <!-- Else a second build without clean would shade what is shaded. -->
-          <forceCreation>true</forceCreation>
           <archive>
             <!-- It would name the dependency on protobuf, which the jar does not have. -->
             <addMavenDescriptor>false</addMavenDescriptor>
@@ -152,11 +128,11 @@
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
-            <id>relocate-protobuf</id>
-            <phase>package</phase>
-            <goals>
-              <goal>shade</goal>
-            </goals>
+            <!--
+              Extends the parent's execution, which adds the module descriptor. With a descriptor before shading, protobuf would
+              be a module of its own that ours had to require.
+            -->
+            <id>shade</id>
             <configuration>
               <createDependencyReducedPom>true</createDependencyReducedPom>
               <artifactSet>
@@ -212,83 +188,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-
-    <profile>
-      <id>quickstart</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>failover</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>kill9</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>grow</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>outbox</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>broker</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>shop</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>jobs</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>simulate</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>jepsen</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>bench</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
     </profile>
   </profiles>
 </project>

@@ -8,7 +8,7 @@
     <groupId>io.raftlog</groupId>
     <artifactId>raftlog-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../pom.xml</relativePath>
+    <relativePath>../raftlog-parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>raftlog-micrometer</artifactId>
@@ -74,20 +74,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>broker</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>bench</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -8,7 +8,7 @@
     <groupId>io.raftlog</groupId>
     <artifactId>raftlog-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../pom.xml</relativePath>
+    <relativePath>../raftlog-parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>raftlog-transport-netty</artifactId>
@@ -16,7 +16,7 @@
   <description>Frames between nodes over TCP and TLS.</description>
 
   <properties>
-    <module.classes>${project.build.directory}/module-classes</module.classes>
+    <module.name>io.raftlog.transport.netty</module.name>
     <!--
       Only the optimizing compiler uses the processor's instructions for AES-GCM and CRC32C. The directives in jit.json
       (JEP 165) limit it to such methods: for the others it costs more time than the tests gain.
@@ -115,73 +115,10 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <!--
-              Compiled apart, and put into the jar only: beside the classes it would have the next build compile the tests as a
-              part of the module.
-            -->
-            <id>compile-module</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>compile</goal>
-            </goals>
-            <configuration>
-              <compileSourceRoots>
-                <compileSourceRoot>${project.basedir}/src/module/java</compileSourceRoot>
-              </compileSourceRoots>
-              <outputDirectory>${module.classes}</outputDirectory>
-              <compilerArgs combine.self="override">
-                <arg>-Xlint:all</arg>
-                <arg>--patch-module</arg>
-                <arg>io.raftlog.transport.netty=${project.build.outputDirectory}</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <!-- Else a second build without clean would add to what has the descriptor already. -->
-          <forceCreation>true</forceCreation>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-shade-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>add-module-descriptor</id>
-            <phase>package</phase>
-            <goals>
-              <goal>shade</goal>
-            </goals>
-            <configuration>
-              <createDependencyReducedPom>false</createDependencyReducedPom>
-              <artifactSet>
-                <includes>
-                  <include>${project.groupId}:${project.artifactId}</include>
-                </includes>
-              </artifactSet>
-              <transformers>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                  <resource>module-info.class</resource>
-                  <file>${module.classes}/module-info.class</file>
-                </transformer>
-              </transformers>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Tests with the Netty that Spring Boot 3 brings. -->
+            <!-- Tests with the Netty that Spring Boot 3 brings. The code is compiled with 4.2, so only these show what 4.1 lacks. -->
             <id>netty-4.1</id>
             <goals>
               <goal>test</goal>
@@ -242,75 +179,6 @@
       </activation>
       <properties>
         <netty-4.1.tests>Netty*Test,Frame*Test,PeerDialerTest</netty-4.1.tests>
-      </properties>
-    </profile>
-    <profile>
-      <id>quickstart</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>failover</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>kill9</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>jepsen</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>bench</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>grow</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>outbox</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>broker</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>shop</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>jobs</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
       </properties>
     </profile>
   </profiles>

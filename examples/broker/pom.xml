@@ -8,7 +8,7 @@
     <groupId>io.raftlog</groupId>
     <artifactId>raftlog-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../raftlog-parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>raftlog-broker</artifactId>
@@ -102,7 +102,6 @@
         <executions>
           <execution>
             <id>generate-api</id>
-            <phase>${generate.phase}</phase>
             <goals>
               <goal>generate</goal>
             </goals>
@@ -153,14 +152,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>broker</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-        <generate.phase>generate-sources</generate.phase>
-      </properties>
-    </profile>
-  </profiles>
 </project>

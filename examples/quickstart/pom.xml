@@ -8,7 +8,7 @@
     <groupId>io.raftlog</groupId>
     <artifactId>raftlog-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../raftlog-parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>raftlog-quickstart</artifactId>
@@ -17,12 +17,6 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- Passed on to the program when given to Maven with -D; see the profiles below. -->
-    <given.input>"-Dinput=${project.basedir}/orders.txt"</given.input>
-    <given.records/>
-
-    <!-- For the JVM of the program. -->
-    <program.jvm.flags>${jvm.flags} "-Ddata=${project.build.directory}"</program.jvm.flags>
   </properties>
 
   <dependencies>
@@ -59,60 +53,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <profiles>
-    <profile>
-      <id>quickstart</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>quickstart</id>
-                <phase>process-classes</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>${java.home}/bin/java</executable>
-                  <workingDirectory>${user.dir}</workingDirectory>
-                  <inheritIo>true</inheritIo>
-                  <commandlineArgs>${program.jvm.flags} ${given.input} ${given.records} -classpath %classpath io.raftlog.examples.quickstart.Quickstart</commandlineArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-
-    <profile>
-      <id>given-input</id>
-      <activation>
-        <property>
-          <name>input</name>
-        </property>
-      </activation>
-      <properties>
-        <given.input>"-Dinput=${input}"</given.input>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>given-records</id>
-      <activation>
-        <property>
-          <name>records</name>
-        </property>
-      </activation>
-      <properties>
-        <given.records>"-Drecords=${records}"</given.records>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -8,7 +8,7 @@
     <groupId>io.raftlog</groupId>
     <artifactId>raftlog-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../raftlog-parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>raftlog-shop</artifactId>
@@ -92,56 +92,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <!-- All programs that need verification/trials, which depends on this module. -->
-  <profiles>
-    <profile>
-      <id>failover</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>kill9</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>grow</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>outbox</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>broker</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>shop</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>jobs</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -8,7 +8,7 @@
     <groupId>io.raftlog</groupId>
     <artifactId>raftlog-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../raftlog-parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>raftlog-benchmarks</artifactId>
@@ -18,8 +18,6 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <forkCount>2</forkCount>
-    <!-- Passed on to the program when given to Maven with -D; see the profiles below. -->
-    <given.args/>
   </properties>
 
   <repositories>
@@ -164,7 +162,7 @@
           <execution>
             <!-- Compiled again with JMH, which writes the loops around the kernels: our lints are not for those. -->
             <id>compile-kernels</id>
-            <phase>${compile.phase}</phase>
+            <phase>compile</phase>
             <goals>
               <goal>compile</goal>
             </goals>
@@ -188,87 +186,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>bench</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-      <!-- For the order of a parallel build: these modules write class paths that the program reads. -->
-      <dependencies>
-        <dependency>
-          <groupId>io.raftlog</groupId>
-          <artifactId>raftlog-benchmarks-dledger</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>io.raftlog</groupId>
-          <artifactId>raftlog-benchmarks-jraft</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>io.raftlog</groupId>
-          <artifactId>raftlog-benchmarks-kafka</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>bench</id>
-                <phase>process-classes</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>${java.home}/bin/java</executable>
-                  <workingDirectory>${user.dir}</workingDirectory>
-                  <inheritIo>true</inheritIo>
-                  <commandlineArgs>-Xmx1g ${jvm.flags} "-Dsources=${maven.multiModuleProjectDirectory}" "-Dmodule=${project.basedir}" -Draftlog.version=${project.version} -classpath %classpath io.raftlog.benchmarks.BenchMain ${given.args}</commandlineArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-
-    <profile>
-      <id>given-args</id>
-      <activation>
-        <property>
-          <name>bench.args</name>
-        </property>
-      </activation>
-      <properties>
-        <given.args>${bench.args}</given.args>
-      </properties>
-    </profile>
-  </profiles>
 </project>

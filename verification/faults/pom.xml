@@ -8,7 +8,7 @@
     <groupId>io.raftlog</groupId>
     <artifactId>raftlog-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../raftlog-parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>raftlog-faults</artifactId>
@@ -17,8 +17,6 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- In every profile: most programs need these few classes, which need only the core. -->
-    <compile.phase>compile</compile.phase>
   </properties>
 
   <dependencies>

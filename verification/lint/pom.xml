@@ -4,9 +4,10 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
+  <!-- The aggregator checks the format. As the parent of this module, it is part of "-pl verification/lint -am". -->
   <parent>
     <groupId>io.raftlog</groupId>
-    <artifactId>raftlog-parent</artifactId>
+    <artifactId>raftlog-build</artifactId>
     <version>0.1.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
@@ -23,7 +24,7 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Nothing runs with this class path. -->
-    <enforce.phase>none</enforce.phase>
+    <enforcer.skip>true</enforcer.skip>
     <lint.phase>verify</lint.phase>
     <!-- Checks of libraries that no source imports. Each check visits every source, so these would only cost time. -->
     <errorprone.unused>

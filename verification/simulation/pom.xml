@@ -8,7 +8,7 @@
     <groupId>io.raftlog</groupId>
     <artifactId>raftlog-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../raftlog-parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>raftlog-simulation</artifactId>
@@ -17,18 +17,6 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- Passed on to the program when given to Maven with -D; see the profiles below. -->
-    <given.seeds/>
-    <given.start/>
-    <given.seconds/>
-    <given.seed/>
-    <given.trace/>
-    <given.threads/>
-    <given.elections/>
-    <given.forgetting/>
-    <given.machines/>
-    <given.operations/>
-    <given.restoring/>
   </properties>
 
   <dependencies>
@@ -79,175 +67,6 @@
       </activation>
       <properties>
         <test.jit.flags/>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>simulate</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>simulate</id>
-                <phase>process-classes</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>${java.home}/bin/java</executable>
-                  <workingDirectory>${user.dir}</workingDirectory>
-                  <inheritIo>true</inheritIo>
-                  <commandlineArgs>${jvm.flags} ${given.seeds} ${given.start} ${given.seconds} ${given.seed} ${given.trace} ${given.threads} ${given.elections} ${given.forgetting} ${given.machines} ${given.operations} ${given.restoring} -classpath %classpath io.raftlog.simulation.SimulateMain</commandlineArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-
-    <profile>
-      <id>jepsen</id>
-      <properties>
-        <compile.phase>compile</compile.phase>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>given-seeds</id>
-      <activation>
-        <property>
-          <name>seeds</name>
-        </property>
-      </activation>
-      <properties>
-        <given.seeds>"-Dseeds=${seeds}"</given.seeds>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>given-start</id>
-      <activation>
-        <property>
-          <name>start</name>
-        </property>
-      </activation>
-      <properties>
-        <given.start>"-Dstart=${start}"</given.start>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>given-seconds</id>
-      <activation>
-        <property>
-          <name>seconds</name>
-        </property>
-      </activation>
-      <properties>
-        <given.seconds>"-Dseconds=${seconds}"</given.seconds>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>given-seed</id>
-      <activation>
-        <property>
-          <name>seed</name>
-        </property>
-      </activation>
-      <properties>
-        <given.seed>"-Dseed=${seed}"</given.seed>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>given-trace</id>
-      <activation>
-        <property>
-          <name>trace</name>
-        </property>
-      </activation>
-      <properties>
-        <given.trace>"-Dtrace=${trace}"</given.trace>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>given-forgetting</id>
-      <activation>
-        <property>
-          <name>forgetting</name>
-        </property>
-      </activation>
-      <properties>
-        <given.forgetting>-Dforgetting</given.forgetting>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>given-machines</id>
-      <activation>
-        <property>
-          <name>machines</name>
-        </property>
-      </activation>
-      <properties>
-        <given.machines>-Dmachines</given.machines>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>given-operations</id>
-      <activation>
-        <property>
-          <name>operations</name>
-        </property>
-      </activation>
-      <properties>
-        <given.operations>-Doperations</given.operations>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>given-restoring</id>
-      <activation>
-        <property>
-          <name>restoring</name>
-        </property>
-      </activation>
-      <properties>
-        <given.restoring>-Drestoring</given.restoring>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>given-elections</id>
-      <activation>
-        <property>
-          <name>elections</name>
-        </property>
-      </activation>
-      <properties>
-        <given.elections>-Delections</given.elections>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>given-threads</id>
-      <activation>
-        <property>
-          <name>threads</name>
-        </property>
-      </activation>
-      <properties>
-        <given.threads>"-Dthreads=${threads}"</given.threads>
       </properties>
     </profile>
   </profiles>

@@ -8,7 +8,7 @@
     <groupId>io.raftlog</groupId>
     <artifactId>raftlog-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../raftlog-parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>raftlog-summary</artifactId>
@@ -18,7 +18,7 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <enforce.phase>none</enforce.phase>
+    <enforcer.skip>true</enforcer.skip>
     <build.start>${maven.build.timestamp}</build.start>
   </properties>
 
@@ -135,18 +135,6 @@
     <dependency>
       <groupId>io.raftlog</groupId>
       <artifactId>raftlog-spring-boot-4</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.raftlog</groupId>
-      <artifactId>raftlog-trials</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <exclusions>

@@ -8,7 +8,7 @@
     <groupId>io.raftlog</groupId>
     <artifactId>raftlog-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../raftlog-parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>raftlog-testkit</artifactId>
@@ -18,7 +18,8 @@
   <properties>
     <!-- Surefire's: many modules wait for these tests. -->
     <forkCount>2</forkCount>
-    <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- The baseline of .ci/run did not publish this module. -->
+    <japicmp.skip>true</japicmp.skip>
   </properties>
 
   <dependencies>

@@ -8,7 +8,7 @@
     <groupId>io.raftlog</groupId>
     <artifactId>raftlog-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../../pom.xml</relativePath>
+    <relativePath>../../../raftlog-parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>raftlog-benchmarks-dledger</artifactId>
@@ -17,12 +17,8 @@
   <description>What DLedger runs with in the benchmarks: its own versions, not ours.</description>
 
   <properties>
-    <maven.deploy.skip>true</maven.deploy.skip>
     <!-- That which it is made with. -->
     <netty.version>4.1.130.Final</netty.version>
-
-    <!-- Conflicts among them are not ours to solve. -->
-    <enforce.phase>none</enforce.phase>
   </properties>
 
   <dependencies>
@@ -50,42 +46,21 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Failsafe would resolve the dependencies, although there is no test. -->
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
+        <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <id>integration-tests</id>
-            <phase>none</phase>
+            <id>class-path</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <outputFile>${project.build.directory}/classpath</outputFile>
+            </configuration>
           </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>bench</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>class-path</id>
-                <phase>process-classes</phase>
-                <goals>
-                  <goal>build-classpath</goal>
-                </goals>
-                <configuration>
-                  <outputFile>${project.build.directory}/classpath</outputFile>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

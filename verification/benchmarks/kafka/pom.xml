@@ -8,20 +8,13 @@
     <groupId>io.raftlog</groupId>
     <artifactId>raftlog-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../../pom.xml</relativePath>
+    <relativePath>../../../raftlog-parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>raftlog-benchmarks-kafka</artifactId>
   <packaging>pom</packaging>
   <name>raftlog: class path of Kafka</name>
   <description>What Kafka runs with in the benchmarks: its own versions, not ours.</description>
-
-  <properties>
-    <maven.deploy.skip>true</maven.deploy.skip>
-
-    <!-- Conflicts among them are not ours to solve. -->
-    <enforce.phase>none</enforce.phase>
-  </properties>
 
   <dependencies>
     <dependency>
@@ -49,42 +42,21 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Failsafe would resolve the dependencies, although there is no test. -->
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
+        <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <id>integration-tests</id>
-            <phase>none</phase>
+            <id>class-path</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <outputFile>${project.build.directory}/classpath</outputFile>
+            </configuration>
           </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>bench</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>class-path</id>
-                <phase>process-classes</phase>
-                <goals>
-                  <goal>build-classpath</goal>
-                </goals>
-                <configuration>
-                  <outputFile>${project.build.directory}/classpath</outputFile>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -20,6 +20,8 @@ public final class JepsenMain {
 
   /** Runs the program. All options are system properties, see {@link Options}. */
   public static void main(String[] arguments) {
+    // Maven passes an option that was not given as empty.
+    System.getProperties().values().removeIf(""::equals);
     System.setProperty("java.awt.headless", "true");
     int code;
     try {

@@ -44,6 +44,8 @@ public final class SimulateMain {
    * @throws IOException if the report on elections cannot be written
    */
   public static void main(String[] args) throws InterruptedException, IOException {
+    // Maven passes an option that was not given as empty.
+    System.getProperties().values().removeIf(""::equals);
     if (System.getProperty("elections") != null) {
       ElectionReport.write(Path.of("docs", "evidence"));
       return;

@@ -26,7 +26,7 @@ public final class Console {
   }
 
   /** Returns a console for standard output. */
-  @SuppressWarnings("SystemConsoleNull") // pom.xml sets jdk.console=java.base for JDK 22 to 24
+  @SuppressWarnings("SystemConsoleNull") // the root POM sets jdk.console for JDK 22 to 24
   public static Console standard() {
     return new Console(System.out, System.console() != null);
   }

@@ -1,8 +1,22 @@
 package io.raftlog.trials;
 
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
 /** Reads the options of a trial. */
 public final class Options {
   private Options() {}
+
+  /** Returns a system property, or null if it is absent or empty, as Maven passes an unset one. */
+  public static @Nullable String given(String name) {
+    String value = System.getProperty(name, "");
+    return value.isEmpty() ? null : value;
+  }
+
+  /** Returns a system property, or the default if it is absent or empty. */
+  public static String given(String name, String byDefault) {
+    return Objects.requireNonNullElse(given(name), byDefault);
+  }
 
   /**
    * Parses the value of an option that is a number.

@@ -19,7 +19,7 @@ final class Input {
     String text = new String(Files.readAllBytes(file), ISO_8859_1); // a character for each byte
     String[] split = text.replaceFirst("\n\\z", "").split("\n", -1);
     List<byte[]> lines = Stream.of(split).map(line -> line.getBytes(ISO_8859_1)).toList();
-    int count = records == null ? lines.size() : Integer.parseInt(records);
+    int count = records == null || records.isEmpty() ? lines.size() : Integer.parseInt(records);
     if (text.isEmpty() || count < 1) {
       throw new IllegalArgumentException("no lines: input=" + file + " records=" + records);
     }

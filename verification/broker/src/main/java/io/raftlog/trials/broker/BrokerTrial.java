@@ -61,7 +61,7 @@ public final class BrokerTrial {
     receiver.start();
   }
 
-  /** Runs the mode that the system properties choose. pom.xml has their defaults. */
+  /** Runs the mode that the system properties choose. The root POM has their defaults. */
   public static void main(String[] arguments) throws IOException {
     BrokerTrial trial = new BrokerTrial(Console.standard());
     System.exit(trial.cluster.verify(() -> trial.run(option("mode"))) ? 0 : 1);

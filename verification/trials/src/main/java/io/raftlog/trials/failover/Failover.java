@@ -35,8 +35,7 @@ public final class Failover {
    * @param arguments none
    */
   public static void main(String[] arguments) {
-    System.exit(
-        run(Console.standard(), System.getProperty("input"), System.getProperty("records")));
+    System.exit(run(Console.standard(), Options.given("input"), Options.given("records")));
   }
 
   /** Runs the trial and returns the exit code, which is 0 if everything was verified. */

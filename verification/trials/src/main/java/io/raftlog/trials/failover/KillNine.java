@@ -30,7 +30,7 @@ public final class KillNine {
     Console console = Console.standard();
     int rounds;
     try {
-      rounds = Options.number("rounds", System.getProperty("rounds", DEFAULT_ROUNDS), MAX_ROUNDS);
+      rounds = Options.number("rounds", Options.given("rounds", DEFAULT_ROUNDS), MAX_ROUNDS);
     } catch (TrialException e) {
       console.say("%s", String.valueOf(e.getMessage()));
       System.exit(Failover.BAD_INPUT);

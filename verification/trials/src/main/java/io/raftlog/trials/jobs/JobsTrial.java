@@ -50,14 +50,14 @@ public final class JobsTrial {
    */
   public static void main(String[] arguments) {
     try {
-      String given = System.getProperty("kills");
+      String given = Options.given("kills");
       int kills = given == null ? 0 : Options.number("kills", given, MAX_KILLS);
-      int many = Options.number("jobs", System.getProperty("jobs", "1500"), MAX_JOBS);
+      int many = Options.number("jobs", Options.given("jobs", "1500"), MAX_JOBS);
       TrialException.unless(many > FEW, "jobs must be over " + FEW);
-      Path out = Path.of(System.getProperty("out", "target/jobs-evaluation"));
+      Path out = Path.of(Options.given("out", "target/jobs-evaluation"));
       JobsTrial trial =
           new JobsTrial(
-              Console.standard(), Options.number("nodes", System.getProperty("nodes", "3"), 7));
+              Console.standard(), Options.number("nodes", Options.given("nodes", "3"), 7));
       boolean verified = kills > 0 ? trial.killRounds(kills) : trial.evaluate(many, out);
       System.exit(verified ? 0 : 1);
     } catch (TrialException e) {

@@ -41,9 +41,9 @@ public final class OutboxTrial {
     System.exit(
         run(
             Console.standard(),
-            System.getProperty("input"),
-            System.getProperty("records"),
-            System.getProperty("kills", DEFAULT_KILLS)));
+            Options.given("input"),
+            Options.given("records"),
+            Options.given("kills", DEFAULT_KILLS)));
   }
 
   /** Runs the trial and returns the exit code, which is 0 if everything was verified. */
