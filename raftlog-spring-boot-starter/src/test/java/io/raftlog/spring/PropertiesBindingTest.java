@@ -245,7 +245,7 @@ class PropertiesBindingTest {
   @ValueSource(
       strings = {
         "RAFTLOG_OPTIONS_A_RETENTION_MAX_BYTES=1GB",
-        "RAFTLOG_OPTIONS_A_RETENTION_AGE=",
+        "--options.a.retention.age=",
         "options.a.retention.age=1d"
       })
   void shouldNotEndForeverByAccident(String option) {
