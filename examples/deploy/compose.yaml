@@ -10,7 +10,13 @@ x-node: &node
   restart: unless-stopped
   stop_grace_period: 60s
   mem_limit: 1g
-  secrets: [token, ca.crt, tls.crt, tls.key]
+# The folder, since a container that has single files does not see them replaced.
+x-secrets: &secrets
+  type: bind
+  source: ./secrets/node
+  target: /run/secrets
+  read_only: true
+  bind: { create_host_path: false }
 x-environment: &environment
   MEMBERS: n1=n1:7400,n2=n2:7400,n3=n3:7400
   JAVA_TOOL_OPTIONS: -Xmx512m
@@ -25,26 +31,20 @@ services:
   n1:
     <<: *node
     environment: { <<: *environment, NODE_ID: n1 }
-    volumes: ["n1:/data"]
+    volumes: ["n1:/data", *secrets]
     ports: ["127.0.0.1:8081:8080"]
   n2:
     <<: *node
     environment: { <<: *environment, NODE_ID: n2 }
-    volumes: ["n2:/data"]
+    volumes: ["n2:/data", *secrets]
     ports: ["127.0.0.1:8082:8080"]
   n3:
     <<: *node
     environment: { <<: *environment, NODE_ID: n3 }
-    volumes: ["n3:/data"]
+    volumes: ["n3:/data", *secrets]
     ports: ["127.0.0.1:8083:8080"]
 
 volumes:
   n1:
   n2:
   n3:
-
-secrets:
-  token: { file: secrets/node/token }
-  ca.crt: { file: secrets/node/ca.crt }
-  tls.crt: { file: secrets/node/tls.crt }
-  tls.key: { file: secrets/node/tls.key }

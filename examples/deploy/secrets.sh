@@ -21,10 +21,34 @@ mkdir -p -- "$directory/node"
 cd -- "$directory"
 # This directory keeps other users out. The files must be readable for a container's user.
 chmod 700 .
+refuse() {
+  echo "$0: $1; nothing was changed" >&2
+  exit 1
+}
+anew="or delete $directory/ca.key and $directory/node/ca.crt for a new authority, which running nodes do not trust"
+[ -f ca.key ] || [ ! -f node/ca.crt ] || refuse "$directory/ca.key is missing: bring it back, $anew"
+[ -f node/ca.crt ] || [ ! -f ca.key ] || refuse "$directory/node/ca.crt is missing: bring it back, $anew"
+
+# Nodes may be using the files, so the new ones are made and checked aside.
+new=$(mktemp -d new.XXXXXX)
+trap 'rm -rf -- "$new"' EXIT
+trap 'exit 1' HUP INT TERM
+mkdir "$new/node"
 certificate() { openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc "$@"; }
-[ -f node/token ] || openssl rand -hex 32 >node/token
-[ -f node/ca.crt ] || certificate -subj '/CN=raftlog authority' -days 3650 -keyout ca.key -out node/ca.crt
-certificate -subj '/CN=raftlog member' -days 365 -CA node/ca.crt -CAkey ca.key -keyout node/tls.key -out node/tls.crt \
-  -addext basicConstraints=CA:FALSE -addext extendedKeyUsage=serverAuth,clientAuth -addext "subjectAltName=${names#,}"
-chmod -R a+rX node
+[ -f node/token ] || openssl rand -hex 32 >"$new/node/token"
+authority=.
+if [ ! -f ca.key ]; then
+  authority=$new
+  certificate -subj '/CN=raftlog authority' -days 3650 -keyout "$new/ca.key" -out "$new/node/ca.crt"
+fi
+certificate -subj '/CN=raftlog member' -days 365 -CA "$authority/node/ca.crt" -CAkey "$authority/ca.key" \
+  -keyout "$new/node/tls.key" -out "$new/node/tls.crt" \
+  -addext basicConstraints=CA:FALSE -addext extendedKeyUsage=serverAuth,clientAuth -addext "subjectAltName=${names#,}" ||
+  refuse "OpenSSL 3 could not sign; ca.key must be the key of the first certificate in node/ca.crt"
+openssl verify -CAfile "$authority/node/ca.crt" "$new/node/tls.crt" >/dev/null ||
+  refuse "the authority has expired or does not fit ca.key: correct that, $anew"
+
+chmod a+rX node "$new"/node/*
+[ "$authority" = . ] || mv "$new/ca.key" .
+mv -f "$new"/node/* node
 openssl x509 -in node/tls.crt -noout -enddate

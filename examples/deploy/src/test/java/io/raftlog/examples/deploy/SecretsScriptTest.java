@@ -1,0 +1,87 @@
+package io.raftlog.examples.deploy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.raftlog.tls.Certificates;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs secrets.sh again in a folder whose files nodes may be using. */
+class SecretsScriptTest {
+  @TempDir Path folder;
+
+  @BeforeEach
+  void makeSecrets() throws Exception {
+    assumeTrue(run("sh", "-c", "openssl version").startsWith("0: OpenSSL 3"), "needs OpenSSL 3");
+    assertThat(runScript()).startsWith("0: ");
+  }
+
+  @Test
+  void shouldRenewOnlyTheMembersCertificate() throws Exception {
+    Certificates certificates =
+        OrdersService.certificates(Map.of("TLS_DIR", folder + "/node")).orElseThrow();
+    Map<String, String> before = files();
+
+    assertThat(runScript()).startsWith("0: ");
+
+    assertThat(certificates.check()).isEmpty();
+    Map<String, String> after = files();
+    assertThat(after.keySet()).isEqualTo(before.keySet());
+    after.entrySet().removeAll(before.entrySet());
+    assertThat(after).containsOnlyKeys("node/tls.crt", "node/tls.key");
+  }
+
+  @Test
+  void shouldChangeNothingWithoutTheAuthoritysKey() throws Exception {
+    Files.delete(folder.resolve("ca.key"));
+    assertRefused("ca.key is missing");
+  }
+
+  @Test
+  void shouldChangeNothingWithAnotherKey() throws Exception {
+    Files.writeString(folder.resolve("ca.key"), Files.readString(folder.resolve("node/tls.key")));
+    assertRefused("nothing was changed");
+  }
+
+  @Test
+  void shouldNotOverwriteTheAuthoritysKey() throws Exception {
+    Files.delete(folder.resolve("node/ca.crt"));
+    assertRefused("ca.crt is missing");
+  }
+
+  private void assertRefused(String reason) throws Exception {
+    Map<String, String> before = files();
+    String outcome = runScript();
+    assertThat(files()).isEqualTo(before);
+    assertThat(outcome).startsWith("1: ").contains(reason);
+  }
+
+  private Map<String, String> files() throws IOException {
+    Map<String, String> files = new TreeMap<>();
+    try (Stream<Path> all = Files.walk(folder)) {
+      for (Path file : all.filter(Files::isRegularFile).toList()) {
+        files.put(folder.relativize(file).toString(), Files.readString(file));
+      }
+    }
+    return files;
+  }
+
+  private String runScript() throws Exception {
+    return run("sh", "secrets.sh", folder.toString(), "127.0.0.1");
+  }
+
+  private static String run(String... command) throws Exception {
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    return process.waitFor() + ": " + output;
+  }
+}
