@@ -138,6 +138,7 @@ metadata:
   name: orders
 spec:
   maxUnavailable: 1
+  # No unhealthyPodEvictionPolicy: AlwaysAllow. A pod that is not ready may still be part of the majority.
   selector:
     matchLabels:
       app: orders

@@ -19,6 +19,15 @@ pause() {
   echo "waiting: $1"
   sleep "${PAUSE_SECONDS:-5}"
 }
+# The budget cannot tell a pod that is of no use from one that is not ready but still votes.
+way_out() {
+  ready=$(field .status.readyReplicas)
+  if [ $(($(field .spec.replicas) - ${ready:-0})) -ge 2 ]; then
+    printf '. %s' "Two or more pods are not ready, so no running pod may be evicted" \
+      "If they need the new version, replace those that are not ready, one at a time" \
+      "\`kubectl --namespace $namespace delete pod NAME\` keeps the pod's data"
+  fi
+}
 
 # Without the budget every eviction would be granted.
 get poddisruptionbudget orders >/dev/null
@@ -38,7 +47,7 @@ while :; do
       break
     fi
   done
-  pause "these pods are outdated: $outdated"
+  pause "these pods are outdated: $outdated$(way_out)"
 done
 
 replicas=$(field .spec.replicas)
