@@ -21,6 +21,7 @@ tests:
       - {series: 'raftlog_state_stopped{log="a"}', values: '0+0x30'}
       - {series: 'raftlog_certificate_expiry_seconds{member="n1"}', values: '9000+0x10 90000+0x19'}
       - {series: 'raftlog_certificate_due{member="n1"}', values: '0+0x5 1+0x4 0+0x19'}
+      - {series: 'raftlog_certificate_refused{member="n1"}', values: '0+0x9 1 0+0x19'}
     promql_expr_test:
       - expr: count(count by (alertname) (last_over_time(ALERTS{alertstate="firing"}[30m])))
         eval_time: 30m
@@ -45,7 +46,8 @@ tests:
       - {series: 'raftlog_state_stopped{log="a"}', values: '1+0x30'}
       - {series: 'raftlog_certificate_expiry_seconds{member="n1"}', values: '1200+0x30'}
       - {series: 'raftlog_certificate_due{member="n1"}', values: '1+0x30'}
+      - {series: 'raftlog_certificate_refused{member="n1"}', values: '1+0x30'}
     promql_expr_test:
       - expr: count(count by (alertname) (last_over_time(ALERTS{alertstate="firing"}[30m])))
         eval_time: 30m
-        exp_samples: [{labels: '{}', value: 15}]
+        exp_samples: [{labels: '{}', value: 16}]

@@ -67,7 +67,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A certificate or authority on {{ $labels.member }} expires at {{ $value | humanizeTimestamp }}
-          description: Renew it. If you have, the node's log says why it refuses the renewal.
+          description: Renew it. No restart is needed.
+      - alert: RaftLogCertificateRefused
+        expr: raftlog_certificate_refused == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The new certificate on {{ $labels.member }} is refused
+          description: Correct the files before the node restarts. Its log says what is wrong.
       - alert: RaftLogDiskLow
         expr: raftlog_disk_level == 1
         for: 5m

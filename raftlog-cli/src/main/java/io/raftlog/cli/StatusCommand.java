@@ -153,6 +153,7 @@ final class StatusCommand extends Action {
         problems.add(node.node() + " was removed from the cluster; stop it");
         continue;
       }
+      problems.addAll(refusedRenewals(node));
       if (onlyLog == null
           && !node.ready()
           && node.logs().stream().allMatch(log -> isReady(node, log))) {
@@ -288,6 +289,18 @@ final class StatusCommand extends Action {
       terminal.text("");
       terminal.table("NODE EXPIRES CERTIFICATE", rows);
     }
+  }
+
+  /** An update must wait for these: a node that restarts has only the refused files. */
+  private static List<String> refusedRenewals(NodeView node) {
+    return certificates(node).stream()
+        .map(NodeView.Certificate::refusal)
+        .filter(Objects::nonNull)
+        .distinct()
+        .map(
+            why ->
+                node.node() + " refuses its new certificate; correct that before a restart: " + why)
+        .toList();
   }
 
   private static List<NodeView.Certificate> certificates(NodeView node) {

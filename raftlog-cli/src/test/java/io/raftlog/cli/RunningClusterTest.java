@@ -232,6 +232,27 @@ class RunningClusterTest {
   }
 
   @Test
+  void shouldHoldUpAnUpdateWhileARenewalIsRefused() throws Exception {
+    var builder =
+        new CertificateBuilder()
+            .subject("CN=n1")
+            .addSanIpAddress("127.0.0.1")
+            .setIsCertificateAuthority(true);
+    X509Bundle own = builder.buildSelfSigned();
+    Path chain = Files.writeString(folder.resolve("tls.crt"), own.getCertificatePEM());
+    Path key = Files.writeString(folder.resolve("tls.key"), own.getPrivateKeyPEM());
+    Certificates certificates = Certificates.ofPem(chain, key, chain);
+    String address = serve(AdminServer.builder(nodes.get(0)).tls(certificates));
+    shell.ok("status --wait 30s --node", address, "--ca", chain);
+
+    Files.writeString(key, builder.buildSelfSigned().getPrivateKeyPEM());
+    assertThat(certificates.check()).isPresent();
+
+    assertThat(shell.fails(Exit.PROBLEM_FOUND, "status --wait 1ms --node", address, "--ca", chain))
+        .contains("n1 refuses its new certificate", "the key does not work");
+  }
+
+  @Test
   void shouldTellAFloorFromACeiling() {
     assertThat(shell.ok("logs create week --keep-for 7d --keep-size 1GiB --max-size 50GiB"))
         .contains(

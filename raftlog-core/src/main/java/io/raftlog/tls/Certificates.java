@@ -30,10 +30,10 @@ import org.slf4j.LoggerFactory;
  * every 2 seconds. New connections use the renewed keys; open connections stay as they are. The
  * thread also logs, once a day, each certificate that {@link CertificateStatus#isDue is due}.
  *
- * <p>A renewal is refused, with a warning, when it cannot be read, is not valid now, or has a key
- * that does not fit. It is also refused when it loses what the present certificate has: the trust
- * of its own authorities as server and client, or the node's host. The present keys stay in use
- * then, and the renewal is tried again.
+ * <p>A renewal is refused, with a warning and in the {@link #status}, when it cannot be read, is
+ * not valid now, or has a key that does not fit. It is also refused when it loses what the present
+ * certificate has: the trust of its own authorities as server and client, or the node's host. The
+ * present keys stay in use then, and the renewal is tried again.
  */
 public final class Certificates {
   /** Reading three small files costs nothing, and an operator who waits sees the result soon. */
@@ -45,10 +45,10 @@ public final class Certificates {
   private final String name;
   private final Supplier<TlsKeys> source;
 
-  /** Held for a whole check, which reads the source, and guards the fields up to the next one. */
+  /** Held for a whole check, which reads the source, and guards changes of the next two fields. */
   private final ReentrantLock checking = new ReentrantLock();
 
-  private @Nullable String refusal;
+  private volatile @Nullable String refusal;
   private Instant remindAt = Instant.MIN;
 
   /** Guards changes of the fields below. A source that hangs does not hold it. */
@@ -104,12 +104,16 @@ public final class Certificates {
   }
 
   /**
-   * The dates of the chain and the authorities in use. Does not block.
+   * The dates of the chain and the authorities in use, each with the refusal of the last check, if
+   * any. Does not block.
    *
    * @return at least one status; the certificate that expires first is the first
    */
   public List<CertificateStatus> status() {
-    return current.statuses;
+    Optional<String> refused = Optional.ofNullable(refusal);
+    return current.statuses.stream()
+        .map(each -> new CertificateStatus(each.subject(), each.expiresAt(), each.dueAt(), refused))
+        .toList();
   }
 
   /**

@@ -54,6 +54,10 @@ final class NodeMeters {
           "raftlog.certificate.due",
           "1 if a certificate or authority expires soon, or has expired",
           () -> node.certificates().stream().anyMatch(status -> status.isDue(Instant.now())));
+      meters.flag(
+          "raftlog.certificate.refused",
+          "1 if the node refuses a renewal, and must not be restarted",
+          () -> node.certificates().stream().anyMatch(status -> status.refusal().isPresent()));
     }
   }
 

@@ -143,6 +143,9 @@ class RaftLogMetricsTest {
         .contains("raftlog_certificate_due{member=\"n1\"} 0.0");
     certificate = new CertificateStatus("CN=n1", EXPIRY, Instant.EPOCH);
     assertThat(gauge("raftlog.certificate.due")).isEqualTo(1);
+    assertThat(gauge("raftlog.certificate.refused")).isZero();
+    certificate = new CertificateStatus("CN=n1", EXPIRY, EXPIRY, Optional.of("wrong key"));
+    assertThat(gauge("raftlog.certificate.refused")).isEqualTo(1);
   }
 
   @Test

@@ -99,11 +99,13 @@ final class NettyTransportRenewalTest {
       write(good, OURS.pem());
       assertThat(certificates.check()).isEmpty();
       assertThat(certificates.keys()).isNotSameAs(old);
+      assertThat(certificates.status()).allMatch(status -> status.refusal().isEmpty());
     }
   }
 
   private static void assertRefused(Certificates certificates, String reason) {
     assertThat(certificates.check().orElse("accepted")).contains(reason);
+    assertThat(certificates.status().get(0).refusal().orElse("none")).contains(reason);
   }
 
   @Test

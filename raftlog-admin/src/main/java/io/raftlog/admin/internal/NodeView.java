@@ -30,11 +30,16 @@ public record NodeView(
     @Nullable List<String> unconfigured,
     @Nullable List<Certificate> certificates) {
   /** See {@link CertificateStatus}. The node's clock decides whether it is due or has expired. */
-  public record Certificate(String subject, long expiresMillis, boolean due, boolean expired) {
+  public record Certificate(
+      String subject, long expiresMillis, boolean due, boolean expired, @Nullable String refusal) {
     public static Certificate of(CertificateStatus status, Instant now) {
       Instant end = status.expiresAt();
       return new Certificate(
-          status.subject(), end.toEpochMilli(), status.isDue(now), now.isAfter(end));
+          status.subject(),
+          end.toEpochMilli(),
+          status.isDue(now),
+          now.isAfter(end),
+          status.refusal().orElse(null));
     }
   }
 

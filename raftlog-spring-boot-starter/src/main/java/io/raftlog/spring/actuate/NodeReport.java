@@ -40,6 +40,10 @@ record NodeReport(RaftLogNode node, RaftLogListeners listeners) {
     report.put("node", node.id().value());
     report.put("alive", node.isAlive());
     report.put("ready", node.isReady());
+    node.certificates().stream()
+        .flatMap(certificate -> certificate.refusal().stream())
+        .findFirst()
+        .ifPresent(refusal -> report.put("certificateRefusal", refusal));
     report.put("logs", logs);
     report.put("listeners", listeners.statuses());
     return report;
