@@ -63,7 +63,7 @@ public interface Producer extends AutoCloseable {
    * fails with {@link AppendOutcomeUnknownException}.
    *
    * @param payload copied before this method returns; may be empty
-   * @return the record's offset
+   * @return the record's offset, with the outcome {@code APPENDED} also after a repetition
    * @throws IllegalArgumentException when the payload is over the limit; no sequence was used
    */
   CompletableFuture<AppendResult> append(byte[] payload);

@@ -358,7 +358,12 @@ final class ProducerHandle implements Producer {
         sendWaiting(); // a callback of this append may wait for those
       }
     } finally {
-      append.future.complete(result);
+      // Only this handle has used the sequence, so a duplicate is its own earlier attempt.
+      append.future.complete(
+          result.outcome() == AppendResult.Outcome.APPENDED
+              ? result
+              : new AppendResult(
+                  result.offset(), result.timestamp(), AppendResult.Outcome.APPENDED));
     }
   }
 

@@ -45,6 +45,16 @@ class ProducerHandleTest {
     assertThat(second).isCompletedWithValueMatching(result -> result.offset() == 1);
   }
 
+  @Test
+  void shouldNotReportItsOwnRepetitionAsADuplicate() {
+    CompletableFuture<AppendResult> append = producer.append(PAYLOAD);
+
+    log.failUnknown(0);
+    log.succeed(1, Outcome.DUPLICATE);
+
+    assertThat(append).isCompletedWithValue(new AppendResult(0, 7, Outcome.APPENDED));
+  }
+
   /**
    * Regression: it was over, since a leader did not know yet that what came before was committed.
    */
@@ -236,8 +246,12 @@ class ProducerHandleTest {
     }
 
     void succeed(int i) {
+      succeed(i, Outcome.APPENDED);
+    }
+
+    void succeed(int i, Outcome outcome) {
       long sequence = sent.get(i).sequence();
-      AppendResult result = new AppendResult(sequence, 7, Outcome.APPENDED);
+      AppendResult result = new AppendResult(sequence, 7, outcome);
       sent.get(i).caller().succeeded(result);
     }
 
