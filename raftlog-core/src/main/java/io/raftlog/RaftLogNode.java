@@ -404,12 +404,15 @@ public final class RaftLogNode implements AutoCloseable {
     /**
      * Adds several members from one setting, each as {@link #member} does.
      *
-     * @param list such as {@code n1=host1:7400,n2=host2:7400}; white space around ids and addresses
-     *     is ignored. {@link #start} refuses any other form
+     * @param list such as {@code n1=host1:7400,n2=host2:7400}, or one member a line; white space
+     *     around ids and addresses is ignored. {@link #start} refuses any other form
      * @return this builder
      */
     public Builder members(String list) {
-      for (String entry : Objects.requireNonNull(list, "members must not be null").split(",", -1)) {
+      for (String entry :
+          Objects.requireNonNull(list, "members must not be null")
+              .strip()
+              .split("\\s*[,\\r\\n]\\s*", -1)) {
         String[] parts = entry.split("=", 2);
         if (parts.length == 2 && !parts[0].isBlank() && !parts[1].isBlank()) {
           member(parts[0].strip(), parts[1].strip());

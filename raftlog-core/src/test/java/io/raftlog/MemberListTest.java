@@ -11,4 +11,11 @@ class MemberListTest {
         .hasMessageContainingAll(
             "members [n1, n2]", "the same address a:1", "is \"n3\"", "is \"n4=\"", "is \"\"");
   }
+
+  @Test
+  void shouldTakeOneMemberALine() {
+    assertThatThrownBy(RaftLogNode.builder("n9").members("n1=a:1\r\n n2=a:2,\nn3=a:3\n")::start)
+        .hasMessageContaining("members [n1, n2, n3]")
+        .hasMessageNotContaining("id=address");
+  }
 }

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
+import java.util.regex.Pattern;
 
 /**
  * A web service with one node of a cluster inside. {@code PUT /orders/PRODUCER/SEQUENCE} appends,
@@ -83,18 +84,23 @@ public final class OrdersService {
     RaftLogNode.Builder builder = RaftLogNode.builder(nodeId).cluster("orders").log("orders");
     NettyTransport.Builder transport = NettyTransport.builder();
     certificates.ifPresent(transport::tls);
-    for (String member : setting("MEMBERS").split(",", -1)) {
-      String[] idAndAddress = member.split("=", 2);
-      builder.member(idAndAddress[0], idAndAddress[1]);
-      if (idAndAddress[0].equals(nodeId)) {
-        // On all interfaces: the own name may not resolve yet when a container starts.
-        transport.bindAddress("0.0.0.0:" + idAndAddress[1].split(":", 2)[1]);
-      }
-    }
+    String members = setting("MEMBERS");
+    // On all interfaces: the own name may not resolve yet when a container starts.
+    portOf(nodeId, members).ifPresent(port -> transport.bindAddress("0.0.0.0:" + port));
     return builder
+        .members(members)
         .transport(transport.build())
         .storage(RocksDbStorage.at(Path.of(setting("DATA_DIR"))))
         .start();
+  }
+
+  /** Empty if the list lacks the node or its port; the start then says what is wrong. */
+  static Optional<String> portOf(String nodeId, String members) {
+    return Pattern.compile("(?:^|[,\\s])" + Pattern.quote(nodeId) + "\\s*=\\s*[^,\\s]*:(\\d+)")
+        .matcher(members)
+        .results()
+        .map(member -> member.group(1))
+        .findFirst();
   }
 
   /** Serves the command line until the process ends. */

@@ -108,6 +108,12 @@ class DeploymentFilesTest {
   }
 
   @Test
+  void shouldFindItsPortInMembersAsPeopleTypeThem() {
+    assertThat(OrdersService.portOf("n1", "an1=h:1, n1 = [::1]:2\nn11=h:3,")).contains("2");
+    assertThat(OrdersService.portOf("n1", "n1,n2=h:1")).isEmpty();
+  }
+
+  @Test
   void shouldStartThisService() throws IOException {
     assertThat(Files.readString(SYSTEMD)).contains(" " + OrdersService.class.getName() + "\n");
     assertThat(Files.readString(Path.of("Dockerfile")))
