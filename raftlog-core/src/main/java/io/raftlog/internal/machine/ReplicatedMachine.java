@@ -451,6 +451,17 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     return !log.isClosed();
   }
 
+  /** At most four exceptions: causes may form a circle. */
+  private static String withCauses(Throwable thrown) {
+    StringBuilder text = new StringBuilder(thrown.toString());
+    Throwable cause = thrown.getCause();
+    for (int shown = 1; cause != null && shown < 4; shown++) {
+      text.append(", caused by ").append(cause);
+      cause = cause.getCause();
+    }
+    return text.toString();
+  }
+
   /** Fails all calls while the feed is stopped, and accepts calls again when it goes on. */
   private void showStop(MachineFeed.@Nullable Stop stop) {
     if (stop == null && stopped != null) {
@@ -459,7 +470,12 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
       untilAnswered.acceptAgain();
     } else if (stop != null && stopped == null) {
       String text =
-          "has stopped at offset " + stop.offset() + ": " + stop.cause() + ". " + remedy(stop);
+          "has stopped at offset "
+              + stop.offset()
+              + ": "
+              + withCauses(stop.cause())
+              + ". "
+              + remedy(stop);
       Function<RaftLogException.Fate, StateMachineStoppedException> exception =
           fate ->
               new StateMachineStoppedException(

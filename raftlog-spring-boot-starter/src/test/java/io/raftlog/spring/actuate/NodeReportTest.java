@@ -16,7 +16,7 @@ class NodeReportTest {
   private static final class Broken implements StateMachine {
     @Override
     public byte[] apply(LogRecord command) {
-      throw new IllegalStateException("no such item");
+      throw new IllegalStateException("no such item", new ArithmeticException("overflow"));
     }
 
     @Override
@@ -36,6 +36,6 @@ class NodeReportTest {
     Map<String, Object> log = new NodeReport(cluster.leader(), null).detailsOf(cluster.log());
 
     assertThat(log).containsEntry("ready", false);
-    assertThat(log.get("stateMachine")).asString().contains("STOPPED", "no such item");
+    assertThat(log.get("stateMachine")).asString().contains("STOPPED", "no such item", "overflow");
   }
 }
