@@ -80,15 +80,26 @@ final class LogsCommand extends Action {
             .toList());
   }
 
+  private static long positive(String option, long value) {
+    if (value == 0) {
+      throw new Failure(Exit.USAGE, option + " must be more than 0");
+    }
+    return value;
+  }
+
   private void create(Terminal terminal) throws IOException {
     expect("create LOG", operands);
     NodeView.LogChange done =
         send(
             Endpoint.Query.of("logs/create")
-                .with("keepMillis", age == null ? null : age.toMillis())
+                .with("keepMillis", age == null ? null : positive("--keep-for", age.toMillis()))
                 // Older nodes know minBytes only by this name.
-                .with("keepBytes", minSize == null ? null : Values.bytes(minSize))
-                .with("maxBytes", maxSize == null ? null : Values.bytes(maxSize)),
+                .with(
+                    "keepBytes",
+                    minSize == null ? null : positive("--min-size", Values.bytes(minSize)))
+                .with(
+                    "maxBytes",
+                    maxSize == null ? null : positive("--max-size", Values.bytes(maxSize))),
             terminal);
     NodeView.Kept kept = done.retention();
     if (maxSize != null && kept == null) {

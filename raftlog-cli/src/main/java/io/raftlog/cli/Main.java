@@ -104,7 +104,16 @@ public final class Main {
         .setParameterExceptionHandler(
             (e, given) -> terminal.fail(new Failure(Exit.USAGE, explain(e))))
         .setExecutionExceptionHandler((e, command, parsed) -> terminal.fail(Failure.of(e)))
+        .setExecutionStrategy(Main::executeIfMatched)
         .execute(args.length == 0 || args[0].equals("help") ? asHelp(args) : args);
+  }
+
+  /** With {@code --help}, picocli lets a mistyped command pass. */
+  private static int executeIfMatched(CommandLine.ParseResult parsed) {
+    if (!parsed.unmatched().isEmpty()) {
+      throw new UnmatchedArgumentException(parsed.commandSpec().commandLine(), parsed.unmatched());
+    }
+    return new CommandLine.RunLast().execute(parsed);
   }
 
   /** Turns {@code help logs create} into {@code logs create --help}. */

@@ -14,6 +14,8 @@ class ArgumentsTest {
     assertThat(shell.ok("help")).contains("Exit codes");
     assertThat(shell.ok("help append")).contains("--producer");
     assertThat(shell.fails(Exit.USAGE, "stauts")).contains("did you mean status");
+    assertThat(shell.fails(Exit.USAGE, "help stauts")).contains("did you mean status");
+    assertThat(shell.ok("help logs create")).contains("--max-size");
   }
 
   @Test

@@ -253,6 +253,12 @@ class RunningClusterTest {
   }
 
   @Test
+  void shouldNameTheOptionThatMustNotBeZero() {
+    assertThat(shell.fails(Exit.USAGE, "logs create a --max-size 0")).contains("--max-size must");
+    assertThat(shell.fails(Exit.USAGE, "logs create a --keep-for 0d")).contains("--keep-for must");
+  }
+
+  @Test
   void shouldTellAFloorFromACeiling() {
     assertThat(shell.ok("logs create week --keep-for 7d --keep-size 1GiB --max-size 50GiB"))
         .contains(
