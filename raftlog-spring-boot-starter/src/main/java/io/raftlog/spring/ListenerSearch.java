@@ -3,8 +3,10 @@ package io.raftlog.spring;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,8 +37,8 @@ final class ListenerSearch {
   private final MetadataReaderFactory classFiles;
   private final List<String> packages;
 
-  /** The application's classes that declare listeners; null until they are needed. */
-  private @Nullable List<Class<?>> listenerClasses;
+  /** The classes that declare listeners, by the pattern of files that was searched. */
+  private final Map<String, List<Class<?>>> listenerClasses = new HashMap<>();
 
   ListenerSearch(ConfigurableListableBeanFactory beans) {
     this.beans = beans;
@@ -110,29 +112,29 @@ final class ListenerSearch {
   private boolean mayHideListener(BeanDefinition definition, Class<?> declared) {
     Method factory =
         definition instanceof RootBeanDefinition root ? root.getResolvedFactoryMethod() : null;
-    return factory != null
-        && packages.stream().anyMatch(root -> contains(root, factory.getDeclaringClass()))
-        && listenerClasses().stream().anyMatch(declared::isAssignableFrom);
+    // With lazy initialization, Spring Boot's own beans would cost a search of many packages.
+    if (factory == null || contains("org.springframework.boot", factory.getDeclaringClass())) {
+      return false;
+    }
+    Class<?> owner = factory.getDeclaringClass();
+    boolean isOfApplication = packages.stream().anyMatch(root -> contains(root, owner));
+    return Stream.concat(
+            Stream.of(filesIn(owner.getPackageName(), ""), filesIn(declared.getPackageName(), "")),
+            isOfApplication ? packages.stream().map(root -> filesIn(root, "**/")) : Stream.empty())
+        .flatMap(files -> listenerClasses.computeIfAbsent(files, this::scan).stream())
+        .anyMatch(declared::isAssignableFrom);
+  }
+
+  private static String filesIn(String root, String folders) {
+    return (root.isEmpty() ? "" : root.replace('.', '/') + "/" + folders) + "*.class";
   }
 
   private static boolean contains(String root, Class<?> type) {
     return root.isEmpty() ? type.getPackageName().isEmpty() : type.getName().startsWith(root + ".");
   }
 
-  private List<Class<?>> listenerClasses() {
-    List<Class<?>> found = listenerClasses;
-    if (found == null) {
-      found = new ArrayList<>();
-      for (String root : packages) {
-        scan(root, found);
-      }
-      listenerClasses = found;
-    }
-    return found;
-  }
-
-  private void scan(String root, List<Class<?>> found) {
-    String files = root.isEmpty() ? "*.class" : root.replace('.', '/') + "/**/*.class";
+  private List<Class<?>> scan(String files) {
+    List<Class<?>> found = new ArrayList<>();
     ClassLoader loader = beans.getBeanClassLoader();
     try {
       for (Resource file :
@@ -145,8 +147,9 @@ final class ListenerSearch {
     } catch (IOException e) {
       LOG.warn(
           "cannot search {} for listeners; those of lazy beans start when their bean is created",
-          root,
+          files,
           e);
     }
+    return found;
   }
 }

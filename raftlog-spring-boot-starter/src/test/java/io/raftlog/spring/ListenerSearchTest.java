@@ -160,8 +160,19 @@ class ListenerSearchTest {
   }
 
   @Test
-  void shouldStartAListenerWhenItsBeanIsCreatedLater() {
+  void shouldFindTheListenerOfALazyBeanOfALibrary() {
     try (var context = start(beans -> beans.register(LazyBeans.class))) {
+      assertThat(listeners(context)).hasSize(1);
+    }
+  }
+
+  @Test
+  void shouldStartAListenerWhenItsBeanIsCreatedLater() {
+    try (var context =
+        start(
+            beans ->
+                beans.registerBean(
+                    "handler", Handler.class, Hidden::new, bean -> bean.setLazyInit(true)))) {
       assertThat(listeners(context)).isEmpty();
 
       // Spring Cloud initializes a bean again when it refreshes properties.
