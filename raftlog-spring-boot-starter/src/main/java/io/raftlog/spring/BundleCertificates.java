@@ -1,42 +1,45 @@
 package io.raftlog.spring;
 
 import io.raftlog.tls.Certificates;
-import io.raftlog.tls.TlsKeys;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.boot.autoconfigure.ssl.SslProperties;
+import org.springframework.boot.io.ApplicationResourceLoader;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.core.io.ResourceLoader;
 
-/** Gives the keys of an SSL bundle, new ones when Spring has reloaded it. One thread at a time. */
-final class BundleCertificates implements Supplier<TlsKeys> {
-  private final SslBundles bundles;
-  private final String name;
-  private @Nullable SslBundle seen;
-  private @Nullable TlsKeys keys;
+/**
+ * Has one {@link Certificates} for each SSL bundle, so that the transport and the admin endpoint
+ * take or refuse a renewal together. Thread-safe.
+ */
+final class BundleCertificates {
+  private final BeanFactory beans;
+  private final ResourceLoader resources;
+  private final Map<String, Certificates> byBundle = new ConcurrentHashMap<>();
 
-  private BundleCertificates(SslBundles bundles, String name) {
-    this.bundles = bundles;
-    this.name = name;
+  BundleCertificates(BeanFactory beans, ResourceLoader resources) {
+    this.beans = beans;
+    // As in Spring's SslAutoConfiguration: a location without a prefix is a file.
+    this.resources = ApplicationResourceLoader.get(resources, true);
   }
 
-  static Certificates of(SslBundles bundles, String name) {
-    Certificates certificates = Certificates.of(name, new BundleCertificates(bundles, name));
+  SslBundle bundle(String name) {
+    return beans.getBean(SslBundles.class).getBundle(name);
+  }
+
+  Certificates of(String name) {
+    return byBundle.computeIfAbsent(name, this::follow);
+  }
+
+  private Certificates follow(String name) {
+    SslBundles bundles = beans.getBean(SslBundles.class);
+    SslProperties ssl = beans.getBeanProvider(SslProperties.class).getIfUnique(SslProperties::new);
+    Certificates certificates =
+        Certificates.of(name, new BundleKeys(name, bundles, ssl.getBundle(), resources));
     // Without a handler Spring warns that the bundle's user may not support reloading.
     bundles.addBundleUpdateHandler(name, bundle -> certificates.check());
     return certificates;
-  }
-
-  @Override
-  public TlsKeys get() {
-    SslBundle bundle = bundles.getBundle(name);
-    if (keys == null || !bundle.equals(seen)) {
-      boolean trusts = bundle.getStores().getTrustStore() != null;
-      keys =
-          new TlsKeys(
-              bundle.getManagers().getKeyManagerFactory(),
-              trusts ? bundle.getManagers().getTrustManagerFactory() : null);
-      seen = bundle;
-    }
-    return keys;
   }
 }

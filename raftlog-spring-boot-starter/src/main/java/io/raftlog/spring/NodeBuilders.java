@@ -15,12 +15,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.SslBundle;
-import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslOptions;
 import org.springframework.util.Assert;
 import org.springframework.util.unit.DataSize;
@@ -32,9 +30,7 @@ final class NodeBuilders {
   private NodeBuilders() {}
 
   static RaftLogNode.Builder from(
-      RaftLogProperties properties,
-      @Nullable String applicationName,
-      Supplier<SslBundles> bundles) {
+      RaftLogProperties properties, @Nullable String applicationName, BundleCertificates bundles) {
     RaftLogNode.Builder node;
     if (properties.inMemory()) {
       node = RaftLogNode.builder("n1").cluster("in-memory").member("n1", "in-memory");
@@ -84,7 +80,7 @@ final class NodeBuilders {
   }
 
   static AdminServer.Builder admin(
-      RaftLogNode node, RaftLogProperties.Admin admin, Supplier<SslBundles> bundles) {
+      RaftLogNode node, RaftLogProperties.Admin admin, BundleCertificates bundles) {
     Assert.isTrue(
         (admin.token() == null) != (admin.tokenFile() == null),
         "set either raftlog.admin.token or raftlog.admin.token-file");
@@ -95,7 +91,7 @@ final class NodeBuilders {
     set(admin.address(), builder::address);
     set(admin.token(), builder::token);
     set(admin.tokenFile(), file -> builder.tokenFile(Path.of(file)));
-    set(admin.tlsBundle(), name -> builder.tls(BundleCertificates.of(bundles.get(), name)));
+    set(admin.tlsBundle(), name -> builder.tls(bundles.of(name)));
     return builder;
   }
 
@@ -159,26 +155,27 @@ final class NodeBuilders {
   }
 
   private static NettyTransport transport(
-      RaftLogProperties properties, Supplier<SslBundles> bundles) {
+      RaftLogProperties properties, BundleCertificates bundles) {
     NettyTransport.Builder builder = NettyTransport.builder();
     RaftLogProperties.Transport transport = properties.transport();
     set(transport.bindAddress(), builder::bindAddress);
     set(transport.eventLoopThreads(), builder::eventLoopThreads);
     set(transport.connectTimeout(), builder::connectTimeout);
     setBytes(transport.maxOutboundBytesPerPeer(), builder::maxOutboundBytesPerPeer);
-    set(properties.tls().bundle(), name -> encrypt(builder, name, bundles.get()));
+    set(properties.tls().bundle(), name -> encrypt(builder, name, bundles));
     return builder.build();
   }
 
-  private static void encrypt(NettyTransport.Builder transport, String name, SslBundles bundles) {
-    SslBundle bundle = bundles.getBundle(name);
+  private static void encrypt(
+      NettyTransport.Builder transport, String name, BundleCertificates bundles) {
+    SslBundle bundle = bundles.bundle(name);
     // Without a trust store, every holder of a public authority's certificate could be a member.
     Assert.isTrue(
         bundle.getStores().getKeyStore() != null && bundle.getStores().getTrustStore() != null,
         "raftlog.tls.bundle \"" + name + "\" needs a keystore and a truststore");
     SslOptions options = bundle.getOptions();
     transport.tls(
-        BundleCertificates.of(bundles, name),
+        bundles.of(name),
         context -> {
           set(options.getCiphers(), ciphers -> context.ciphers(List.of(ciphers)));
           context.protocols(options.getEnabledProtocols());

@@ -14,7 +14,7 @@ import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.ApplicationAvailabilityBean;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
@@ -44,20 +44,23 @@ public final class RaftLogAutoConfiguration {
   }
 
   @Bean
+  BundleCertificates raftLogBundleCertificates(ApplicationContext context) {
+    return new BundleCertificates(context, context);
+  }
+
+  @Bean
   @Lazy(false) // The other members need this one, whether the application uses it or not.
   @ConditionalOnMissingBean
   RaftLogNode raftLogNode(
       RaftLogProperties properties,
       Environment environment,
-      ObjectProvider<SslBundles> bundles,
+      BundleCertificates bundles,
       ObjectProvider<RaftLogNodeCustomizer> customizers) {
     RaftLogNode.Builder builder =
         StartFailure.ofProperties(
             () ->
                 NodeBuilders.from(
-                    properties,
-                    environment.getProperty("spring.application.name"),
-                    bundles::getObject));
+                    properties, environment.getProperty("spring.application.name"), bundles));
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     return StartFailure.ofProperties(builder::start);
   }
@@ -114,8 +117,8 @@ public final class RaftLogAutoConfiguration {
   @ConditionalOnProperty(name = "raftlog.admin.enabled", havingValue = "true")
   @Conditional(AdminCondition.class)
   AdminServer raftLogAdminServer(
-      RaftLogNode node, RaftLogProperties properties, ObjectProvider<SslBundles> bundles) {
+      RaftLogNode node, RaftLogProperties properties, BundleCertificates bundles) {
     return StartFailure.ofProperties(
-        () -> NodeBuilders.admin(node, properties.admin(), bundles::getObject).start());
+        () -> NodeBuilders.admin(node, properties.admin(), bundles).start());
   }
 }

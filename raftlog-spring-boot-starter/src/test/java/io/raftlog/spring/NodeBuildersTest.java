@@ -12,18 +12,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
-import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslStoreBundle;
 
 @Tag("long")
 class NodeBuildersTest {
-  private static SslBundles emptyBundle() {
-    return new DefaultSslBundleRegistry("b", SslBundle.of(SslStoreBundle.NONE));
+  private static BundleCertificates emptyBundle() {
+    return BundleCertificatesTest.of(
+        new DefaultSslBundleRegistry("b", SslBundle.of(SslStoreBundle.NONE)));
   }
 
   private static RaftLogNode.Builder builder(String... settings) {
-    return NodeBuilders.from(
-        Application.properties(settings), "shop", NodeBuildersTest::emptyBundle);
+    return NodeBuilders.from(Application.properties(settings), "shop", emptyBundle());
   }
 
   @Test
@@ -58,8 +57,7 @@ class NodeBuildersTest {
   void shouldNotTakeAnUnresolvedPlaceholderAsTheToken(TestCluster cluster) {
     var admin = Application.properties("admin.token=${RAFTLOG_SECRET_TOKEN}").admin();
 
-    assertThatThrownBy(
-            () -> NodeBuilders.admin(cluster.leader(), admin, NodeBuildersTest::emptyBundle))
+    assertThatThrownBy(() -> NodeBuilders.admin(cluster.leader(), admin, emptyBundle()))
         .hasMessageContaining("placeholder");
   }
 }

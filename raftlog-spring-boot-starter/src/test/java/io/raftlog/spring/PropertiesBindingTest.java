@@ -48,7 +48,7 @@ class PropertiesBindingTest {
     String[] all =
         Stream.concat(Stream.of("in-memory=true", "logs=a"), Stream.of(settings))
             .toArray(String[]::new);
-    try (RaftLogNode node = NodeBuilders.from(bind(all), null, () -> null).start()) {
+    try (RaftLogNode node = NodeBuilders.from(bind(all), null, null).start()) {
       return node.log("a").retention();
     }
   }
@@ -273,8 +273,7 @@ class PropertiesBindingTest {
   @Test
   void shouldPassOnThatANodeLeadsOnlyIfItMust() {
     RaftLogNode.Builder builder =
-        NodeBuilders.from(
-            bind("in-memory=true", "RAFTLOG_LEADS_ONLY_IF_IT_MUST=true"), null, () -> null);
+        NodeBuilders.from(bind("in-memory=true", "RAFTLOG_LEADS_ONLY_IF_IT_MUST=true"), null, null);
 
     assertThat(builder).hasFieldOrPropertyWithValue("leadsOnlyIfItMust", true);
   }
