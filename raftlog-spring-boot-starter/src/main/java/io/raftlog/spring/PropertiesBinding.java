@@ -61,6 +61,7 @@ final class PropertiesBinding extends AbstractBindHandler {
                 LOG.warn(
                     "{} is ignored: it names no property of raftlog, or a log that is not in raftlog.logs",
                     origin));
+    sources.doubts().forEach(LOG::warn);
     return new Binder(sources.prepared(), placeholders, PropertyValues.conversions())
         .bindOrCreate(name, target, springs);
   }

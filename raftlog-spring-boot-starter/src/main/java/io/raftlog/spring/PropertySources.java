@@ -37,16 +37,19 @@ import org.springframework.util.Assert;
 final class PropertySources {
   static final ConfigurationPropertyName MEMBERS = ConfigurationPropertyName.of("raftlog.members");
 
+  private static final String VARIABLES = "variables";
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^:}$]+)");
 
   private final List<ConfigurationPropertySource> sources = new ArrayList<>();
   private final PlaceholdersResolver placeholders;
   private final List<String> ignored = new ArrayList<>();
+  private final List<String> doubts = new ArrayList<>();
 
   PropertySources(Iterable<ConfigurationPropertySource> given, PlaceholdersResolver placeholders) {
     this.placeholders = placeholders;
     given.forEach(sources::add);
-    VariableNames names = variableNames();
+    String nodeId = new Binder(sources, placeholders).bind("raftlog.id", String.class).orElse("");
+    VariableNames names = variableNames(nodeId);
     for (int i = 0; i < sources.size(); i++) {
       ConfigurationPropertySource source = sources.get(i);
       if (isEnvironment(source)) {
@@ -55,7 +58,7 @@ final class PropertySources {
         findIgnoredIn(source, names);
       }
     }
-    collectMembers();
+    collectMembers(nodeId);
     separateRetentions();
   }
 
@@ -69,6 +72,11 @@ final class PropertySources {
    */
   List<String> ignored() {
     return ignored;
+  }
+
+  /** Warnings of members that the variables may not have meant. */
+  List<String> doubts() {
+    return doubts;
   }
 
   private static boolean isEnvironment(ConfigurationPropertySource source) {
@@ -91,12 +99,11 @@ final class PropertySources {
         : List.of();
   }
 
-  private VariableNames variableNames() {
+  private VariableNames variableNames(String nodeId) {
     Binder binder = new Binder(sources, placeholders);
     VariableNames names =
         new VariableNames(
-            binder.bind("raftlog.id", String.class).orElse(""),
-            binder.bind("raftlog.logs", Bindable.setOf(String.class)).orElse(Set.of()));
+            nodeId, binder.bind("raftlog.logs", Bindable.setOf(String.class)).orElse(Set.of()));
     for (ConfigurationPropertySource source : sources) {
       ConfigurationProperty text = source.getConfigurationProperty(MEMBERS);
       if (text != null) {
@@ -126,7 +133,7 @@ final class PropertySources {
     }
     return Objects.requireNonNull(
         ConfigurationPropertySource.from(
-            new OriginTrackedMapPropertySource("variables", translated)));
+            new OriginTrackedMapPropertySource(VARIABLES, translated)));
   }
 
   /** A file of variables that was saved on Windows leaves a carriage return in each value. */
@@ -157,7 +164,7 @@ final class PropertySources {
     }
   }
 
-  private void collectMembers() {
+  private void collectMembers(String nodeId) {
     Map<String, String> members = new LinkedHashMap<>();
     for (int i = sources.size() - 1; i >= 0; i--) {
       ConfigurationProperty text = sources.get(i).getConfigurationProperty(MEMBERS);
@@ -165,12 +172,41 @@ final class PropertySources {
         members.clear();
         members.putAll(membersIn(text));
       }
-      members.putAll(entriesIn(sources.get(i)));
+      Map<String, String> entries = entriesIn(sources.get(i));
+      if (sources.get(i).getUnderlyingSource() instanceof PropertySource<?> named
+          && named.getName().equals(VARIABLES)) {
+        findDoubts(nodeId, entries.keySet(), members.keySet(), text == null);
+      }
+      members.putAll(entries);
       hide(i, name -> MEMBERS.equals(name) || MEMBERS.isAncestorOf(name));
     }
     MapConfigurationPropertySource collected = new MapConfigurationPropertySource();
     members.forEach((id, address) -> collected.put(MEMBERS + "[" + id + "]", address));
     sources.add(collected);
+  }
+
+  private void findDoubts(
+      String nodeId, Set<String> named, Set<String> known, boolean areOfLowerSource) {
+    List<String> added = named.stream().filter(id -> !known.contains(id)).toList();
+    List<String> kept =
+        known.stream().filter(id -> !named.contains(id) && !id.equals(nodeId)).toList();
+    if (areOfLowerSource && !added.isEmpty() && !kept.isEmpty()) {
+      doubts.add(
+          "variables add the members "
+              + added
+              + ", and "
+              + kept
+              + " of the file stay members; RAFTLOG_MEMBERS=id=host:port,... replaces them");
+    }
+    List<String> guessed = added.stream().filter(id -> !id.equals(nodeId)).toList();
+    if (!guessed.isEmpty() && nodeId.chars().anyMatch(Character::isUpperCase)) {
+      doubts.add(
+          "variables name the members "
+              + guessed
+              + " in lower case, unlike raftlog.id="
+              + nodeId
+              + "; RAFTLOG_MEMBERS=id=host:port,... keeps capitals");
+    }
   }
 
   private Map<String, String> membersIn(ConfigurationProperty text) {

@@ -69,10 +69,11 @@ final class PropertyValues {
     }
   }
 
-  /** Parses {@code a=host:port,b=host:port}. */
+  /** Parses {@code a=host:port,b=host:port}, or one member a line. */
   static Map<String, String> members(String text) {
     Map<String, String> members = new LinkedHashMap<>();
-    for (String entry : text.isBlank() ? new String[0] : text.split(",", -1)) {
+    for (String entry :
+        text.isBlank() ? new String[0] : text.strip().split("\\s*[,\\r\\n]\\s*", -1)) {
       String[] parts = entry.split("=", 2);
       Assert.isTrue(
           parts.length == 2 && !parts[0].isBlank() && !parts[1].isBlank(),

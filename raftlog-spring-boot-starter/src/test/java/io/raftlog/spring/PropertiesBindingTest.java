@@ -91,6 +91,37 @@ class PropertiesBindingTest {
         .isEqualTo(Map.of("a.b", "h:3", "c", "h:2"));
   }
 
+  @Test
+  void shouldTakeOneMemberALine() {
+    assertThat(bind("RAFTLOG_MEMBERS=a=h:1\r\nb=h:2,\n c=h:3\n").members())
+        .isEqualTo(Map.of("a", "h:1", "b", "h:2", "c", "h:3"));
+  }
+
+  @Test
+  void shouldWarnOfMembersThatVariablesMayNotMean() {
+    assertThat(doubts("members.dev=h:1", "RAFTLOG_ID=a", "RAFTLOG_MEMBERS_A=h:2"))
+        .singleElement()
+        .asString()
+        .contains("[dev] of the file stay");
+    assertThat(
+            doubts(
+                "RAFTLOG_ID=Orders-A",
+                "RAFTLOG_MEMBERS_ORDERS_A=h:1",
+                "RAFTLOG_MEMBERS_ORDERS_B=h:2"))
+        .singleElement()
+        .asString()
+        .contains("[orders-b] in lower case");
+    assertThat(doubts("members=A=h:1,B=h:2,C=h:3", "id=A", "RAFTLOG_MEMBERS_B=h:4")).isEmpty();
+  }
+
+  private static List<String> doubts(String... settings) {
+    StandardEnvironment environment = Contexts.environment(settings);
+    return new PropertySources(
+            ConfigurationPropertySources.from(environment.getPropertySources()),
+            new PropertySourcesPlaceholdersResolver(environment))
+        .doubts();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"h:1", "a=h:1,a=h:2", "a=h:1,"})
   void shouldRefuseAMalformedTextOfMembers(String text) {
