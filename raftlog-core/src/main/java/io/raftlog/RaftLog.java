@@ -329,6 +329,110 @@ public interface RaftLog {
   List<SubscriptionStatus> subscriptions();
 
   /**
+   * Consumes with default options; see {@link #consume(String, ConsumeOptions, ConsumeHandler)}.
+   *
+   * @param name the durable subscription's name
+   * @param handler gets each record
+   * @return the handle that ends the calls
+   */
+  default ConsumerFeed consume(String name, ConsumeHandler<? super LogRecord> handler) {
+    return consume(name, ConsumeOptions.DEFAULT, handler);
+  }
+
+  /**
+   * Hands each record to one of the instances that call this with the same name: at least once, and
+   * in order. One instance is active, or several {@linkplain ConsumeOptions#withSlices share the
+   * records by key}. The position is committed after the handler has returned. Does not block.
+   *
+   * <p>An owner that is cut off or paused begins no call after its lease, and commits nothing once
+   * it is replaced. A call that it has begun may overlap with those of the next owner.
+   *
+   * <p>The feed fails if the node closes, the replica stops, or the subscription cannot be created.
+   *
+   * @param name the durable subscription's name: 1 to 255 bytes of UTF-8, with slices 240
+   * @param options slices, retries and dead letters
+   * @param handler gets each record; with slices, on several threads at once
+   * @return the handle that ends the calls
+   * @throws IllegalArgumentException when the name is empty or too long, or the log is its own dead
+   *     letter log
+   * @throws IllegalStateException when the node has 1,000 consumers
+   */
+  default ConsumerFeed consume(
+      String name, ConsumeOptions options, ConsumeHandler<? super LogRecord> handler) {
+    throw noConsumers();
+  }
+
+  /**
+   * The same as {@link #consume(String, ConsumeOptions, ConsumeHandler)}, for batches. A batch has
+   * records of one slice. If the handler throws, it gets them again in batches of one, so that only
+   * a bad record blocks or becomes a dead letter.
+   *
+   * @param name the durable subscription's name
+   * @param options also the size of a batch
+   * @param handler gets each batch, which is never empty
+   * @return the handle that ends the calls
+   */
+  default ConsumerFeed consumeBatches(
+      String name, ConsumeOptions options, ConsumeHandler<? super List<LogRecord>> handler) {
+    throw noConsumers();
+  }
+
+  /**
+   * Lists the consumers of this log on all instances that this node hears. Does not block.
+   *
+   * @return their statuses, ordered by name and node. Those of other nodes are up to a quarter of a
+   *     lease old
+   */
+  default List<ConsumerStatus> consumers() {
+    return List.of();
+  }
+
+  /**
+   * Moves all slices of a durable subscription at once, also backwards. Consumers go on from there
+   * when their calls in progress have returned. The owner of a {@link Subscription} is fenced.
+   *
+   * <p>The future fails as an append does, and with {@link IllegalArgumentException} if there is no
+   * such subscription. An offset must be retained, or the log's end. The log's first seek is
+   * refused with {@link BackpressureException} until all members are known to run a version that
+   * has it.
+   *
+   * @param name the subscription's name
+   * @param to the next record to handle
+   * @return the new position
+   */
+  default CompletableFuture<Long> seek(String name, StartAt to) {
+    throw noConsumers();
+  }
+
+  /**
+   * Moves a durable subscription past the one record at which it is blocked. Other slices keep
+   * their positions. Fails as {@link #seek} does, and with {@link IllegalStateException} if no
+   * slice is at that offset, so a repeated call skips nothing more.
+   *
+   * @param name the subscription's name
+   * @param offset the record's offset, such as {@link ConsumerStatus#blockedOffset}
+   * @return completes when the position is committed
+   */
+  default CompletableFuture<Void> skip(String name, long offset) {
+    throw noConsumers();
+  }
+
+  /**
+   * Removes a durable subscription with all its slices, if it exists. A consumer that still runs
+   * creates it again, at its {@linkplain ConsumeOptions#withStart start}.
+   *
+   * @param name the subscription's name
+   * @return completes when the removal is committed
+   */
+  default CompletableFuture<Void> removeSubscription(String name) {
+    throw noConsumers();
+  }
+
+  private UnsupportedOperationException noConsumers() {
+    return new UnsupportedOperationException(getClass().getName() + " does not support consumers");
+  }
+
+  /**
    * Deletes all records before an offset, on every node and for good. Neither the {@link Retention}
    * nor a durable subscription keeps them. Offsets, producers and positions stay as they are. Any
    * thread; never blocks.

@@ -101,6 +101,7 @@ class ArchitectureTest {
       Stream.of(
               "node.schedule",
               "cluster..",
+              "client.consume",
               "machine",
               "replica..",
               "core..",

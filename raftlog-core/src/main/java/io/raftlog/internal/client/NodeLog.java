@@ -3,13 +3,16 @@ package io.raftlog.internal.client;
 import io.raftlog.AppendResult;
 import io.raftlog.BackpressureException;
 import io.raftlog.Consistency;
+import io.raftlog.ConsumeHandler;
+import io.raftlog.ConsumeOptions;
+import io.raftlog.ConsumerFeed;
+import io.raftlog.ConsumerStatus;
 import io.raftlog.Feed;
 import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.LogStatus;
 import io.raftlog.Message;
 import io.raftlog.NodeId;
-import io.raftlog.OffsetOutOfRangeException;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogException;
@@ -20,7 +23,10 @@ import io.raftlog.StartAt;
 import io.raftlog.SubscribeOptions;
 import io.raftlog.Subscription;
 import io.raftlog.SubscriptionStatus;
+import io.raftlog.internal.client.consume.Consumers;
+import io.raftlog.internal.client.consume.Handling;
 import io.raftlog.internal.client.subscription.LogPublisher;
+import io.raftlog.internal.client.subscription.Offsets;
 import io.raftlog.internal.client.subscription.RecordSource;
 import io.raftlog.internal.client.subscription.Subscriptions;
 import io.raftlog.internal.format.entry.ControlRun;
@@ -39,7 +45,6 @@ import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.Futures;
 import io.raftlog.internal.support.threads.NodeTimer;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,8 +58,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements the API of one log: checks arguments, then calls the replica. Any thread. */
 public final class NodeLog implements RaftLog, ProducerLog {
-  private static final ReadOptions LINEARIZABLE =
-      ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE);
 
   /** Pause before a producer repeats appends that were refused for want of room: 50 ms. */
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -68,6 +71,8 @@ public final class NodeLog implements RaftLog, ProducerLog {
   private final HeapShares heap;
   private final NodeTimer timer;
   private final CapacityWaiters room;
+  private final Consumers consumers;
+  private final Offsets offsets;
   private final PositionMover positions;
   private final OpenProducers producers;
   private volatile @Nullable RaftLogException dropped;
@@ -86,7 +91,8 @@ public final class NodeLog implements RaftLog, ProducerLog {
       Callbacks callbacks,
       HeapShares heap,
       NodeTimer timer,
-      CapacityWaiters room) {
+      CapacityWaiters room,
+      Consumers consumers) {
     this.node = node;
     this.id = id;
     this.options = options;
@@ -96,6 +102,8 @@ public final class NodeLog implements RaftLog, ProducerLog {
     this.heap = heap;
     this.timer = timer;
     this.room = room;
+    this.consumers = consumers;
+    this.offsets = new Offsets(replica, System::nanoTime);
     this.positions = new PositionMover(replica, this::sendLater);
     this.producers = new OpenProducers(replica, timer);
     replica.appends().onRelease(room::freed);
@@ -129,7 +137,10 @@ public final class NodeLog implements RaftLog, ProducerLog {
   public CompletableFuture<Producer> producer(String producerId) {
     ProducerId id = producerId(producerId);
     return Futures.unwrapped(
-        caughtUp().thenCompose(end -> ProducerHandle.register(this, id)).thenApply(producers::add));
+        offsets
+            .caughtUp()
+            .thenCompose(end -> ProducerHandle.register(this, id))
+            .thenApply(producers::add));
   }
 
   private static ProducerId producerId(String name) {
@@ -276,7 +287,7 @@ public final class NodeLog implements RaftLog, ProducerLog {
 
   @Override
   public CompletableFuture<Long> offsetAt(Instant time) {
-    return replica.reader().offsetAt(firstMilliNotBefore(time));
+    return offsets.at(time);
   }
 
   @Override
@@ -289,27 +300,70 @@ public final class NodeLog implements RaftLog, ProducerLog {
   @Override
   public CompletableFuture<Subscription> subscription(
       String name, StartAt start, SubscribeOptions subscribeOptions) {
-    Objects.requireNonNull(name, "subscription name must not be null");
     Objects.requireNonNull(start, "start must not be null");
     Objects.requireNonNull(subscribeOptions, "subscribe options must not be null");
-    SubscriptionId id = SubscriptionId.of(name);
+    SubscriptionId id = subscriptionId(name);
     RecordSource first = new FromStart(start);
     return Futures.unwrapped(
-        caughtUp().thenCompose(end -> SubscriptionHandle.claim(this, id, first, subscribeOptions)));
+        offsets
+            .caughtUp()
+            .thenCompose(end -> SubscriptionHandle.claim(this, id, first, subscribeOptions)));
   }
 
   @Override
   public List<SubscriptionStatus> subscriptions() {
-    List<SubscriptionStatus> statuses = new ArrayList<>();
-    for (SubscriptionId subscription : replica.positions().ids()) {
-      Subscribed known = subscribed(subscription);
-      if (known != null && !subscription.name().isInternal()) {
-        statuses.add(
-            new SubscriptionStatus(
-                subscription.toString(), known.position(), lag(known.position())));
-      }
-    }
-    return statuses;
+    return replica.positions().groupPositions().entrySet().stream()
+        .map(
+            group ->
+                new SubscriptionStatus(group.getKey(), group.getValue(), lag(group.getValue())))
+        .toList();
+  }
+
+  @Override
+  public ConsumerFeed consume(
+      String name, ConsumeOptions consumeOptions, ConsumeHandler<? super LogRecord> handler) {
+    return consumers.add(
+        replica, subscriptionId(name), consumeOptions, Handling.ofRecords(handler));
+  }
+
+  @Override
+  public ConsumerFeed consumeBatches(
+      String name, ConsumeOptions consumeOptions, ConsumeHandler<? super List<LogRecord>> handler) {
+    return consumers.add(
+        replica,
+        subscriptionId(name),
+        consumeOptions,
+        new Handling(consumeOptions.maxBatch(), handler));
+  }
+
+  private static SubscriptionId subscriptionId(String name) {
+    return SubscriptionId.of(Objects.requireNonNull(name, "subscription name must not be null"));
+  }
+
+  @Override
+  public List<ConsumerStatus> consumers() {
+    return consumers.statuses(id);
+  }
+
+  @Override
+  public CompletableFuture<Long> seek(String name, StartAt to) {
+    Objects.requireNonNull(to, "the target must not be null");
+    return Futures.unwrapped(consumers.seeks(replica).move(subscriptionId(name), to));
+  }
+
+  @Override
+  public CompletableFuture<Void> skip(String name, long offset) {
+    return Futures.unwrapped(consumers.seeks(replica).skip(subscriptionId(name), offset));
+  }
+
+  @Override
+  public CompletableFuture<Void> removeSubscription(String name) {
+    return Futures.unwrapped(consumers.seeks(replica).remove(subscriptionId(name)));
+  }
+
+  /** Whether the subscription has several slices, as far as this node knows. */
+  boolean isSliced(SubscriptionId subscription) {
+    return replica.positions().slicesOf(subscription).size() > 1;
   }
 
   /** The state of a subscription as this node knows it, or null. */
@@ -330,7 +384,9 @@ public final class NodeLog implements RaftLog, ProducerLog {
   @Override
   public CompletableFuture<Long> endOffset(Consistency consistency) {
     return Futures.unwrapped(
-        readEnd(ReadOptions.DEFAULT.withConsistency(consistency)).thenApply(ReadResult::endOffset));
+        offsets
+            .readEnd(ReadOptions.DEFAULT.withConsistency(consistency))
+            .thenApply(ReadResult::endOffset));
   }
 
   /** The end offset of the records that this node knows to be committed. */
@@ -338,41 +394,8 @@ public final class NodeLog implements RaftLog, ProducerLog {
     return replica.reader().endOffset();
   }
 
-  /**
-   * Completes when this node knows the log up to an offset. Fails with {@link
-   * OffsetOutOfRangeException} only when a leader confirms that the log ends before it: the caller
-   * may have read further on another node while this one lags.
-   */
-  CompletableFuture<?> awaitEnd(long offset) {
-    return offset <= endOffset()
-        ? CompletableFuture.completedFuture(offset)
-        : readEnd(LINEARIZABLE)
-            .thenAccept(
-                found -> {
-                  if (offset > found.endOffset()) {
-                    throw new OffsetOutOfRangeException(
-                        offset, found.startOffset(), found.endOffset());
-                  }
-                });
-  }
-
-  /**
-   * Completes when this node has applied everything that was committed on any node at the call.
-   * Before a client takes over the id of a producer or subscription, it waits for that. Otherwise
-   * this could happen:
-   *
-   * <ol>
-   *   <li>A node that was down for long registers a producer; the leader fences the present owner.
-   *   <li>The outcome comes from the node's own replica, which needs hours to catch up.
-   *   <li>Until then no client can use the id.
-   * </ol>
-   */
-  private CompletableFuture<?> caughtUp() {
-    return readEnd(LINEARIZABLE.withTimeout(options.appendTimeout()));
-  }
-
-  private CompletableFuture<ReadResult> readEnd(ReadOptions readOptions) {
-    return replica.reader().readEnd(readOptions, System.nanoTime());
+  Offsets offsets() {
+    return offsets;
   }
 
   /** A new group of the node's subscriptions, which can be closed without the others. */
@@ -398,12 +421,7 @@ public final class NodeLog implements RaftLog, ProducerLog {
 
     @Override
     public CompletableFuture<Long> firstOffset() {
-      return switch (start.kind()) {
-        case EARLIEST -> CompletableFuture.completedFuture(replica.reader().startOffset());
-        case LATEST -> CompletableFuture.completedFuture(endOffset());
-        case OFFSET -> CompletableFuture.completedFuture(start.offset());
-        case TIME -> offsetAt(start.time().orElseThrow());
-      };
+      return offsets.of(start);
     }
 
     @Override
@@ -423,24 +441,13 @@ public final class NodeLog implements RaftLog, ProducerLog {
     }
   }
 
-  private static long firstMilliNotBefore(Instant time) {
-    if (time.getEpochSecond() >= Long.MAX_VALUE / 1000) {
-      return Long.MAX_VALUE;
-    }
-    if (time.getEpochSecond() < 0) {
-      return 0;
-    }
-    long millis = time.toEpochMilli();
-    return Instant.ofEpochMilli(millis).isBefore(time) ? millis + 1 : millis;
-  }
-
   @Override
   public CompletableFuture<Long> trimBefore(long offset) {
     if (offset < 0) {
       throw new IllegalArgumentException("offset must not be negative, is " + offset);
     }
     CompletableFuture<?> known =
-        offset > replica.positions().trimLimit() ? caughtUp() : awaitEnd(offset);
+        offset > replica.positions().trimLimit() ? offsets.caughtUp() : offsets.awaitEnd(offset);
     return Futures.unwrapped(known.thenCompose(end -> trimKnown(offset)));
   }
 
@@ -461,7 +468,8 @@ public final class NodeLog implements RaftLog, ProducerLog {
   public CompletableFuture<Void> changeRetention(Retention retention) {
     Objects.requireNonNull(retention, "retention must not be null");
     return Futures.unwrapped(
-        caughtUp()
+        offsets
+            .caughtUp()
             .thenCompose(end -> replica.trims().changeRetention(retention, System.nanoTime()))
             .thenAccept(start -> {}));
   }

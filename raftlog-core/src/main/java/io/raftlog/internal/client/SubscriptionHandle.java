@@ -123,11 +123,18 @@ final class SubscriptionHandle implements Subscription, RecordSource {
       long replaces,
       RecordSource start,
       SubscribeOptions options) {
+    if (replaces == 0 && log.isSliced(id)) {
+      return CompletableFuture.failedFuture(
+          new IllegalStateException(
+              "subscription \""
+                  + id
+                  + "\" is shared in slices, so it cannot have one owner; use consume, seek or removeSubscription"));
+    }
     CompletableFuture<Long> first =
         replaces == 0
             ? start
                 .firstOffset()
-                .thenCompose(offset -> log.awaitEnd(offset).thenApply(known -> offset))
+                .thenCompose(offset -> log.offsets().awaitEnd(offset).thenApply(known -> offset))
             : CompletableFuture.completedFuture(0L);
     return first
         .thenCompose(offset -> log.append(new ControlRun.Claim(id, replaces, nonce, offset)))
@@ -176,7 +183,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   public CompletableFuture<Void> commit(long nextOffset) {
     checkNotNegative(nextOffset);
     if (nextOffset > log.endOffset()) {
-      return Futures.unwrapped(log.awaitEnd(nextOffset).thenCompose(reached -> commit(nextOffset)));
+      return Futures.unwrapped(
+          log.offsets().awaitEnd(nextOffset).thenCompose(reached -> commit(nextOffset)));
     }
     return submit(nextOffset, null);
   }

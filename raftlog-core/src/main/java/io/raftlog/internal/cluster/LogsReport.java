@@ -2,7 +2,7 @@ package io.raftlog.internal.cluster;
 
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
-import io.raftlog.internal.cluster.catalog.Fields;
+import io.raftlog.internal.format.entry.Fields;
 import io.raftlog.internal.replica.Replica;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

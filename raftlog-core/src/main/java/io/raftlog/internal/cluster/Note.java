@@ -1,8 +1,8 @@
 package io.raftlog.internal.cluster;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.cluster.catalog.Fields;
 import io.raftlog.internal.cluster.catalog.Roster;
+import io.raftlog.internal.format.entry.Fields;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;

@@ -1,10 +1,12 @@
 package io.raftlog.internal.node;
 
 import io.raftlog.NodeId;
+import io.raftlog.internal.client.consume.Consumers;
 import io.raftlog.internal.cluster.NoteInbox;
 import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.format.message.Envelope;
 import io.raftlog.internal.format.message.RaftMessage;
+import io.raftlog.internal.format.message.TimeoutNow;
 import io.raftlog.internal.format.wire.Addressed;
 import io.raftlog.internal.format.wire.MalformedFrameException;
 import io.raftlog.internal.format.wire.NodeHeartbeat;
@@ -16,13 +18,16 @@ import io.raftlog.internal.support.RateLimit;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.TransportListener;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the three kinds of frames apart. A note goes to the cluster's agent, a node's heartbeat to
- * the scheduler, and a log's message to its replica. Any thread.
+ * Tells the kinds of frames apart. A note goes to the cluster's agent, a node's heartbeat to the
+ * scheduler, a report to the consumers, and a log's message to its replica. Any thread.
  */
 public final class FrameRouter implements TransportListener {
   private static final Logger LOG = LoggerFactory.getLogger(FrameRouter.class);
@@ -31,6 +36,7 @@ public final class FrameRouter implements TransportListener {
   private final WireCodec codec;
   private final Scheduler scheduler;
   private final NoteInbox notes;
+  private final BiConsumer<NodeId, List<ByteBuffer>> reports;
   private final RateLimit warnings = RateLimit.forWarnings();
 
   /** See {@link io.raftlog.spi.NodeStorage#damagedData}. */
@@ -41,12 +47,28 @@ public final class FrameRouter implements TransportListener {
       WireCodec codec,
       Scheduler scheduler,
       NoteInbox notes,
+      BiConsumer<NodeId, List<ByteBuffer>> reports,
       @Nullable String damagedData) {
     this.damagedData = damagedData;
     this.self = self;
     this.codec = codec;
     this.scheduler = scheduler;
     this.notes = notes;
+    this.reports = reports;
+  }
+
+  /** The frame for a report of {@link Consumers}. Its envelope is valid, but has no meaning. */
+  public static Frame reportFrame(WireCodec codec, NodeId from, NodeId to, ByteBuffer report) {
+    Envelope envelope =
+        new Envelope(
+            from,
+            to,
+            Envelope.UNFORMED,
+            new UUID(0, 1),
+            Envelope.NO_INCARNATION,
+            new TimeoutNow(1));
+    return new Frame(
+        Frame.Priority.CONTROL, codec.encode(Consumers.LOG_ID, envelope), List.of(report));
   }
 
   @Override
@@ -78,6 +100,10 @@ public final class FrameRouter implements TransportListener {
   private void passToReplica(NodeId from, Frame frame) {
     Addressed addressed = codec.decode(frame.header());
     Envelope envelope = addressed.envelope();
+    if (addressed.logId().equals(Consumers.LOG_ID)) {
+      reports.accept(from, frame.body());
+      return;
+    }
     ScheduledLog replica = scheduler.log(addressed.logId());
     if (replica == null) {
       // Logs that come and go at run time do so on one node after the other.

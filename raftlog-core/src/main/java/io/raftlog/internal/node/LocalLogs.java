@@ -10,6 +10,7 @@ import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
 import io.raftlog.internal.client.CapacityWaiters;
 import io.raftlog.internal.client.NodeLog;
+import io.raftlog.internal.client.consume.Consumers;
 import io.raftlog.internal.client.subscription.Subscriptions;
 import io.raftlog.internal.cluster.LogHost;
 import io.raftlog.internal.core.state.CoreConfig;
@@ -74,6 +75,7 @@ final class LocalLogs implements LogHost {
   private static final int SESSION_RANDOM_BITS = 20;
 
   final Observers observers;
+  final Consumers consumers;
 
   private final NodeConfig config;
   private final NodeLoop loop;
@@ -112,6 +114,10 @@ final class LocalLogs implements LogHost {
     this.callbacks = callbacks;
     this.subscriptions = subscriptions;
     this.timer = timer;
+    this.consumers =
+        new Consumers(
+            new NodeConsumerPorts(
+                config.id(), subscriptions.threads(), callbacks, config.transport(), codec, this));
     this.machines = new MachineWatch(timer);
     this.observers = new Observers(config.id());
     this.heap = new HeapShares(config.logs().values(), Runtime.getRuntime().maxMemory());
@@ -239,7 +245,8 @@ final class LocalLogs implements LogHost {
             callbacks,
             heap,
             timer,
-            room.anotherLine());
+            room.anotherLine(),
+            consumers);
     prepare.accept(replica);
     loop.add(slot, replica);
     if (settings.isOfUser()) {

@@ -47,6 +47,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,9 @@ public final class Node {
 
   /** Most subscribers of a node that are called at the same time; others wait for a thread. */
   private static final int MAX_DELIVERY_THREADS = 256;
+
+  /** How long a closing node waits for its consumers. */
+  private static final int CONSUMER_CLOSE_SECONDS = 3;
 
   private final NodeConfig config;
   private final NodeLoop loop;
@@ -189,7 +193,13 @@ public final class Node {
         new ClusterAgent(context, config.storage(), agentThread::wakeUp, reconcilerThread::wakeUp);
     cluster.connect(
         config.clusterId(),
-        new FrameRouter(config.id(), codec, loop.scheduler, cluster.inbox(), damagedData));
+        new FrameRouter(
+            config.id(),
+            codec,
+            loop.scheduler,
+            cluster.inbox(),
+            logs.consumers::receive,
+            damagedData));
     opened.add(config.transport());
     loop.start(config.transport().frameThread().orElse(null));
     cluster.start();
@@ -317,6 +327,7 @@ public final class Node {
 
   private void closeFirst() {
     try {
+      closeConsumers();
       NodeThreads.uninterruptibly(agentThread::stop);
       cluster().close();
       NodeThreads.uninterruptibly(reconcilerThread::stop);
@@ -327,6 +338,25 @@ public final class Node {
     }
     logs.observers.close();
     LOG.info("node={} closed", config.id());
+  }
+
+  /** Lets consumers commit and hand their slices over, while the logs still run. */
+  private void closeConsumers() {
+    CountDownLatch done = new CountDownLatch(1);
+    var unused =
+        logs.consumers
+            .beginClose(new NodeClosedException("node " + config.id() + " is closed"))
+            .thenRun(done::countDown);
+    if (!NonBlockingThread.isCurrent()) {
+      NodeThreads.uninterruptibly(
+          () -> {
+            if (!done.await(CONSUMER_CLOSE_SECONDS, TimeUnit.SECONDS)) {
+              LOG.warn(
+                  "node={} closes before its consumers have returned and committed; their last records are handled again",
+                  config.id());
+            }
+          });
+    }
   }
 
   /** Waits until a call of {@link #close} is complete. */
@@ -340,6 +370,7 @@ public final class Node {
    * are.
    */
   private void release() {
+    logs.consumers.close();
     closeQuietly("transport", config.transport());
     logs.endReads();
     closeQuietly("storage", config.storage());

@@ -20,6 +20,11 @@ public interface DeliveryThreads {
   /** Whether tasks wait for a thread, so that one that has run for long should let others run. */
   boolean areShort();
 
+  /** Clears the calling thread's interrupt flag. */
+  default void clearInterrupt() {
+    var unused = Thread.interrupted();
+  }
+
   /** The steady clock. */
   default long nowNanos() {
     return System.nanoTime();

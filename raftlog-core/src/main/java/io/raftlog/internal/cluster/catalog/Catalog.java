@@ -4,6 +4,7 @@ import io.raftlog.LogRecord;
 import io.raftlog.NodeId;
 import io.raftlog.StateMachine;
 import io.raftlog.internal.core.state.MemberPlan;
+import io.raftlog.internal.format.entry.Fields;
 import io.raftlog.internal.replica.port.ReplicaConfig;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

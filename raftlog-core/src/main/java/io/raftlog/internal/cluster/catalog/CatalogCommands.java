@@ -1,6 +1,7 @@
 package io.raftlog.internal.cluster.catalog;
 
 import io.raftlog.NodeId;
+import io.raftlog.internal.format.entry.Fields;
 import io.raftlog.internal.format.entry.Member;
 import java.util.List;
 import java.util.UUID;

@@ -1,5 +1,6 @@
 package io.raftlog.internal.cluster.catalog;
 
+import io.raftlog.internal.format.entry.Fields;
 import java.nio.ByteBuffer;
 
 /**

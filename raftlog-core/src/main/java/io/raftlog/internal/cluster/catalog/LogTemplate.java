@@ -1,6 +1,7 @@
 package io.raftlog.internal.cluster.catalog;
 
 import io.raftlog.LogOptions;
+import io.raftlog.internal.format.entry.Fields;
 import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.format.entry.RetentionCodec;

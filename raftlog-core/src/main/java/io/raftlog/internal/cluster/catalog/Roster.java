@@ -2,6 +2,7 @@ package io.raftlog.internal.cluster.catalog;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.state.MemberPlan;
+import io.raftlog.internal.format.entry.Fields;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

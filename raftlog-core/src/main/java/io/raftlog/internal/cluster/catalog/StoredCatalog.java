@@ -1,5 +1,6 @@
 package io.raftlog.internal.cluster.catalog;
 
+import io.raftlog.internal.format.entry.Fields;
 import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.replica.log.Checkpoint;
 import io.raftlog.internal.replica.log.Recovery;

@@ -69,6 +69,48 @@ public sealed interface ControlRun {
     }
   }
 
+  /**
+   * Changes all slices of a subscription at once, and fences their owners. The seeks of a log
+   * replace each other like the claims of {@link SubscriptionId#SEEKS}, so a repeated one has no
+   * effect.
+   *
+   * @param replaces the generation of that subscription, 0 for none
+   * @param nonce a random number, not 0, by which the caller recognises its seek
+   * @param group the subscription, as the application names it
+   * @param slices for {@link Mode#SLICE}, else 0
+   */
+  record Seek(long replaces, long nonce, SubscriptionId group, Mode mode, int slices, long position)
+      implements OfSubscription {
+    /** Bytes between the run's name and that of the group. */
+    static final int FIXED_BYTES = 1 + Short.BYTES + Long.BYTES;
+
+    /** What happens to the slices. The ordinals are stored. */
+    public enum Mode {
+      /** All get the position. */
+      MOVE,
+      /** Those at the position pass one record. */
+      SKIP,
+      /** Their number changes, and all begin at the lowest position. A new group gets the run's. */
+      SLICE,
+      REMOVE
+    }
+
+    @Override
+    public SubscriptionId subscription() {
+      return SubscriptionId.SEEKS;
+    }
+
+    @Override
+    public int encodedBytes() {
+      return OfSubscription.super.encodedBytes() + FIXED_BYTES + group.name().length();
+    }
+
+    @Override
+    public RunKind kind() {
+      return RunKind.SEEK;
+    }
+  }
+
   /** A control run about a subscription. */
   sealed interface OfSubscription extends ControlRun {
     /**

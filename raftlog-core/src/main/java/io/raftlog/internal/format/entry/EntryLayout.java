@@ -47,6 +47,8 @@ import java.util.zip.CRC32C;
  *  4  removal        0                             generation
  *  5  results        position                      generation  records, at least 1
  *  6  precedence     0                             1
+ *  7  seek           generation that it replaces   nonce       u8 mode, u16 slices, u64 position,
+ *                                                              the name of the subscription
  * </pre>
  *
  * A record is

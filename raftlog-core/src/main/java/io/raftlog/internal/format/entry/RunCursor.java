@@ -70,10 +70,40 @@ public final class RunCursor {
       return count > 0 && registration != 0;
     }
     int behind = runEnd - recordsFrom;
+    if (kind == RunKind.SEEK) {
+      return count == 0
+          && registration != 0
+          && isSeekWellFormed(behind - ControlRun.Seek.FIXED_BYTES);
+    }
     boolean claim = kind == RunKind.CLAIM;
     return count == 0
         && registration != 0
         && (claim ? behind == Long.BYTES && entry.getLong(recordsFrom) >= 0 : behind == 0);
+  }
+
+  private boolean isSeekWellFormed(int nameBytes) {
+    if (nameBytes <= 0
+        || nameBytes > EntryLayout.MAX_PRODUCER_ID_BYTES
+        || Byte.toUnsignedInt(entry.get(recordsFrom)) >= ControlRun.Seek.Mode.values().length) {
+      return false;
+    }
+    ControlRun.Seek seek = seek();
+    return seek.position() >= 0
+        && !seek.group().name().isInternal()
+        && (seek.mode() == ControlRun.Seek.Mode.SLICE
+            ? seek.group().canHave(seek.slices())
+            : seek.slices() == 0);
+  }
+
+  private ControlRun.Seek seek() {
+    int nameAt = recordsFrom + ControlRun.Seek.FIXED_BYTES;
+    return new ControlRun.Seek(
+        firstSequence,
+        registration,
+        new SubscriptionId(ProducerId.copyOf(entry, nameAt, runEnd - nameAt)),
+        ControlRun.Seek.Mode.values()[entry.get(recordsFrom)],
+        entry.getShort(recordsFrom + 1),
+        entry.getLong(nameAt - Long.BYTES));
   }
 
   /**
@@ -118,6 +148,7 @@ public final class RunCursor {
               entry.slice(recordsFrom, runEnd - recordsFrom));
       case REMOVAL -> new ControlRun.Removal(new SubscriptionId(producer), second);
       case PRECEDENCE -> new ControlRun.Precedence();
+      case SEEK -> seek();
       case RECORDS -> throw new IllegalStateException("a run of records");
     };
   }

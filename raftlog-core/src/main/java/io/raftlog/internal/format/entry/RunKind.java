@@ -15,7 +15,9 @@ public enum RunKind {
   /** A {@link ControlRun.Position} with records. Feature level 3. */
   RESULTS(5),
   /** See {@link ControlRun.Precedence}. Feature level 6. */
-  PRECEDENCE(6);
+  PRECEDENCE(6),
+  /** See {@link ControlRun.Seek}. Feature level 7. */
+  SEEK(7);
 
   private final byte code;
 
@@ -36,6 +38,7 @@ public enum RunKind {
       case 4 -> REMOVAL;
       case 5 -> RESULTS;
       case 6 -> PRECEDENCE;
+      case 7 -> SEEK;
       default -> throw new MalformedEntryException("malformed run of unknown kind " + code);
     };
   }

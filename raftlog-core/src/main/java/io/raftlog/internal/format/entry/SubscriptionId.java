@@ -1,7 +1,9 @@
 package io.raftlog.internal.format.entry;
 
 /**
- * A durable subscription's name.
+ * A durable subscription's name. A subscription that is shared by key, a group, has one position
+ * for each slice. Slice 3 of 16 of "mails" has the internal name {@code 16/3/mails}. The only slice
+ * of a group is the plain subscription.
  *
  * @param name the name in its stored form; the rules for producer ids apply
  */
@@ -17,6 +19,15 @@ public record SubscriptionId(ProducerId name) implements Subject {
   /** Exists once the log has a run of {@link RunKind#RESULTS}. It keeps no records from a trim. */
   public static final SubscriptionId RESULTS = new SubscriptionId(ProducerId.internal("results"));
 
+  /** Exists once the log has a run of {@link RunKind#SEEK}. It keeps no records from a trim. */
+  public static final SubscriptionId SEEKS = new SubscriptionId(ProducerId.internal("seeks"));
+
+  /** Most slices of a group. */
+  public static final int MAX_SLICES = 256;
+
+  /** The longest name of a group with several slices, in bytes of UTF-8. */
+  public static final int MAX_GROUP_BYTES = 240;
+
   /**
    * Checks and encodes a name.
    *
@@ -27,6 +38,27 @@ public record SubscriptionId(ProducerId name) implements Subject {
    */
   public static SubscriptionId of(String name) {
     return new SubscriptionId(ProducerId.of(name));
+  }
+
+  /** Whether a group of this name can have so many slices. */
+  public boolean canHave(int slices) {
+    return slices == 1 || (slices > 1 && slices <= MAX_SLICES && name.length() <= MAX_GROUP_BYTES);
+  }
+
+  /** One slice of this group. */
+  public SubscriptionId slice(int index, int slices) {
+    return slices == 1
+        ? this
+        : new SubscriptionId(ProducerId.internal(slices + "/" + index + "/" + name));
+  }
+
+  /** The group of this slice. Any other subscription is its own group. */
+  public SubscriptionId group() {
+    if (!name.isInternal()) {
+      return this;
+    }
+    String[] parts = toString().split("/", 3);
+    return parts.length == 3 ? of(parts[2]) : this;
   }
 
   @Override

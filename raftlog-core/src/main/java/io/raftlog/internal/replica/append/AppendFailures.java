@@ -10,7 +10,9 @@ import io.raftlog.RaftLogException;
 import io.raftlog.SequenceGapException;
 import io.raftlog.SequenceReusedException;
 import io.raftlog.UnknownProducerException;
+import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.RunKind;
+import io.raftlog.internal.format.entry.Subject;
 import io.raftlog.internal.format.message.Verdict;
 import io.raftlog.internal.replica.port.LogDroppedException;
 import io.raftlog.internal.replica.tables.Check;
@@ -87,7 +89,9 @@ public final class AppendFailures {
   private static String what(PendingAppend append) {
     if (append instanceof PendingAppend.Control control) {
       boolean ofProducer = control.run.kind() == RunKind.REGISTRATION;
-      return (ofProducer ? "producer \"" : "subscription \"") + control.run.subject() + "\": ";
+      Subject subject =
+          control.run instanceof ControlRun.Seek seek ? seek.group() : control.run.subject();
+      return (ofProducer ? "producer \"" : "subscription \"") + subject + "\": ";
     }
     return "";
   }
@@ -99,6 +103,7 @@ public final class AppendFailures {
         case CLAIM -> "ask for the subscription again";
         case POSITION, RESULTS -> "commit again";
         case REMOVAL -> "remove it again";
+        case SEEK -> "look at its position, and call again";
         case RECORDS, PRECEDENCE ->
             throw new IllegalArgumentException("not a control run of a caller");
       };

@@ -6,11 +6,13 @@ import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.RunCursor;
 import io.raftlog.internal.format.entry.Subject;
+import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.format.entry.TrimState;
 import io.raftlog.internal.replica.tables.Check;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.replica.tables.ProducerTable;
 import io.raftlog.internal.replica.tables.Subscribed;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -80,14 +82,25 @@ public final class ReplicatedTables {
     for (RunCursor run = entry.runs(); run.nextRun(); ) {
       if (run.isControl()) {
         ControlRun control = run.control();
+        List<SubscriptionId> fenced = fencedBy(control);
         apply(control, entry.index());
         afterRun.accept(control.subject());
+        fenced.forEach(afterRun);
       } else {
         producers.apply(run, offset, entry.header().timestamp());
         afterRun.accept(run.producer());
       }
       offset += run.count();
     }
+  }
+
+  /** The other subjects whose calls get their outcome from a run. */
+  private List<SubscriptionId> fencedBy(ControlRun run) {
+    if (!(run instanceof ControlRun.Seek seek)) {
+      return List.of();
+    }
+    List<SubscriptionId> slices = positions.slicesOf(seek.group());
+    return slices.isEmpty() ? List.of(seek.group()) : slices;
   }
 
   /**

@@ -38,8 +38,11 @@ public final class FeatureLevels {
   /** The precedence of registered producers, and producer tables of version 2. */
   public static final int PRECEDENCE = 6;
 
+  /** Seeks, and subscriptions with slices. */
+  public static final int SEEKS = 7;
+
   /** The level of this version. */
-  public static final int OWN = CEILINGS;
+  public static final int OWN = SEEKS;
 
   /** Each peer's level; 0 for a version that sends none. */
   private final Map<NodeId, Integer> levels = new ConcurrentSkipListMap<>();

@@ -5,7 +5,9 @@ import io.raftlog.internal.format.entry.SubscriptionId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,8 +19,11 @@ import org.jspecify.annotations.Nullable;
  * month and then continue. So the number of subscriptions is bounded by refusing new ones.
  */
 public final class PositionTable {
-  /** Most durable subscriptions of a log. */
+  /** Most durable subscriptions of a log; each slice counts as one. */
   public static final int MAX_SUBSCRIPTIONS = 1_000;
+
+  /** Set in the generation that a seek gives, which so differs from a claim's in the same entry. */
+  private static final long OF_SEEK = 1L << 62;
 
   /** The table's answer about a run that would change it. */
   public enum Answer {
@@ -62,7 +67,37 @@ public final class PositionTable {
 
   /** Whether the table has as many subscriptions as it may have. */
   public boolean isFull() {
-    return subscriptions.size() - (hasResults() ? 1 : 0) >= MAX_SUBSCRIPTIONS;
+    return !hasRoomFor(1);
+  }
+
+  private boolean hasRoomFor(int more) {
+    int markers = (hasResults() ? 1 : 0) + (hasSeeks() ? 1 : 0);
+    return subscriptions.size() - markers + more <= MAX_SUBSCRIPTIONS;
+  }
+
+  /** The slices of a group, in no order; empty if there is no such group. */
+  public List<SubscriptionId> slicesOf(SubscriptionId group) {
+    return subscriptions.containsKey(group)
+        ? List.of(group)
+        : subscriptions.keySet().stream().filter(id -> id.group().equals(group)).toList();
+  }
+
+  /** The lowest position of each of the application's groups, sorted by name. */
+  public Map<String, Long> groupPositions() {
+    Map<String, Long> lowest = new TreeMap<>();
+    subscriptions.forEach(
+        (id, known) -> {
+          SubscriptionId group = id.group();
+          if (!group.name().isInternal()) {
+            lowest.merge(group.toString(), known.position(), Math::min);
+          }
+        });
+    return lowest;
+  }
+
+  /** Whether the log has ever had a seek. That proves what {@link #hasResults} does for results. */
+  public boolean hasSeeks() {
+    return subscriptions.containsKey(SubscriptionId.SEEKS);
   }
 
   /**
@@ -106,6 +141,9 @@ public final class PositionTable {
     if (run instanceof ControlRun.Claim claim) {
       return checkClaim(claim, known);
     }
+    if (run instanceof ControlRun.Seek seek) {
+      return checkSeek(seek, known);
+    }
     if (run instanceof ControlRun.Position moved) {
       if (known == null || known.generation() != moved.generation()) {
         return Answer.FENCED;
@@ -125,6 +163,9 @@ public final class PositionTable {
       // not know the position at which a new one should begin.
       return Answer.FENCED;
     }
+    if (known == null && hasSeeks() && !slicesOf(claim.subscription()).isEmpty()) {
+      return Answer.FENCED;
+    }
     if (known == null) {
       return isFull() ? Answer.FULL : Answer.NEXT;
     }
@@ -132,6 +173,17 @@ public final class PositionTable {
       return Answer.DONE;
     }
     return known.generation() == claim.replaces() ? Answer.NEXT : Answer.FENCED;
+  }
+
+  private Answer checkSeek(ControlRun.Seek seek, @Nullable Subscribed last) {
+    if (last != null && last.nonce() == seek.nonce()) {
+      return Answer.DONE;
+    }
+    if (seek.replaces() != (last == null ? 0 : last.generation())) {
+      return Answer.FENCED;
+    }
+    boolean fits = seek.slices() == 0 || hasRoomFor(seek.slices() - slicesOf(seek.group()).size());
+    return fits ? Answer.NEXT : Answer.FULL;
   }
 
   /**
@@ -162,8 +214,39 @@ public final class PositionTable {
       if (moved.count() > 0 && !hasResults()) {
         subscriptions.put(SubscriptionId.RESULTS, new Subscribed(index, 1, Long.MAX_VALUE));
       }
+    } else if (run instanceof ControlRun.Seek seek) {
+      apply(seek, slicesOf(seek.group()), position -> new Subscribed(index | OF_SEEK, 0, position));
+      subscriptions.put(id, new Subscribed(index, seek.nonce(), Long.MAX_VALUE));
     } else {
       subscriptions.remove(id);
     }
+  }
+
+  private void apply(
+      ControlRun.Seek seek, List<SubscriptionId> old, LongFunction<Subscribed> unowned) {
+    long position = seek.position();
+    switch (seek.mode()) {
+      case MOVE -> old.forEach(id -> subscriptions.put(id, unowned.apply(position)));
+      case SKIP ->
+          old.stream()
+              .filter(id -> positionOf(id) == position)
+              .forEach(id -> subscriptions.put(id, unowned.apply(position + 1)));
+      case SLICE -> {
+        if (old.size() != seek.slices()) {
+          long lowest = old.stream().mapToLong(this::positionOf).min().orElse(position);
+          for (int i = 0; i < seek.slices(); i++) {
+            subscriptions.put(seek.group().slice(i, seek.slices()), unowned.apply(lowest));
+          }
+          old.forEach(subscriptions::remove);
+        }
+      }
+      case REMOVE -> old.forEach(subscriptions::remove);
+    }
+  }
+
+  /** The position of a subscription, or -1 if there is none. */
+  public long positionOf(SubscriptionId subscription) {
+    Subscribed known = subscriptions.get(subscription);
+    return known == null ? -1 : known.position();
   }
 }

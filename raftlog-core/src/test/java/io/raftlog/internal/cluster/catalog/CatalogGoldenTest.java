@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlog.LogOptions;
 import io.raftlog.NodeId;
 import io.raftlog.internal.cluster.catalog.CatalogCommands.Kind;
+import io.raftlog.internal.format.entry.Fields;
 import io.raftlog.internal.format.entry.GoldenBytes;
 import io.raftlog.internal.format.entry.Member;
 import java.nio.ByteBuffer;

@@ -84,7 +84,9 @@ final class NodeProcess implements SimulatedProcess {
       throw new Violation("NodesKeepRunning", session + " does not start: " + e.getMessage());
     }
     started.connect(
-        CLUSTER, new FrameRouter(self.node(), logs.codec, logs.scheduler, started.inbox(), null));
+        CLUSTER,
+        new FrameRouter(
+            self.node(), logs.codec, logs.scheduler, started.inbox(), (from, report) -> {}, null));
     logs.startLoop();
     started.start();
     agent = started;

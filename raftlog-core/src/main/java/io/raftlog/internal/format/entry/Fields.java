@@ -1,6 +1,5 @@
-package io.raftlog.internal.cluster.catalog;
+package io.raftlog.internal.format.entry;
 
-import io.raftlog.internal.format.entry.MalformedEntryException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -13,7 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 
-/** Writes and reads the fields of the catalog's formats, big-endian. */
+/** Writes and reads the fields of small formats, such as the catalog's, big-endian. */
 public final class Fields {
   private Fields() {}
 
@@ -53,7 +52,7 @@ public final class Fields {
     try {
       return reader.read(new DataInputStream(new ByteArrayInputStream(bytes)));
     } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException e) {
-      throw new MalformedEntryException("malformed data of the catalog: " + e);
+      throw new MalformedEntryException("malformed fields: " + e);
     }
   }
 

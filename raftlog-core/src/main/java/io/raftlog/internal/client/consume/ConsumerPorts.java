@@ -1,0 +1,40 @@
+package io.raftlog.internal.client.consume;
+
+import io.raftlog.NodeId;
+import io.raftlog.RaftLog;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.internal.client.subscription.DeliveryThreads;
+import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.memory.ReadLease;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** What consumers need of their node. Any thread. */
+public interface ConsumerPorts {
+  NodeId self();
+
+  /** A random number above 0. */
+  long nonce();
+
+  /** The clock, the threads for handlers, and the timer, whose tasks run one at a time. */
+  DeliveryThreads threads();
+
+  /** Runs a task that completes a future of the application. */
+  void complete(Runnable task);
+
+  /** Sends an encoded {@link Report}, which may be lost. */
+  void send(NodeId to, ByteBuffer report);
+
+  Optional<Replica> replica(String logId);
+
+  /** A log for dead letters. */
+  Optional<RaftLog> log(String logId);
+
+  /** Returns the reader's own future, which can be cancelled. */
+  default CompletableFuture<ReadResult> read(
+      Replica replica, long offset, ReadOptions options, ReadLease lease) {
+    return replica.reader().read(offset, options, threads().nowNanos(), lease);
+  }
+}

@@ -1,0 +1,331 @@
+package io.raftlog.internal.client.consume;
+
+import io.raftlog.ConsumerFeed;
+import io.raftlog.ConsumerStatus;
+import io.raftlog.LogStatus;
+import io.raftlog.NodeClosedException;
+import io.raftlog.OffsetOutOfRangeException;
+import io.raftlog.ProducerFencedException;
+import io.raftlog.ReadOptions;
+import io.raftlog.SubscriptionFencedException;
+import io.raftlog.TooManySubscriptionsException;
+import io.raftlog.internal.replica.port.LogDroppedException;
+import io.raftlog.internal.support.Futures;
+import io.raftlog.internal.support.RateLimit;
+import io.raftlog.internal.support.SerialTasks;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One call of {@link io.raftlog.RaftLog#consume}: owns the slices that the leader grants it. Any
+ * thread may call. The state is owned by serial tasks, after each of which {@link #step} does what
+ * has become possible.
+ */
+final class GroupConsumer implements ConsumerFeed {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupConsumer.class);
+
+  /** How often positions are committed that have passed only records of other slices. */
+  private static final long LAZY_COMMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** A call of the handler that takes longer shows as a problem. */
+  private static final long HUNG_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private static final long CLAIM_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final int MAX_PROBLEM_CHARS = 400;
+
+  private final ConsumeCall call;
+  private final long id;
+  private final Runnable onChange;
+  private final SerialTasks tasks = new SerialTasks();
+  private final Executor serial = task -> tasks.execute(() -> run(task));
+  private final Map<Integer, Slice> slices = new TreeMap<>();
+  private final SliceReads reads;
+  private final SliceWork work;
+  private final RateLimit lazyCommits = new RateLimit(LAZY_COMMIT_NANOS);
+  private final RateLimit warnings = RateLimit.forWarnings();
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+  private volatile boolean isEnding;
+  private volatile long leaseEndNanos;
+  private volatile Presence presence;
+  private volatile ConsumerStatus status;
+  private Report.Grant grant;
+  private boolean isWilling;
+
+  /** The creation of the subscription, which all slices wait for. */
+  private CompletableFuture<?> arranging = CompletableFuture.completedFuture(null);
+
+  private long nextClaimNanos;
+
+  /** Why no slice can be claimed; empty if nothing is known. */
+  private String problem = "";
+
+  GroupConsumer(ConsumeCall call, Runnable onChange) {
+    this.call = call;
+    this.id = call.ports().nonce();
+    this.onChange = onChange;
+    this.work = new SliceWork(call, serial, this::leaseEndNanos, this::failed);
+    this.reads = new SliceReads(call, slices.values(), serial, work::readFailed);
+    this.grant = new Report.Grant(id, 0, new BitSet());
+    this.leaseEndNanos = call.nowNanos();
+    this.nextClaimNanos = leaseEndNanos;
+    this.presence = currentPresence();
+    this.status = currentStatus();
+    var unused = ended.whenComplete((closed, thrown) -> beginStop());
+  }
+
+  long id() {
+    return id;
+  }
+
+  Presence presence() {
+    return presence;
+  }
+
+  @Override
+  public ConsumerStatus status() {
+    return work.withCounts(status);
+  }
+
+  @Override
+  public CompletableFuture<Void> ended() {
+    return ended;
+  }
+
+  @Override
+  public CompletableFuture<Void> stopped() {
+    return stopped.copy();
+  }
+
+  /** An ending consumer has no lease, so no further call of its handler begins. */
+  private long leaseEndNanos() {
+    return isEnding ? call.nowNanos() - TimeUnit.DAYS.toNanos(1) : leaseEndNanos;
+  }
+
+  private void beginStop() {
+    isEnding = true;
+    serial.execute(() -> {});
+  }
+
+  /** Ends the consumer with a cause. */
+  void fail(Throwable cause) {
+    if (!isEnding
+        && !(cause instanceof NodeClosedException)
+        && !(cause.getCause() instanceof LogDroppedException)) {
+      LOG.error("{} has ended", call.label(), cause);
+    }
+    call.ports().complete(() -> ended.completeExceptionally(cause));
+    beginStop();
+  }
+
+  /** Takes a leader's answer to the report of a time. */
+  void grant(Report.Grant next, long sinceNanos) {
+    tasks.execute(
+        () -> {
+          if (next.term() >= grant.term()) {
+            leaseEndNanos = sinceNanos + call.options().lease().toNanos();
+            if (!next.equals(grant)) {
+              run(() -> grant = next);
+            }
+          }
+        });
+  }
+
+  /** Notices what no event tells: the end of the lease, a seek, and the log's failure. */
+  void tick() {
+    serial.execute(
+        () -> {
+          LogStatus log = call.replica().status();
+          if (!log.isAlive() && !isEnding) {
+            Throwable cause =
+                Futures.failureOf(
+                    call.replica().reader().readEnd(ReadOptions.DEFAULT, call.nowNanos()));
+            Optional.ofNullable(cause).map(Futures::cause).ifPresent(this::fail);
+          }
+          isWilling = (log.caughtUp() || !slices.isEmpty()) && hasDeadLetterLog();
+          if (lazyCommits.isDue(call.nowNanos())) {
+            slices.values().forEach(slice -> slice.isCommitDue = true);
+          }
+        });
+  }
+
+  private boolean hasDeadLetterLog() {
+    String missing =
+        call.options()
+            .deadLetters()
+            .filter(target -> call.ports().log(target).isEmpty())
+            .orElse(null);
+    if (missing != null) {
+      warn(
+          "waits for the dead letter log \""
+              + missing
+              + "\", which this node does not have; create it");
+    }
+    return missing == null;
+  }
+
+  private void run(Runnable task) {
+    try {
+      task.run();
+      step();
+    } catch (RuntimeException | Error e) {
+      if (isEnding) {
+        throw e;
+      }
+      fail(e);
+    }
+  }
+
+  private void step() {
+    if (status.state() == ConsumerStatus.State.STOPPED) {
+      return;
+    }
+    BitSet granted = granted();
+    if (granted.isEmpty() && isWilling) {
+      problem = ""; // it was about a slice that this consumer no longer gets
+    }
+    for (Slice slice : slices.values()) {
+      if (!granted.get(slice.index) || (slice.generation != 0 && slice.isFenced(call.replica()))) {
+        slice.isRetired = true;
+      }
+    }
+    work.advance(slices.values());
+    slices.values().removeIf(work::tryRelease);
+    granted.stream().filter(index -> !slices.containsKey(index) && mayClaim()).forEach(this::claim);
+    reads.fetch();
+    publish();
+  }
+
+  private BitSet granted() {
+    return call.nowNanos() - leaseEndNanos() < 0 ? grant.slices() : new BitSet();
+  }
+
+  /** A grant of an earlier leader lets slices stay, but the present one may have other plans. */
+  private boolean mayClaim() {
+    return call.nowNanos() - nextClaimNanos >= 0 && call.replica().status().term() <= grant.term();
+  }
+
+  private void claim(int index) {
+    int count = call.options().slices();
+    Slice slice = new Slice(index, call.group().slice(index, count));
+    slices.put(index, slice);
+    if (arranging.isDone()) {
+      arranging =
+          call.replica().positions().get(slice.id) == null
+              ? new Seeks(call.replica(), call.ports())
+                  .arrange(call.group(), count, call.options().start())
+              : CompletableFuture.completedFuture(null);
+    }
+    work.claim(slice, arranging, () -> problem = "");
+  }
+
+  /** Handles the failure of a call that a slice needs, after which the slice is claimed again. */
+  private void failed(Throwable cause) {
+    nextClaimNanos = call.nowNanos() + CLAIM_PAUSE_NANOS;
+    if (cause instanceof SubscriptionFencedException || cause instanceof ProducerFencedException) {
+      return;
+    }
+    if (cause instanceof TooManySubscriptionsException
+        || cause instanceof OffsetOutOfRangeException) {
+      fail(cause);
+    } else if (!isEnding && call.replica().status().isAlive()) {
+      warn(cause.toString());
+    }
+  }
+
+  private void warn(String why) {
+    problem = why;
+    if (warnings.isDue(call.nowNanos())) {
+      LOG.warn("{} cannot go on, and keeps trying: {}", call.label(), why);
+    }
+  }
+
+  private void publish() {
+    Presence last = presence;
+    List<Integer> owned = status.slices();
+    presence = currentPresence();
+    status = currentStatus();
+    if (!status.slices().equals(owned)
+        && slices.values().stream().allMatch(slice -> slice.generation != 0 && !slice.isRetired)) {
+      LOG.info(
+          "{} owns {} of {} slices: {}",
+          call.label(),
+          status.slices().size(),
+          call.options().slices(),
+          status.slices());
+    }
+    boolean isStopped = status.state() == ConsumerStatus.State.STOPPED;
+    if (isStopped) {
+      call.ports()
+          .complete(
+              () -> {
+                var unused = ended.whenComplete((closed, thrown) -> stopped.complete(null));
+              });
+    }
+    if (isStopped || !presence.equals(last)) {
+      onChange.run();
+    }
+  }
+
+  private Presence currentPresence() {
+    BitSet held = (BitSet) granted().clone();
+    slices.keySet().forEach(held::set);
+    return new Presence(
+        id,
+        call.logId(),
+        call.group().toString(),
+        call.options().slices(),
+        call.options().lease().toNanos(),
+        isWilling && !isEnding,
+        held);
+  }
+
+  private ConsumerStatus currentStatus() {
+    List<Integer> owned =
+        slices.values().stream()
+            .filter(slice -> slice.generation != 0)
+            .map(slice -> slice.index)
+            .toList();
+    Optional<Slice> blocked =
+        slices.values().stream()
+            .filter(slice -> slice.isBlocked() || isHung(slice))
+            .min(Comparator.comparingLong(slice -> slice.position));
+    String why =
+        blocked
+            .map(
+                slice ->
+                    isHung(slice) ? "the handler has not returned for a minute" : slice.problem)
+            .orElse(problem);
+    ConsumerStatus.State state =
+        owned.isEmpty() ? ConsumerStatus.State.STANDBY : ConsumerStatus.State.ACTIVE;
+    if (isEnding && slices.isEmpty()) {
+      state = ConsumerStatus.State.STOPPED;
+      why = "";
+    } else if (!why.isEmpty()) {
+      state = ConsumerStatus.State.BLOCKED;
+    }
+    return new ConsumerStatus(
+        call.group().toString(),
+        call.ports().self(),
+        state,
+        owned,
+        0,
+        0,
+        0,
+        blocked.stream().mapToLong(slice -> slice.position).findAny(),
+        why.substring(0, Math.min(why.length(), MAX_PROBLEM_CHARS)));
+  }
+
+  private boolean isHung(Slice slice) {
+    return slice.work == Slice.Work.DELIVERY && call.nowNanos() - slice.calledNanos >= HUNG_NANOS;
+  }
+}

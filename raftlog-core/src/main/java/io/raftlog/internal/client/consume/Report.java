@@ -1,0 +1,129 @@
+package io.raftlog.internal.client.consume;
+
+import io.raftlog.ConsumerStatus;
+import io.raftlog.NodeId;
+import io.raftlog.internal.format.entry.Fields;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/**
+ * What one node tells another about consumers. Each report replaces the one before. A reader
+ * ignores bytes after the fields that it knows.
+ *
+ * @param session differs for each start of the sender
+ * @param stampNanos the sender's steady clock, which orders the reports of a session
+ * @param echo the receiver's last report that the sender has; leases count from its stamp
+ * @param consumers all of the sender's
+ * @param grants for all of the receiver's consumers on logs that the sender leads
+ */
+record Report(long session, long stampNanos, Echo echo, List<Entry> consumers, List<Grant> grants) {
+  /** Names a report. */
+  record Echo(long session, long stampNanos) {
+    static final Echo NONE = new Echo(0, 0);
+  }
+
+  record Entry(Presence presence, ConsumerStatus status) {}
+
+  /** The slices that a consumer may own, by the leader of a term. */
+  record Grant(long consumer, long term, BitSet slices) {}
+
+  ByteBuffer encode() {
+    return ByteBuffer.wrap(
+        Fields.encode(
+            out -> {
+              out.writeLong(session);
+              out.writeLong(stampNanos);
+              out.writeLong(echo.session());
+              out.writeLong(echo.stampNanos());
+              Fields.writeList(consumers, Report::writeEntry, out);
+              Fields.writeList(grants, Report::writeGrant, out);
+            }));
+  }
+
+  static Report decode(NodeId from, ByteBuffer bytes) {
+    return Fields.decode(
+        bytes,
+        in ->
+            new Report(
+                in.readLong(),
+                in.readLong(),
+                new Echo(in.readLong(), in.readLong()),
+                Fields.readList(in, entry -> readEntry(from, entry)),
+                Fields.readList(
+                    in,
+                    grant -> new Grant(grant.readLong(), grant.readLong(), readSlices(grant)))));
+  }
+
+  private static void writeEntry(Entry entry, DataOutputStream out) throws IOException {
+    Presence presence = entry.presence();
+    out.writeLong(presence.id());
+    out.writeUTF(presence.logId());
+    out.writeUTF(presence.name());
+    out.writeShort(presence.slices());
+    out.writeLong(presence.leaseNanos());
+    out.writeBoolean(presence.isWilling());
+    writeSlices(presence.held(), out);
+    ConsumerStatus status = entry.status();
+    BitSet owned = new BitSet();
+    status.slices().forEach(owned::set);
+    out.writeUTF(status.state().name());
+    writeSlices(owned, out);
+    out.writeLong(status.handled());
+    out.writeLong(status.failures());
+    out.writeLong(status.deadLetters());
+    out.writeLong(status.blockedOffset().orElse(-1));
+    out.writeUTF(status.problem());
+  }
+
+  private static Entry readEntry(NodeId from, DataInputStream in) throws IOException {
+    Presence presence =
+        new Presence(
+            in.readLong(),
+            in.readUTF(),
+            in.readUTF(),
+            in.readShort(),
+            in.readLong(),
+            in.readBoolean(),
+            readSlices(in));
+    if (!SubscriptionId.of(presence.name()).canHave(presence.slices())
+        || presence.held().length() > presence.slices()) {
+      throw new IOException("impossible slices of " + presence);
+    }
+    return new Entry(
+        presence,
+        new ConsumerStatus(
+            presence.name(),
+            from,
+            ConsumerStatus.State.valueOf(in.readUTF()),
+            readSlices(in).stream().boxed().toList(),
+            in.readLong(),
+            in.readLong(),
+            in.readLong(),
+            LongStream.of(in.readLong()).filter(offset -> offset >= 0).findAny(),
+            in.readUTF()));
+  }
+
+  private static void writeGrant(Grant grant, DataOutputStream out) throws IOException {
+    out.writeLong(grant.consumer());
+    out.writeLong(grant.term());
+    writeSlices(grant.slices(), out);
+  }
+
+  private static void writeSlices(BitSet slices, DataOutputStream out) throws IOException {
+    byte[] bytes = slices.toByteArray();
+    out.writeByte(bytes.length);
+    out.write(bytes);
+  }
+
+  private static BitSet readSlices(DataInputStream in) throws IOException {
+    byte[] bytes = new byte[in.readUnsignedByte()];
+    in.readFully(bytes);
+    return BitSet.valueOf(bytes);
+  }
+}

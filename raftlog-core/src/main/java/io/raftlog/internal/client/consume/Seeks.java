@@ -1,0 +1,200 @@
+package io.raftlog.internal.client.consume;
+
+import io.raftlog.BackpressureException;
+import io.raftlog.NodeId;
+import io.raftlog.OffsetOutOfRangeException;
+import io.raftlog.OffsetTrimmedException;
+import io.raftlog.StartAt;
+import io.raftlog.TooManySubscriptionsException;
+import io.raftlog.internal.client.subscription.Offsets;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.ControlRun.Seek.Mode;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.log.ControlOutcome;
+import io.raftlog.internal.replica.port.FeatureLevels;
+import io.raftlog.internal.replica.tables.PositionTable;
+import io.raftlog.internal.replica.tables.Subscribed;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+/** Creates, moves and removes whole subscriptions of one log. Any thread. */
+public final class Seeks {
+  private final Replica replica;
+  private final Offsets offsets;
+  private final LongSupplier nonces;
+
+  Seeks(Replica replica, ConsumerPorts ports) {
+    this.replica = replica;
+    this.offsets = new Offsets(replica, ports.threads()::nowNanos);
+    this.nonces = ports::nonce;
+  }
+
+  /** See {@link io.raftlog.RaftLog#seek}. */
+  public CompletableFuture<Long> move(SubscriptionId group, StartAt to) {
+    return existing(group)
+        .thenCompose(slices -> retained(to))
+        .thenCompose(
+            offset ->
+                seek(group, Mode.MOVE, 0, offset).thenCompose(done -> settle(group, to, offset)));
+  }
+
+  /** See {@link io.raftlog.RaftLog#skip}. */
+  public CompletableFuture<Void> skip(SubscriptionId group, long offset) {
+    return existing(group)
+        .thenCompose(
+            slices -> {
+              if (offset >= replica.reader().endOffset()
+                  || slices.stream()
+                      .noneMatch(id -> replica.positions().positionOf(id) == offset)) {
+                throw new IllegalStateException(
+                    "subscription \""
+                        + group
+                        + "\" does not stand at a record with offset "
+                        + offset
+                        + ", so nothing was skipped; its position is "
+                        + replica.positions().groupPositions().get(group.toString()));
+              }
+              return seek(group, Mode.SKIP, 0, offset);
+            });
+  }
+
+  /** See {@link io.raftlog.RaftLog#removeSubscription}. A plain one needs no feature level. */
+  public CompletableFuture<Void> remove(SubscriptionId group) {
+    return offsets.caughtUp().thenCompose(end -> removeKnown(group));
+  }
+
+  private CompletableFuture<Void> removeKnown(SubscriptionId group) {
+    Subscribed plain = replica.positions().get(group);
+    if (plain == null) {
+      return slicesOf(group).isEmpty() ? done() : seek(group, Mode.REMOVE, 0, 0);
+    }
+    return replica
+        .appends()
+        .append(new ControlRun.Removal(group, plain.generation()))
+        .thenCompose(outcome -> outcome.isDone() ? done() : removeKnown(group));
+  }
+
+  /** Gives a group a number of slices, and creates it at a start if there is none. */
+  CompletableFuture<?> arrange(SubscriptionId group, int slices, StartAt start) {
+    return offsets.caughtUp().thenCompose(end -> arrangeKnown(group, slices, start));
+  }
+
+  private CompletableFuture<?> arrangeKnown(SubscriptionId group, int slices, StartAt start) {
+    int present = slicesOf(group).size();
+    if (present > 0) {
+      return present == slices ? done() : seek(group, Mode.SLICE, slices, 0);
+    }
+    return offsets
+        .of(start)
+        .thenCompose(offset -> offsets.awaitEnd(offset).thenApply(known -> offset))
+        .thenCompose(
+            offset ->
+                slices == 1
+                    ? createPlain(group, start, offset)
+                    : seek(group, Mode.SLICE, slices, offset)
+                        .thenCompose(done -> settle(group, start, offset))
+                        .thenAccept(position -> {}));
+  }
+
+  /** Uses only runs that every version has. If another creation comes first, that one holds. */
+  private CompletableFuture<Void> createPlain(SubscriptionId group, StartAt start, long offset) {
+    return replica
+        .appends()
+        .append(new ControlRun.Claim(group, 0, nonces.getAsLong(), offset))
+        .thenCompose(
+            outcome -> {
+              checkFits(group, outcome);
+              return outcome.isDone() && isOvertaken(start, offset)
+                  ? replica
+                      .appends()
+                      .append(
+                          new ControlRun.Position(
+                              group, outcome.inForce(), replica.reader().startOffset()))
+                      .thenAccept(moved -> {})
+                  : done();
+            });
+  }
+
+  /** Follows a trim that has overtaken a move to the earliest record. */
+  private CompletableFuture<Long> settle(SubscriptionId group, StartAt to, long offset) {
+    long lowest =
+        replica.positions().groupPositions().getOrDefault(group.toString(), Long.MAX_VALUE);
+    return isOvertaken(to, lowest) ? move(group, to) : CompletableFuture.completedFuture(offset);
+  }
+
+  private boolean isOvertaken(StartAt start, long offset) {
+    return start.kind() == StartAt.Kind.EARLIEST && offset < replica.reader().startOffset();
+  }
+
+  private CompletableFuture<List<SubscriptionId>> existing(SubscriptionId group) {
+    return offsets
+        .caughtUp()
+        .thenApply(
+            end -> {
+              List<SubscriptionId> slices = slicesOf(group);
+              if (slices.isEmpty()) {
+                throw new IllegalArgumentException(
+                    "log " + replica.config().logId() + " has no subscription \"" + group + "\"");
+              }
+              return slices;
+            });
+  }
+
+  private CompletableFuture<Long> retained(StartAt to) {
+    return offsets
+        .of(to)
+        .thenApply(
+            offset -> {
+              long startOffset = replica.reader().startOffset();
+              long endOffset = replica.reader().endOffset();
+              if (offset > endOffset) {
+                throw new OffsetOutOfRangeException(offset, startOffset, endOffset);
+              }
+              if (offset < startOffset && to.kind() == StartAt.Kind.OFFSET) {
+                throw new OffsetTrimmedException(offset, startOffset);
+              }
+              return Math.max(offset, startOffset);
+            });
+  }
+
+  /** Tries again when another seek of the log has come first. */
+  private CompletableFuture<Void> seek(SubscriptionId group, Mode mode, int slices, long position) {
+    Subscribed last = replica.positions().get(SubscriptionId.SEEKS);
+    List<NodeId> older =
+        last == null ? replica.members().peersBelow(FeatureLevels.SEEKS) : List.of();
+    if (!older.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          new BackpressureException(
+              "log "
+                  + replica.config().logId()
+                  + ": the first seek, skip or subscription with slices waits until all members are known to run a version that has them. Nothing was changed; start or update "
+                  + older
+                  + ", then retry"));
+    }
+    long replaces = last == null ? 0 : last.generation();
+    return replica
+        .appends()
+        .append(new ControlRun.Seek(replaces, nonces.getAsLong(), group, mode, slices, position))
+        .thenCompose(
+            outcome -> {
+              checkFits(group, outcome);
+              return outcome.isDone() ? done() : seek(group, mode, slices, position);
+            });
+  }
+
+  private static void checkFits(SubscriptionId group, ControlOutcome outcome) {
+    if (outcome.answer() == PositionTable.Answer.FULL) {
+      throw new TooManySubscriptionsException(group.toString(), PositionTable.MAX_SUBSCRIPTIONS);
+    }
+  }
+
+  private List<SubscriptionId> slicesOf(SubscriptionId group) {
+    return replica.positions().slicesOf(group);
+  }
+
+  private static CompletableFuture<Void> done() {
+    return CompletableFuture.completedFuture(null);
+  }
+}

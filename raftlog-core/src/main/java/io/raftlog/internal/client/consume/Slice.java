@@ -1,0 +1,125 @@
+package io.raftlog.internal.client.consume;
+
+import io.raftlog.LogRecord;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.tables.Subscribed;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One slice, from its claim until its consumer lets it go. Owned by the consumer's serial tasks. A
+ * {@link Delivery} uses the volatile fields.
+ */
+final class Slice {
+  /** This slice's records of one read, which has all offsets before {@code nextOffset}. */
+  record Chunk(List<LogRecord> records, long nextOffset, Runnable release) {}
+
+  /** What is under way. */
+  enum Work {
+    NONE,
+    CLAIM,
+    DELIVERY,
+    DEAD_LETTER
+  }
+
+  final int index;
+  final SubscriptionId id;
+
+  /** Read and not handled yet. A delivery works on the first. */
+  final ArrayDeque<Chunk> chunks = new ArrayDeque<>();
+
+  /** Of the claim; 0 until that is in the log. */
+  long generation;
+
+  /** The next offset to read. */
+  long cursor;
+
+  long committed;
+
+  Work work = Work.CLAIM;
+
+  @Nullable DeadLetters deadLetters;
+
+  /** All records of this slice before it are done. */
+  volatile long position;
+
+  /**
+   * Whether the position is committed at once. One that has passed only other slices' records
+   * waits.
+   */
+  volatile boolean isCommitDue;
+
+  volatile boolean isCommitting;
+
+  /** No further record is handled. */
+  volatile boolean isRetired;
+
+  /** When the present call of the handler began. */
+  volatile long calledNanos;
+
+  /** Records before it were in a batch that failed, and are handled one by one. */
+  long singlyUntil;
+
+  /** The last offset that could not be passed, how often in a row, and why. */
+  long failedOffset = -1;
+
+  long failures;
+  String problem = "";
+  boolean isPaused;
+  long resumeNanos;
+
+  Slice(int index, SubscriptionId id) {
+    this.index = index;
+    this.id = id;
+  }
+
+  /** The slice of a record. Stored positions depend on it, so it never changes. */
+  static int of(LogRecord record, int slices) {
+    ByteBuffer key = record.key();
+    if (key == null) {
+      return (int) (record.offset() % slices);
+    }
+    CRC32C crc = new CRC32C();
+    crc.update(key);
+    return (int) (crc.getValue() % slices);
+  }
+
+  void claimed(long newGeneration, long at) {
+    generation = newGeneration;
+    committed = at;
+    restartAt(at);
+  }
+
+  /** Drops what was read. No delivery may be under way. */
+  void restartAt(long offset) {
+    chunks.forEach(chunk -> chunk.release().run());
+    chunks.clear();
+    cursor = offset;
+    position = offset;
+  }
+
+  /** Counts a failure at an offset. */
+  void failed(long offset, String why) {
+    failures = offset == failedOffset ? failures + 1 : 1;
+    failedOffset = offset;
+    problem = why;
+  }
+
+  boolean isBlocked() {
+    return !isRetired && failedOffset >= position;
+  }
+
+  boolean takesRecords() {
+    return generation != 0 && !isRetired && !isPaused && work != Work.DEAD_LETTER;
+  }
+
+  /** Whether this node knows of a later claim, a seek or a removal. Any thread. */
+  boolean isFenced(Replica replica) {
+    Subscribed known = replica.positions().get(id);
+    return known == null || known.generation() != generation;
+  }
+}

@@ -1,0 +1,315 @@
+package io.raftlog;
+
+import static io.raftlog.ElasticCluster.soon;
+import static io.raftlog.ElasticCluster.thrown;
+import static io.raftlog.TestCluster.bytes;
+import static io.raftlog.TestCluster.failure;
+import static io.raftlog.TestCluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlog.ConsumerStatus.State;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** {@link RaftLog#consume}, and the calls that move its subscription. */
+class ConsumeContractTest {
+  private static final ConsumeOptions QUICK =
+      ConsumeOptions.DEFAULT.withBackoff(Duration.ofMillis(1), Duration.ofMillis(20));
+
+  /** Outlasts every test, so only an orderly handover moves a slice. */
+  private static final ConsumeOptions ORDERLY = QUICK.withLease(Duration.ofMinutes(5));
+
+  private static final List<String> NODES = List.of("a", "b", "c");
+
+  private final ElasticCluster cluster = new ElasticCluster();
+  private final Queue<Long> handled = new ConcurrentLinkedQueue<>();
+  private long appended;
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  /** Appends records whose keys repeat every 50 offsets. */
+  private void append(String node, int count) {
+    List<Message> messages =
+        LongStream.range(appended, appended + count)
+            .mapToObj(offset -> Message.of(bytes("r")).withKey(bytes("k" + offset % 50)))
+            .toList();
+    get(cluster.log(node).appendMessages("p", appended, messages));
+    appended += count;
+  }
+
+  private ConsumerFeed consume(String node, ConsumeOptions options, long... bad) {
+    return cluster
+        .log(node)
+        .consume(
+            "g",
+            options,
+            record -> {
+              if (LongStream.of(bad).anyMatch(offset -> offset == record.offset())) {
+                throw new IOException("secret");
+              }
+              handled.add(record.offset());
+            });
+  }
+
+  private void awaitPosition(String node, long position) {
+    soon(
+        () ->
+            cluster.log(node).subscriptions().stream()
+                .anyMatch(status -> status.position() == position));
+  }
+
+  private static List<Long> range(long from, long to) {
+    return LongStream.range(from, to).boxed().toList();
+  }
+
+  private void assertEachOnceAndKeysInOrder() {
+    assertThat(handled.stream().sorted().toList()).isEqualTo(range(0, appended));
+    assertThat(handled.stream().collect(Collectors.groupingBy(offset -> offset % 50)).values())
+        .allSatisfy(ofKey -> assertThat(ofKey).isSorted());
+  }
+
+  @Test
+  void shouldRunOnOneInstanceAndHandOverAtACloseOfItsFeedOrNode() {
+    cluster.form("a", "b", "c");
+    append("a", 10);
+    ConsumerFeed first = consume("a", ORDERLY);
+    awaitPosition("a", 10);
+    ConsumerFeed second = consume("b", ORDERLY);
+    soon(() -> cluster.log("c").consumers().size() == 2);
+    append("a", 10);
+    awaitPosition("a", 20);
+    assertThat(second.status().state()).isEqualTo(State.STANDBY);
+
+    first.close();
+    get(first.stopped());
+    append("a", 10);
+    awaitPosition("a", 30);
+    consume("c", ORDERLY);
+    cluster.stop("b");
+    append("a", 10);
+    awaitPosition("a", 40);
+
+    assertThat(handled).containsExactlyElementsOf(range(0, 40));
+    assertThat(first.status())
+        .returns(20L, ConsumerStatus::handled)
+        .returns(State.STOPPED, ConsumerStatus::state);
+    failure(second.ended(), NodeClosedException.class);
+  }
+
+  @Test
+  void shouldEvenOutSlicesWhileRecordsFlow() {
+    cluster.form("a", "b", "c");
+    List<ConsumerFeed> feeds = new ArrayList<>();
+    for (String node : NODES) {
+      append("a", 2_000);
+      feeds.add(consume(node, ORDERLY.withSlices(16)));
+    }
+    soon(() -> feeds.stream().allMatch(feed -> feed.status().slices().size() >= 5));
+    append("a", 2_000);
+    feeds.get(0).close();
+    append("a", 2_000);
+
+    awaitPosition("a", appended);
+    assertEachOnceAndKeysInOrder();
+    soon(() -> feeds.stream().skip(1).allMatch(feed -> feed.status().slices().size() == 8));
+    assertThat(cluster.log("a").subscriptions())
+        .containsExactly(new SubscriptionStatus("g", appended, 0));
+    assertThat(thrown(cluster.log("a").subscription("g"))).hasMessageContaining("shared in slices");
+  }
+
+  @Test
+  void shouldGoOnElsewhereWhenTheOwnerIsCutOff() {
+    cluster.form("a", "b", "c");
+    ConsumeOptions options = QUICK.withLease(Duration.ofSeconds(1));
+    append("a", 5);
+    ConsumerFeed cutOff = consume("a", options, 3);
+    awaitPosition("b", 3);
+
+    cluster.network.isolate(new NodeId("a"));
+    consume("b", options);
+
+    awaitPosition("b", 5);
+    soon(() -> cutOff.status().slices().isEmpty());
+    assertThat(handled).containsExactlyElementsOf(range(0, 5));
+  }
+
+  @Test
+  void shouldNameABlockedRecordOnEveryNodeAndSkipOnlyThat() {
+    cluster.form("a", "b", "c");
+    append("a", 3_000);
+    consume("a", QUICK.withSlices(4), 7);
+    soon(
+        () ->
+            handled.size() > 2_000
+                && cluster.log("b").consumers().stream()
+                    .anyMatch(status -> status.state() == State.BLOCKED));
+    awaitPosition("b", 7);
+    assertThat(cluster.log("a").consumers().get(0))
+        .returns(OptionalLong.of(7), ConsumerStatus::blockedOffset)
+        .returns("java.io.IOException", ConsumerStatus::problem);
+
+    get(cluster.log("b").skip("g", 7));
+
+    awaitPosition("b", 3_000);
+    assertThat(Set.copyOf(handled)).hasSize(2_999).doesNotContain(7L);
+    assertThat(thrown(cluster.log("b").skip("g", 7))).isInstanceOf(IllegalStateException.class);
+  }
+
+  @Test
+  void shouldSeekInBothDirectionsWhileARecordIsRetried() {
+    cluster.form("a");
+    append("a", 10);
+    consume("a", QUICK.withBackoff(Duration.ofHours(1), Duration.ofHours(1)), 2);
+    awaitPosition("a", 2);
+    RaftLog log = cluster.log("a");
+
+    assertThat(get(log.seek("g", StartAt.offset(8)))).isEqualTo(8);
+    awaitPosition("a", 10);
+    assertThat(get(log.seek("g", StartAt.earliest()))).isZero();
+    awaitPosition("a", 2);
+    assertThat(get(log.seek("g", StartAt.latest()))).isEqualTo(10);
+
+    assertThat(handled).containsExactly(0L, 1L, 8L, 9L, 0L, 1L);
+    failure(log.seek("g", StartAt.offset(11)), OffsetOutOfRangeException.class);
+    assertThat(thrown(log.seek("typo", StartAt.earliest())))
+        .hasMessageContaining("no subscription");
+  }
+
+  @Test
+  void shouldKeepThePositionWhenTheSlicesChangeAndAcrossARestart() {
+    cluster.form("a");
+    for (int slices : new int[] {1, 8, 3, 1}) {
+      append("a", 100);
+      consume("a", ORDERLY.withSlices(slices));
+      awaitPosition("a", appended);
+      cluster.stop("a");
+      cluster.start("a");
+    }
+
+    assertEachOnceAndKeysInOrder();
+  }
+
+  @Test
+  void shouldMoveOnlyTheBadRecordOfABatchToTheDeadLetters() {
+    cluster.form("a");
+    append("a", 100);
+    ConsumerFeed feed =
+        cluster
+            .log("a")
+            .consumeBatches(
+                "g",
+                QUICK.withSlices(2).withMaxBatch(10).withAttempts(2).withDeadLetters("dead"),
+                batch -> {
+                  assertThat(batch).hasSizeBetween(1, 10);
+                  if (batch.stream().anyMatch(record -> record.offset() == 42)) {
+                    throw new IOException("bad");
+                  }
+                  batch.forEach(record -> handled.add(record.offset()));
+                });
+    soon(() -> feed.status().problem().contains("dead letter log"));
+    RaftLog dead = cluster.create("a", "dead");
+
+    awaitPosition("a", 100);
+    assertThat(handled).hasSize(99).doesNotHaveDuplicates().doesNotContain(42L);
+    assertThat(get(dead.read(0)).records())
+        .extracting(letter -> DeadLetter.header(letter, DeadLetter.OFFSET))
+        .containsExactly(Optional.of("42"));
+    soon(() -> dead.subscriptions().isEmpty() && feed.status().deadLetters() == 1);
+    assertThat(feed.status().failures()).isEqualTo(3);
+  }
+
+  @Test
+  void shouldNotRetryWhatTheRuleRejects() {
+    cluster.form("a");
+    cluster.create("a", "dead");
+    append("a", 3);
+
+    ConsumerFeed feed =
+        consume(
+            "a",
+            QUICK.withDeadLetters("dead").withRetryIf(failure -> !(failure instanceof IOException)),
+            1);
+
+    awaitPosition("a", 3);
+    assertThat(feed.status().failures()).isEqualTo(1);
+  }
+
+  @Test
+  void shouldBlockAtATrimmedRecordUntilASeek() {
+    cluster.form("a");
+    append("a", 10);
+    get(cluster.log("a").subscription("g")).close();
+    get(cluster.log("a").trimBefore(6));
+    ConsumerFeed feed = consume("a", QUICK);
+    soon(() -> feed.status().problem().contains("OffsetTrimmedException"));
+
+    get(cluster.log("a").seek("g", StartAt.earliest()));
+
+    awaitPosition("a", 10);
+    assertThat(handled).containsExactlyElementsOf(range(6, 10));
+  }
+
+  @Test
+  void shouldEndWithItsLog() {
+    cluster.form("a");
+    ConsumerFeed feed = cluster.create("a", "t").consume("g", record -> {});
+
+    get(cluster.node("a").deleteLog("t"));
+
+    assertThat(failure(feed.ended(), LogFailedException.class).reason())
+        .isEqualTo(LogFailedException.Reason.LOG_DELETED);
+    get(feed.stopped());
+  }
+
+  @Test
+  void shouldRefuseMoreSlicesThanTheLogHasSubscriptionsUntilSomeAreRemoved() {
+    cluster.form("a");
+    RaftLog log = cluster.log("a");
+    ConsumeOptions wide = QUICK.withSlices(ConsumeOptions.MAX_SLICES);
+    for (String name : NODES) {
+      try (ConsumerFeed feed = log.consume(name, wide, record -> {})) {
+        soon(() -> feed.status().state() == State.ACTIVE);
+      }
+    }
+    failure(consume("a", wide).ended(), TooManySubscriptionsException.class);
+
+    get(log.removeSubscription("b"));
+    consume("a", wide);
+
+    soon(
+        () ->
+            log.subscriptions().stream()
+                .map(SubscriptionStatus::name)
+                .toList()
+                .equals(List.of("a", "c", "g")));
+  }
+
+  @Test
+  void shouldRefuseCallsBeyondItsLimits() {
+    cluster.form("a");
+    RaftLog log = cluster.log("a");
+    assertThatThrownBy(() -> QUICK.withSlices(257)).hasMessageContaining("from 1 to 256");
+    assertThatThrownBy(() -> log.consume("n".repeat(241), QUICK.withSlices(2), record -> {}))
+        .hasMessageContaining("at most 240");
+    assertThatThrownBy(() -> consume("a", QUICK.withDeadLetters(log.id())))
+        .hasMessageContaining("its own dead letters");
+    IntStream.range(0, 1_000).forEach(i -> consume("a", QUICK));
+    assertThatThrownBy(() -> consume("a", QUICK)).hasMessageContaining("1000 consumers");
+  }
+}
