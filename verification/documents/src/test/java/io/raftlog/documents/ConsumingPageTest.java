@@ -6,16 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlog.Consistency;
+import io.raftlog.ConsumeOptions;
+import io.raftlog.ConsumerFeed;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
-import io.raftlog.OnTrimmed;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.StaleReadException;
 import io.raftlog.StartAt;
-import io.raftlog.SubscribeOptions;
 import io.raftlog.Subscription;
 import io.raftlog.SubscriptionFencedException;
 import java.time.Duration;
@@ -24,8 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Flow;
-import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,68 +85,28 @@ class ConsumingPageTest {
     assertThat(result.records().get(0).offset()).isZero();
   }
 
-  // snippet subscriber
-  static final class Each implements Flow.Subscriber<LogRecord> {
-    private final Consumer<LogRecord> consumer;
-    private volatile Flow.Subscription subscription;
-
-    Each(Consumer<LogRecord> consumer) {
-      this.consumer = consumer;
-    }
-
-    @Override
-    public void onSubscribe(Flow.Subscription newSubscription) {
-      subscription = newSubscription;
-      subscription.request(100);
-    }
-
-    @Override
-    public void onNext(LogRecord record) {
-      consumer.accept(record); // may block
-      subscription.request(1);
-    }
-
-    @Override
-    public void onError(Throwable failure) {
-      System.err.println(failure); // subscribe again after the last offset
-    }
-
-    @Override
-    public void onComplete() {} // a log has no end
-  }
-
-  // end
-
   @Test
   void shouldSubscribe() {
-    log.subscribe(StartAt.earliest()).subscribe(new Each(record -> bill(record)));
+    log.subscribe(StartAt.earliest(), this::bill);
     awaitBilled(0);
   }
 
   @Test
-  void shouldSubscribeWithOptions() {
-    SubscribeOptions options =
-        SubscribeOptions.DEFAULT
-            .withOnTrimmed(OnTrimmed.EARLIEST)
-            .withGapListener((from, to) -> System.err.println("missed " + from + " to " + to))
-            .withBufferRecords(64);
-    log.subscribe(StartAt.offset(2), options).subscribe(new Each(record -> bill(record)));
-    awaitBilled(2);
-  }
-
-  @Test
-  void shouldKeepAPosition() {
-    // snippet durable
-    Subscription billing = log.subscription("billing").join();
-    Consumer<LogRecord> bill =
-        record -> {
-          System.out.println("billed " + record.offset()); // make the effect durable, then commit
-          var unused = billing.commit(record.offset() + 1);
-        };
-    billing.records().subscribe(new Each(bill));
+  void shouldConsume() {
+    // snippet consume
+    ConsumerFeed mails =
+        log.consume(
+            "mails",
+            record -> {
+              System.out.println("mail for order " + record.offset()); // may block, may throw
+            });
     // end
-    await().atMost(Duration.ofSeconds(60)).until(() -> billing.position() == RECORDS);
-    assertThat(log.subscription("billing").join().position()).isEqualTo(RECORDS);
+    // snippet slices
+    ConsumerFeed index = log.consume("index", ConsumeOptions.DEFAULT.withSlices(16), record -> {});
+    // end
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> mails.status().handled() == RECORDS && index.status().handled() == RECORDS);
   }
 
   private void awaitBilled(long fromOffset) {

@@ -3,6 +3,7 @@ package io.raftlog.documents;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.Codec;
+import io.raftlog.ConsumeOptions;
 import io.raftlog.Failure;
 import io.raftlog.LogBackup;
 import io.raftlog.Message;
@@ -86,6 +87,7 @@ class DocumentedCodeTest {
           LogBackup.class,
           ReadOptions.class,
           SubscribeOptions.class,
+          ConsumeOptions.class,
           StartAt.class,
           Message.class,
           StateOptions.class);
