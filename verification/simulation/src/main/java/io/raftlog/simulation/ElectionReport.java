@@ -161,7 +161,9 @@ final class ElectionReport {
     text.append(AFTER_TABLE);
     Files.writeString(directory.resolve("elections.md"), text);
     BitmapEncoder.saveBitmap(
-        chart(plotted), directory.resolve("elections.png").toString(), BitmapEncoder.BitmapFormat.PNG);
+        chart(plotted),
+        directory.resolve("elections.png").toString(),
+        BitmapEncoder.BitmapFormat.PNG);
   }
 
   /** Formats times with two significant digits. */

@@ -38,7 +38,8 @@ final class Bars {
 
   private Bars() {}
 
-  static void draw(Path file, String title, Cell cell, Function<Measurement, @Nullable Double> figure)
+  static void draw(
+      Path file, String title, Cell cell, Function<Measurement, @Nullable Double> figure)
       throws IOException {
     List<Bar> bars =
         cell.contenders().stream()

@@ -18,8 +18,7 @@ final class Method {
 
   /** Returns a title and the text for a key, if there is one, each followed by an empty line. */
   static List<String> heading(String title, String key) {
-    List<String> text =
-        read().lines().dropWhile(line -> !line.equals("# " + key)).skip(1).toList();
+    List<String> text = read().lines().dropWhile(line -> !line.equals("# " + key)).skip(1).toList();
     String paragraphs =
         String.join("\n", text.stream().takeWhile(line -> !line.startsWith("# ")).toList()).strip();
     List<String> lines = new ArrayList<>(List.of(title, ""));

@@ -78,7 +78,10 @@ public final class Report {
                 machine.jvm(),
                 machine.date(),
                 Figures.number(machine.loadAverage())));
-    section(List.of("`--seconds` is the length of each measurement, and `--warmup` is 40 s unless it is given.", ""));
+    section(
+        List.of(
+            "`--seconds` is the length of each measurement, and `--warmup` is 40 s unless it is given.",
+            ""));
     machine
         .runs()
         .forEach(
@@ -119,7 +122,9 @@ public final class Report {
     for (Limit limit : results.limits()) {
       String key = limit.name() + "/" + limit.writers() + "/" + limit.batchBytes();
       // One small write shows the least latency, and several large ones the most throughput.
-      if (limit.writers() == 1 ? limit.batchBytes() <= SMALL_BYTES : limit.batchBytes() == largest) {
+      if (limit.writers() == 1
+          ? limit.batchBytes() <= SMALL_BYTES
+          : limit.batchBytes() == largest) {
         groups.computeIfAbsent(key, unused -> new ArrayList<>()).add(limit);
       }
     }

@@ -53,7 +53,8 @@ final class ScenarioSection {
         (label, title) -> {
           List<String> section = section("### " + title, label);
           if (!section.isEmpty()) {
-            lines.addAll(lines.isEmpty() ? Method.heading("## raftlog alone", "alone") : List.of(""));
+            lines.addAll(
+                lines.isEmpty() ? Method.heading("## raftlog alone", "alone") : List.of(""));
             lines.addAll(section);
           }
         });
@@ -110,7 +111,9 @@ final class ScenarioSection {
                 .map(o -> o.figures().get(name))
                 .filter(Objects::nonNull)
                 .toList();
-        row.add(Spread.text(Spread.of(rounds), EXACT.contains(name) ? Figures::count : Figures::number));
+        row.add(
+            Spread.text(
+                Spread.of(rounds), EXACT.contains(name) ? Figures::count : Figures::number));
       }
       table.row(row);
     }

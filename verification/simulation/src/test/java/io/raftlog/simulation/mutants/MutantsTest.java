@@ -199,9 +199,11 @@ class MutantsTest {
             """
                 .formatted(killed.size(), SECONDS));
     Map<String, List<String>> byRule = new LinkedHashMap<>();
-    killed.forEach(one -> byRule.computeIfAbsent(rule(one), r -> new ArrayList<>()).add(entry(one)));
+    killed.forEach(
+        one -> byRule.computeIfAbsent(rule(one), r -> new ArrayList<>()).add(entry(one)));
     byRule.forEach(
-        (rule, entries) -> text.append("| %s | %s |\n".formatted(rule, String.join("<br>", entries))));
+        (rule, entries) ->
+            text.append("| %s | %s |\n".formatted(rule, String.join("<br>", entries))));
     Files.writeString(Path.of("../../docs/evidence/mutants.md"), text);
   }
 }
