@@ -95,7 +95,7 @@
         <module>raftlog-spring-boot-starter</module>
         <module>verification/lint</module>
         <module>verification/testkit</module>
-        <module>verification/faults</module>
+        <module>verification/harness</module>
         <module>verification/documents</module>
         <module>verification/packaging</module>
         <module>verification/simulation</module>
@@ -410,7 +410,7 @@
         <module>raftlog-transport-netty</module>
         <module>raftlog-storage-rocksdb</module>
         <module>raftlog-micrometer</module>
-        <module>verification/faults</module>
+        <module>verification/harness</module>
         <module>verification/benchmarks</module>
         <module>verification/benchmarks/dledger</module>
         <module>verification/benchmarks/jraft</module>

@@ -105,7 +105,7 @@
       </dependency>
       <dependency>
         <groupId>io.raftlog</groupId>
-        <artifactId>raftlog-faults</artifactId>
+        <artifactId>raftlog-harness</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

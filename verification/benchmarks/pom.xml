@@ -43,7 +43,7 @@
     </dependency>
     <dependency>
       <groupId>io.raftlog</groupId>
-      <artifactId>raftlog-faults</artifactId>
+      <artifactId>raftlog-harness</artifactId>
     </dependency>
     <dependency>
       <groupId>io.raftlog</groupId>

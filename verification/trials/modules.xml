@@ -23,7 +23,7 @@
     <module>../../examples/web</module>
     <module>../../examples/jobs</module>
     <module>../../examples/shop</module>
-    <module>../faults</module>
+    <module>../harness</module>
     <module>pom.xml</module>
   </modules>
 </project>

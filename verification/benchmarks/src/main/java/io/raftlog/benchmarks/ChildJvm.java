@@ -2,13 +2,13 @@ package io.raftlog.benchmarks;
 
 import io.raftlog.benchmarks.contender.ContenderKind;
 import io.raftlog.benchmarks.load.Flags;
+import io.raftlog.harness.JavaProcess;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -26,17 +26,16 @@ record ChildJvm(Path module) {
   private static final List<String> SMALL_MEMORY =
       List.of("-Xms512m", "-Xmx512m", "-XX:+AlwaysPreTouch");
 
-  /** Access to native code and Unsafe, which RocksDB, Netty and Agrona use. */
-  private static final List<String> ACCESS =
-      List.of(
-          "-XX:+IgnoreUnrecognizedVMOptions",
-          "--enable-native-access=ALL-UNNAMED",
-          "--sun-misc-unsafe-memory-access=allow",
-          "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
-          "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-          "--add-opens=java.base/java.nio=ALL-UNNAMED",
-          "--add-opens=java.base/java.util=ALL-UNNAMED",
-          "--add-opens=java.base/java.lang=ALL-UNNAMED");
+  /** Access to native code and to the JDK's internals, which RocksDB, Netty and Agrona use. */
+  private static final JavaProcess JVM =
+      JavaProcess.PLAIN
+          .withNativeAccess()
+          .with(
+              "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
+              "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+              "--add-opens=java.base/java.nio=ALL-UNNAMED",
+              "--add-opens=java.base/java.util=ALL-UNNAMED",
+              "--add-opens=java.base/java.lang=ALL-UNNAMED");
 
   /** A system property that is passed to the child. */
   private static final String VERSION = "raftlog.version";
@@ -119,28 +118,28 @@ record ChildJvm(Path module) {
   private ProcessBuilder builder(
       Optional<ContenderKind> kind, List<String> memory, Class<?> main, List<String> arguments)
       throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(memory);
-    command.addAll(ACCESS);
-    command.add("-D" + VERSION + "=" + System.getProperty(VERSION, "unknown"));
-    command.addAll(List.of("-classpath", classPath(kind), main.getName()));
-    command.addAll(arguments);
-    return new ProcessBuilder(command);
+    return JVM.with(memory)
+        .with("-D" + VERSION + "=" + System.getProperty(VERSION, "unknown"))
+        .withClassPath(classPath(kind))
+        .running(main.getName(), arguments);
   }
 
   private String classPath(Optional<ContenderKind> kind) throws IOException {
     Optional<String> folder = kind.flatMap(ContenderKind::classPathFolder);
     if (folder.isEmpty()) {
-      return System.getProperty("java.class.path");
+      return JVM.classPath();
     }
     Path file = module.resolve(folder.get()).resolve("target").resolve("classpath");
-    return ownClasses() + File.pathSeparator + Files.readString(file).trim();
+    return String.join(
+        File.pathSeparator,
+        classesOf(ChildJvm.class),
+        classesOf(JavaProcess.class),
+        Files.readString(file).trim());
   }
 
-  private static Path ownClasses() {
+  private static String classesOf(Class<?> type) {
     try {
-      return Path.of(ChildJvm.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+      return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString();
     } catch (URISyntaxException e) {
       throw new IllegalStateException(e);
     }

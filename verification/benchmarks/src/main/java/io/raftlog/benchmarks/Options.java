@@ -8,9 +8,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Function;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,22 +70,11 @@ record Options(
   private static final int WAITING_THREADS = 64;
   private static final int BULK_IN_FLIGHT = 1024;
 
-  static final List<Integer> DEFAULT_PAYLOAD_BYTES = List.of(100, 1024, 16_384);
-  static final List<Integer> DEFAULT_IN_FLIGHT = List.of(1, 64, 1024, 4096);
-  static final List<Integer> DEFAULT_RECORDS = List.of(1_000_000, 10_000_000);
-  static final int DEFAULT_KILLS = 20;
-
   /**
    * Each started process needs its own range of record numbers, and the number of ranges is
    * limited.
    */
   private static final int MAX_KILLS = 200;
-
-  static final int DEFAULT_ROUNDS = 3;
-  static final Duration DEFAULT_WARM_UP = Duration.ofSeconds(40);
-  static final Duration DEFAULT_DURATION = Duration.ofSeconds(10);
-  static final Duration DEFAULT_SUSTAINED = Duration.ofMinutes(10);
-  static final int DEFAULT_PER_SECOND = 20_000;
 
   /** Checks the values. */
   Options {
@@ -149,20 +141,40 @@ record Options(
    * @throws IllegalArgumentException if an option or a value is invalid
    */
   static Options parse(List<String> arguments, Path sources, Path target) {
-    Given given =
-        new Given(arguments.isEmpty() ? sources.resolve("docs/evidence") : target, target);
+    Given given = new Given(new LinkedHashMap<>());
     for (int i = 0; i < arguments.size(); i += 2) {
-      String option = arguments.get(i);
-      require(i + 1 < arguments.size(), option + " needs a value");
-      given.take(option, arguments.get(i + 1));
+      require(i + 1 < arguments.size(), arguments.get(i) + " needs a value");
+      given.values().put(arguments.get(i), arguments.get(i + 1));
     }
-    return given.options(arguments);
-  }
-
-  private static <T> List<T> list(String value, Function<String, T> element) {
-    List<T> elements = new ArrayList<>();
-    Arrays.stream(value.split(",", -1)).map(element).forEach(elements::add);
-    return elements;
+    Path report = arguments.isEmpty() ? sources.resolve("docs/evidence") : target;
+    String from = given.values().remove("--from");
+    Options options =
+        new Options(
+            given.list("--workloads", List.of(Workload.values()), (o, v) -> Workload.of(v)),
+            given.list(
+                "--contenders", List.of(ContenderKind.values()), (o, v) -> ContenderKind.of(v)),
+            given.list("--payload", List.of(100, 1024, 16_384), Options::number),
+            given.list("--inflight", List.of(1, 64, 1024, 4096), Options::number),
+            given.list("--loads", List.of(Load.values()), (o, v) -> constant(o, Load.values(), v)),
+            given.list(
+                "--flags", List.of(Flags.values()), (o, v) -> constant(o, Flags.values(), v)),
+            given.number("--rounds", 3),
+            Duration.ofSeconds(given.number("--warmup", 40)),
+            Duration.ofSeconds(given.number("--seconds", 10)),
+            given.number("--kills", 20),
+            given.list("--records", List.of(1_000_000, 10_000_000), Options::number),
+            Duration.ofMinutes(given.number("--minutes", 10)),
+            given.number("--rate", 20_000),
+            given.take("--limits", true, Options::yesOrNo),
+            given.take("--data", target.resolve("data"), (o, v) -> Path.of(v)),
+            given.take("--report", report, (o, v) -> Path.of(v)),
+            from == null ? null : Path.of(from),
+            given.take("--add", false, Options::yesOrNo),
+            arguments);
+    require(
+        given.values().isEmpty(),
+        "there is no option " + String.join(", ", given.values().keySet()));
+    return options;
   }
 
   private static int number(String option, String value) {
@@ -183,77 +195,22 @@ record Options(
     };
   }
 
-  /** Collects the options. Each has its default until it is given. Used by one thread. */
-  private static final class Given {
-    private List<Workload> workloads = List.of(Workload.values());
-    private List<ContenderKind> contenders = List.of(ContenderKind.values());
-    private List<Integer> payloadBytes = DEFAULT_PAYLOAD_BYTES;
-    private List<Integer> inFlight = DEFAULT_IN_FLIGHT;
-    private List<Load> loads = List.of(Load.values());
-    private List<Flags> flags = List.of(Flags.values());
-    private boolean adds;
-    private int rounds = DEFAULT_ROUNDS;
-    private Duration warmUp = DEFAULT_WARM_UP;
-    private Duration duration = DEFAULT_DURATION;
-    private int kills = DEFAULT_KILLS;
-    private List<Integer> records = DEFAULT_RECORDS;
-    private Duration sustained = DEFAULT_SUSTAINED;
-    private int perSecond = DEFAULT_PER_SECOND;
-    private boolean limits = true;
-    private Path data;
-    private Path report;
-    private @Nullable Path from;
-
-    Given(Path report, Path target) {
-      this.report = report;
-      this.data = target.resolve("data");
+  /** The values of the command line that were not taken yet, by option. */
+  private record Given(Map<String, String> values) {
+    <T> T take(String option, T byDefault, BiFunction<String, String, T> read) {
+      String value = values.remove(option);
+      return value == null ? byDefault : read.apply(option, value);
     }
 
-    void take(String option, String value) {
-      switch (option) {
-        case "--workloads" -> workloads = list(value, Workload::of);
-        case "--contenders" -> contenders = list(value, ContenderKind::of);
-        case "--payload" -> payloadBytes = list(value, text -> number(option, text));
-        case "--inflight" -> inFlight = list(value, text -> number(option, text));
-        case "--loads" -> loads = list(value, text -> constant(option, Load.values(), text));
-        case "--flags" -> flags = list(value, text -> constant(option, Flags.values(), text));
-        case "--add" -> adds = yesOrNo(option, value);
-        case "--rounds" -> rounds = number(option, value);
-        case "--warmup" -> warmUp = Duration.ofSeconds(number(option, value));
-        case "--seconds" -> duration = Duration.ofSeconds(number(option, value));
-        case "--kills" -> kills = number(option, value);
-        case "--records" -> records = list(value, text -> number(option, text));
-        case "--minutes" -> sustained = Duration.ofMinutes(number(option, value));
-        case "--rate" -> perSecond = number(option, value);
-        case "--limits" -> limits = yesOrNo(option, value);
-        case "--data" -> data = Path.of(value);
-        case "--report" -> report = Path.of(value);
-        case "--from" -> from = Path.of(value);
-        default -> throw new IllegalArgumentException("there is no option " + option);
-      }
+    <T> List<T> list(String option, List<T> byDefault, BiFunction<String, String, T> read) {
+      return take(
+          option,
+          byDefault,
+          (name, all) -> Stream.of(all.split(",", -1)).map(one -> read.apply(name, one)).toList());
     }
 
-    Options options(List<String> arguments) {
-      return new Options(
-          workloads,
-          contenders,
-          payloadBytes,
-          inFlight,
-          loads,
-          flags,
-          rounds,
-          warmUp,
-          duration,
-          kills,
-          records,
-          sustained,
-          perSecond,
-          limits,
-          data,
-          report,
-          from,
-          adds,
-          arguments);
+    int number(String option, int byDefault) {
+      return take(option, byDefault, Options::number);
     }
   }
 }

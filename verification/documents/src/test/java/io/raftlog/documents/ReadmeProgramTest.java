@@ -2,6 +2,7 @@ package io.raftlog.documents;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.harness.JavaProcess;
 import io.raftlog.testkit.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,13 +88,8 @@ class ReadmeProgramTest {
     Path output = directory.resolve("output.txt");
     Path errors = directory.resolve("errors.txt");
     Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-classpath",
-                System.getProperty("java.class.path"),
-                "Hello.java")
+        JavaProcess.QUICK
+            .running("Hello.java", List.of())
             .directory(directory.toFile())
             .redirectOutput(output.toFile())
             .redirectError(errors.toFile())

@@ -2,6 +2,7 @@ package io.raftlog.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.harness.JavaProcess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +32,7 @@ final class JdkTools {
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(toolAndArguments.toList());
     command.add(1, (command.get(0).equals("java") ? "" : "-J") + "-XX:TieredStopAtLevel=1");
-    command.set(0, Path.of(System.getProperty("java.home"), "bin", command.get(0)).toString());
+    command.set(0, JavaProcess.tool(command.get(0)));
     Path output = Files.createTempFile(temp, "output", ".txt");
     Process process =
         new ProcessBuilder(command)

@@ -2,15 +2,12 @@ package io.raftlog.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.harness.FreePorts;
 import java.io.File;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,7 +50,7 @@ class ModulePathIT {
                 classes + File.pathSeparator + JdkTools.modulePath(),
                 "--module",
                 MAIN,
-                "127.0.0.1:" + freePort(),
+                FreePorts.address(),
                 temp.resolve("data").toString()));
 
     assertThat(output.lines()).contains("from a module");
@@ -67,19 +64,6 @@ class ModulePathIT {
       List<String> sources =
           files.map(Path::toString).filter(name -> name.endsWith(".java")).toList();
       return sources.stream();
-    }
-  }
-
-  /** A port below those that operating systems give to outgoing connections. */
-  private static int freePort() throws IOException {
-    while (true) {
-      int port = ThreadLocalRandom.current().nextInt(20_000, 30_000);
-      try (ServerSocket socket =
-          new ServerSocket(port, 1, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}))) {
-        return socket.getLocalPort();
-      } catch (BindException e) {
-        System.out.println("port " + port + " is in use");
-      }
     }
   }
 }

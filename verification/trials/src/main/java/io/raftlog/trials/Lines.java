@@ -3,6 +3,7 @@ package io.raftlog.trials;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.LogOptions;
+import io.raftlog.harness.TrialException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

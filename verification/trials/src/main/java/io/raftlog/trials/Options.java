@@ -1,5 +1,6 @@
 package io.raftlog.trials;
 
+import io.raftlog.harness.TrialException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

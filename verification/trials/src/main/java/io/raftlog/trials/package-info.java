@@ -2,7 +2,7 @@
  * Programs that kill processes or nodes while these use a log, and then compare every record of the
  * log with what was sent. Start with {@link io.raftlog.trials.failover.Failover}, {@link
  * io.raftlog.trials.failover.KillNine} or {@link io.raftlog.trials.outbox.OutboxTrial}; this
- * package has the classes that they share.
+ * package reads their options and input.
  */
 @NullMarked
 package io.raftlog.trials;

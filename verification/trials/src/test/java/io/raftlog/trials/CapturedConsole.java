@@ -1,5 +1,6 @@
 package io.raftlog.trials;
 
+import io.raftlog.harness.Console;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -3,9 +3,9 @@ package io.raftlog.examples.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlog.harness.FreePorts;
+import io.raftlog.harness.JavaProcess;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -15,7 +15,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -61,35 +61,16 @@ class OrdersServiceTest {
 
   private static Process start(Path directory, Path output) throws IOException {
     ProcessBuilder builder =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-classpath",
-                System.getProperty("java.class.path"),
-                OrdersService.class.getName())
+        JavaProcess.QUICK
+            .running(OrdersService.class.getName(), List.of())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile());
     builder.environment().put("NODE_ID", "n1");
-    builder.environment().put("MEMBERS", "n1=127.0.0.1:" + freePort());
+    builder.environment().put("MEMBERS", "n1=" + FreePorts.address());
     builder.environment().put("DATA_DIR", directory.resolve("n1").toString());
     builder.environment().put("HTTP_PORT", "0");
     builder.environment().put("PLAIN_TCP", "true");
     return builder.start();
-  }
-
-  /** Below the ports that systems give to outgoing connections. */
-  private static int freePort() {
-    int port = ThreadLocalRandom.current().nextInt(20_000, 30_000);
-    return isFree(port) ? port : freePort();
-  }
-
-  private static boolean isFree(int port) {
-    try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      return socket.isBound();
-    } catch (IOException e) {
-      return false;
-    }
   }
 
   private static String awaitPort(Process process, Path output) {

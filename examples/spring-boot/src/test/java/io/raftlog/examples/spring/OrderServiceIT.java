@@ -3,6 +3,7 @@ package io.raftlog.examples.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlog.harness.FreePorts;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ class OrderServiceIT {
 
   @BeforeEach
   void start() throws IOException {
-    List<Integer> ports = ServiceProcess.freePorts(2 * IDS.size());
+    List<Integer> ports = FreePorts.find(2 * IDS.size());
     Map<String, String> members = new LinkedHashMap<>();
     for (int i = 0; i < IDS.size(); i++) {
       members.put(IDS.get(i), "127.0.0.1:" + ports.get(i));

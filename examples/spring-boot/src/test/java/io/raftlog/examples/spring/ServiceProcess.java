@@ -1,9 +1,7 @@
 package io.raftlog.examples.spring;
 
+import io.raftlog.harness.JavaProcess;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -13,11 +11,8 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 
 /** A process of the service, started from the jar as users start it, and asked over HTTP. */
 final class ServiceProcess {
@@ -35,15 +30,14 @@ final class ServiceProcess {
   /** Starts a member; what it logs goes to a file in the directory. */
   static ServiceProcess start(String id, int port, Path directory, Map<String, String> members)
       throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-    command.addAll(List.of("-jar", System.getProperty("service.jar")));
-    command.addAll(List.of("--server.address=127.0.0.1", "--server.port=" + port));
-    command.addAll(List.of("--raftlog.id=" + id, "--raftlog.data=" + directory.resolve(id)));
-    members.forEach((member, at) -> command.add("--raftlog.members." + member + "=" + at));
+    List<String> arguments = new ArrayList<>();
+    arguments.addAll(List.of("--server.address=127.0.0.1", "--server.port=" + port));
+    arguments.addAll(List.of("--raftlog.id=" + id, "--raftlog.data=" + directory.resolve(id)));
+    members.forEach((member, at) -> arguments.add("--raftlog.members." + member + "=" + at));
     Process process =
-        new ProcessBuilder(command)
+        JavaProcess.QUICK
+            .with("-Xmx256m")
+            .runningJar(System.getProperty("service.jar"), arguments)
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve(id + ".log").toFile())
             .start();
@@ -78,20 +72,5 @@ final class ServiceProcess {
   /** Kills it with SIGKILL where there is one, and waits until it is dead. */
   void kill() {
     process.destroyForcibly().onExit().join();
-  }
-
-  /** Ports of the loopback address below those that are given to outgoing connections. */
-  static List<Integer> freePorts(int count) throws IOException {
-    InetAddress loopback = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
-    Set<Integer> ports = new LinkedHashSet<>();
-    while (ports.size() < count) {
-      int port = ThreadLocalRandom.current().nextInt(20_000, 30_000);
-      try (ServerSocket socket = new ServerSocket(port, 1, loopback)) {
-        ports.add(socket.getLocalPort());
-      } catch (BindException e) {
-        System.out.println("port " + port + " is in use");
-      }
-    }
-    return List.copyOf(ports);
   }
 }

@@ -3,6 +3,7 @@ package io.raftlog.benchmarks.contender;
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.client.EgressListener;
 import io.aeron.logbuffer.Header;
+import io.raftlog.harness.FreePorts;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -53,7 +54,7 @@ final class AeronClient implements EgressListener, AutoCloseable {
                 .aeronDirectoryName(aeronDirectory)
                 .ingressChannel("aeron:udp?term-length=4m")
                 .ingressEndpoints(ingressEndpoints)
-                .egressChannel("aeron:udp?term-length=4m|endpoint=" + Loopback.HOST + ":0")
+                .egressChannel("aeron:udp?term-length=4m|endpoint=" + FreePorts.HOST + ":0")
                 .egressListener(client)
                 .messageTimeoutNs(CONNECT_NANOS));
     client.thread.setDaemon(true);

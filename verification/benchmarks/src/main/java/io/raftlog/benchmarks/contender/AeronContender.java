@@ -9,6 +9,7 @@ import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.raftlog.harness.FreePorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,7 +36,7 @@ final class AeronContender implements Contender {
 
   private static final int LOG_TERM_BYTES = 64 << 20;
   private static final int PORTS_OF_MEMBER = 5;
-  private static final String ANY_PORT = "aeron:udp?endpoint=" + Loopback.HOST + ":0";
+  private static final String ANY_PORT = "aeron:udp?endpoint=" + FreePorts.HOST + ":0";
 
   private final AppliedNumbers applied = new AppliedNumbers();
   private final List<ClusteredMediaDriver> drivers = new ArrayList<>();
@@ -67,12 +68,12 @@ final class AeronContender implements Contender {
 
   @Override
   public void start(Path directory) {
-    List<Integer> ports = Loopback.freePorts(REPLICAS * PORTS_OF_MEMBER);
+    List<Integer> ports = FreePorts.find(REPLICAS * PORTS_OF_MEMBER);
     List<String> members = new ArrayList<>();
     for (int i = 0; i < REPLICAS; i++) {
       List<String> endpoints =
           ports.subList(i * PORTS_OF_MEMBER, (i + 1) * PORTS_OF_MEMBER).stream()
-              .map(port -> Loopback.HOST + ":" + port)
+              .map(port -> FreePorts.HOST + ":" + port)
               .toList();
       members.add(i + "," + String.join(",", endpoints));
       ingressEndpoints.add(i + "=" + endpoints.get(0));

@@ -1,6 +1,7 @@
 package io.raftlog.benchmarks.contender;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 
 /**
@@ -11,6 +12,9 @@ import java.util.Map;
 public interface Contender extends AppendTarget, AutoCloseable {
   /** The number of replicas. */
   int REPLICAS = 3;
+
+  /** The time limit for an election. It is longer than any contender needs. */
+  Duration LEADER_LIMIT = Duration.ofMinutes(1);
 
   /** The contender's name, version and settings. */
   Description description();

@@ -9,6 +9,8 @@ import io.openmessaging.storage.dledger.snapshot.SnapshotReader;
 import io.openmessaging.storage.dledger.snapshot.SnapshotWriter;
 import io.openmessaging.storage.dledger.statemachine.ApplyEntryIterator;
 import io.openmessaging.storage.dledger.statemachine.StateMachine;
+import io.raftlog.harness.FreePorts;
+import io.raftlog.harness.Waiting;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -51,10 +52,10 @@ final class DLedgerContender implements Contender {
 
   @Override
   public void start(Path directory) {
-    List<Integer> ports = Loopback.freePorts(REPLICAS);
+    List<Integer> ports = FreePorts.find(REPLICAS);
     String peers =
         IntStream.range(0, REPLICAS)
-            .mapToObj(i -> "n" + i + "-" + Loopback.HOST + ":" + ports.get(i))
+            .mapToObj(i -> "n" + i + "-" + FreePorts.HOST + ":" + ports.get(i))
             .collect(Collectors.joining(";"));
     for (int i = 0; i < REPLICAS; i++) {
       DLedgerConfig config = new DLedgerConfig();
@@ -73,11 +74,11 @@ final class DLedgerContender implements Contender {
   }
 
   @Override
-  public void awaitLeader() throws TimeoutException, InterruptedException {
+  public void awaitLeader() throws InterruptedException {
     leader =
         Waiting.forValue(
-            "leader",
-            Waiting.LEADER_LIMIT,
+            "a leader",
+            LEADER_LIMIT,
             () -> servers.stream().filter(DLedgerServer::isLeader).findFirst());
   }
 

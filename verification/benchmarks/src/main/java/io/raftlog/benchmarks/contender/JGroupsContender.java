@@ -1,12 +1,13 @@
 package io.raftlog.benchmarks.contender;
 
+import io.raftlog.harness.FreePorts;
+import io.raftlog.harness.Waiting;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
 import org.jgroups.Version;
 import org.jspecify.annotations.Nullable;
 
@@ -32,18 +33,18 @@ final class JGroupsContender implements Contender {
 
   @Override
   public void start(Path directory) throws Exception {
-    List<Integer> ports = Loopback.freePorts(REPLICAS);
+    List<Integer> ports = FreePorts.find(REPLICAS);
     for (int i = 0; i < REPLICAS; i++) {
       replicas.add(JGroupsReplica.start(new Seat(i, ports, directory, false), applied));
     }
   }
 
   @Override
-  public void awaitLeader() throws TimeoutException, InterruptedException {
+  public void awaitLeader() throws InterruptedException {
     leader =
         Waiting.forValue(
-            "leader",
-            Waiting.LEADER_LIMIT,
+            "a leader",
+            LEADER_LIMIT,
             () -> replicas.stream().filter(JGroupsReplica::leads).findFirst());
   }
 

@@ -2,6 +2,7 @@ package io.raftlog.benchmarks.contender;
 
 import java.io.DataInput;
 import java.io.DataOutput;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -72,10 +73,10 @@ final class JGroupsReplica implements Replica {
   private static JChannel channel(Seat seat) throws Exception {
     List<InetSocketAddress> hosts =
         seat.ports().stream()
-            .map(port -> new InetSocketAddress(Loopback.address(), port))
+            .map(port -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
             .collect(Collectors.toList());
     TCP transport = new TCP();
-    transport.setBindAddress(Loopback.address());
+    transport.setBindAddress(InetAddress.getLoopbackAddress());
     transport.setBindPort(seat.ports().get(seat.replica()));
     transport.tcpNodelay(true);
     TCPPING discovery = new TCPPING();

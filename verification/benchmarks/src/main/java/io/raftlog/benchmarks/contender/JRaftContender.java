@@ -1,5 +1,7 @@
 package io.raftlog.benchmarks.contender;
 
+import io.raftlog.harness.FreePorts;
+import io.raftlog.harness.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -7,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** SOFAJRaft with three replicas, each a {@link JRaftReplica}. */
@@ -32,18 +33,18 @@ final class JRaftContender implements Contender {
 
   @Override
   public void start(Path directory) throws IOException {
-    List<Integer> ports = Loopback.freePorts(REPLICAS);
+    List<Integer> ports = FreePorts.find(REPLICAS);
     for (int i = 0; i < REPLICAS; i++) {
       replicas.add(JRaftReplica.start(new Seat(i, ports, directory, false), applied));
     }
   }
 
   @Override
-  public void awaitLeader() throws TimeoutException, InterruptedException {
+  public void awaitLeader() throws InterruptedException {
     leader =
         Waiting.forValue(
-            "leader",
-            Waiting.LEADER_LIMIT,
+            "a leader",
+            LEADER_LIMIT,
             () -> replicas.stream().filter(JRaftReplica::leads).findFirst());
   }
 

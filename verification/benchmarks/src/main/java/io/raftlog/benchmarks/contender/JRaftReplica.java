@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import io.raftlog.harness.FreePorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -34,7 +35,7 @@ final class JRaftReplica implements Replica {
   private JRaftReplica(Seat seat, AppliedNumbers applied) throws IOException {
     List<PeerId> peers =
         seat.ports().stream()
-            .map(port -> new PeerId(Loopback.HOST, port))
+            .map(port -> new PeerId(FreePorts.HOST, port))
             .collect(Collectors.toList());
     this.replica = seat.replica();
     this.applied = applied;

@@ -1,5 +1,6 @@
 package io.raftlog.benchmarks.contender;
 
+import io.raftlog.harness.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -66,7 +67,7 @@ final class KafkaBroker {
   }
 
   static String address(Seat seat, int port) {
-    return Loopback.HOST + ":" + seat.ports().get(port);
+    return FreePorts.HOST + ":" + seat.ports().get(port);
   }
 
   /** Completes when a majority of the controllers runs, and has registered this broker. */

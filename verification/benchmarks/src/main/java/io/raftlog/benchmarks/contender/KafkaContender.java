@@ -1,5 +1,6 @@
 package io.raftlog.benchmarks.contender;
 
+import io.raftlog.harness.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -74,7 +75,7 @@ final class KafkaContender implements Contender {
 
   @Override
   public void start(Path directory) throws Exception {
-    List<Integer> ports = Loopback.freePorts(2 * REPLICAS);
+    List<Integer> ports = FreePorts.find(2 * REPLICAS);
     startAll(
         IntStream.range(0, REPLICAS).mapToObj(i -> new Seat(i, ports, directory, false)).toList());
   }

@@ -1,13 +1,14 @@
 package io.raftlog.benchmarks.contender;
 
 import io.raftlog.LogOptions;
+import io.raftlog.harness.FreePorts;
+import io.raftlog.harness.Waiting;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +36,7 @@ final class RaftLogContender implements Contender {
 
   @Override
   public void start(Path directory) {
-    List<Integer> ports = Loopback.freePorts(REPLICAS);
+    List<Integer> ports = FreePorts.find(REPLICAS);
     for (int i = 0; i < REPLICAS; i++) {
       replicas.add(RaftLogReplica.start(new Seat(i, ports, directory, false)));
     }
@@ -49,15 +50,15 @@ final class RaftLogContender implements Contender {
   }
 
   @Override
-  public void awaitLeader() throws TimeoutException, InterruptedException {
+  public void awaitLeader() throws InterruptedException {
     if (leader != null) {
       // The producer finds a new leader by itself, and keeps its appends in flight.
       return;
     }
     leader =
         Waiting.forValue(
-            "leader",
-            Waiting.LEADER_LIMIT,
+            "a leader",
+            LEADER_LIMIT,
             () ->
                 replicas.stream()
                     .filter(replica -> replicas.size() == 1 || replica.leads())

@@ -2,6 +2,7 @@ package io.raftlog.benchmarks.contender;
 
 import io.raftlog.LogOptions;
 import io.raftlog.RaftLogNode;
+import io.raftlog.harness.FreePorts;
 import io.raftlog.netty.NettyTransport;
 import io.raftlog.rocksdb.RocksDbStorage;
 import io.raftlog.spi.NodeStorage;
@@ -37,6 +38,6 @@ public final class RaftLogNodes {
 
   /** The address of a replica in the seat's cluster. */
   public static String address(Seat seat, int replica) {
-    return Loopback.HOST + ":" + seat.ports().get(replica);
+    return FreePorts.HOST + ":" + seat.ports().get(replica);
   }
 }

@@ -1,5 +1,7 @@
 package io.raftlog.benchmarks.contender;
 
+import io.raftlog.harness.FreePorts;
+import io.raftlog.harness.Waiting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -11,7 +13,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -90,13 +91,13 @@ final class RatisContender implements Contender {
 
   @Override
   public void start(Path directory) throws IOException {
-    List<Integer> ports = Loopback.freePorts(REPLICAS);
+    List<Integer> ports = FreePorts.find(REPLICAS);
     List<RaftPeer> peers = new ArrayList<>();
     for (int i = 0; i < REPLICAS; i++) {
       peers.add(
           RaftPeer.newBuilder()
               .setId(RaftPeerId.valueOf("n" + i))
-              .setAddress(Loopback.HOST + ":" + ports.get(i))
+              .setAddress(FreePorts.HOST + ":" + ports.get(i))
               .build());
     }
     RaftGroup group = RaftGroup.valueOf(GROUP, peers);
@@ -114,8 +115,8 @@ final class RatisContender implements Contender {
   }
 
   @Override
-  public void awaitLeader() throws TimeoutException, InterruptedException {
-    leader = Waiting.forValue("leader", Waiting.LEADER_LIMIT, this::leader);
+  public void awaitLeader() throws InterruptedException {
+    leader = Waiting.forValue("a leader", LEADER_LIMIT, this::leader);
   }
 
   private static RaftProperties properties(int port, Path directory) {

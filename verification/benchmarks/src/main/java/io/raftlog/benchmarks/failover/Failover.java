@@ -95,7 +95,7 @@ public final class Failover {
 
   private void runCluster(Path data, int kills)
       throws IOException, InterruptedException, TimeoutException {
-    try (ProcessCluster cluster = new ProcessCluster(kind, tuned, data, launcher)) {
+    try (ReplicaProcesses cluster = new ReplicaProcesses(kind, tuned, data, launcher)) {
       timing = cluster.start();
       cluster.nextAppend().await(LIMIT_SECONDS);
       cluster.awaitCaughtUp(LIMIT_SECONDS);
@@ -116,7 +116,7 @@ public final class Failover {
    * Kills and restarts the leader. Returns whether appends have resumed and all replicas have
    * caught up.
    */
-  private boolean killLeader(ProcessCluster cluster)
+  private boolean killLeader(ReplicaProcesses cluster)
       throws IOException, InterruptedException, TimeoutException {
     ReplicaProcess leader = cluster.awaitLeader(LIMIT_SECONDS);
     long killedNanos = System.nanoTime();

@@ -2,9 +2,9 @@ package io.raftlog.benchmarks.footprint;
 
 import io.raftlog.benchmarks.contender.Contender;
 import io.raftlog.benchmarks.contender.ContenderKind;
-import io.raftlog.benchmarks.contender.Loopback;
 import io.raftlog.benchmarks.failover.Failover;
 import io.raftlog.benchmarks.footprint.FootprintMain.Request;
+import io.raftlog.harness.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +32,7 @@ public final class Footprint {
   public static Map<String, Double> measure(
       ContenderKind kind, Path directory, Duration idle, Failover.Launcher launcher)
       throws IOException, InterruptedException {
-    List<Integer> ports = Loopback.freePorts(2 * Contender.REPLICAS);
+    List<Integer> ports = FreePorts.find(2 * Contender.REPLICAS);
     List<Process> all = new ArrayList<>();
     try {
       for (int i = 0; i < Contender.REPLICAS; i++) {

@@ -4,7 +4,6 @@ import io.raftlog.benchmarks.contender.Contender;
 import io.raftlog.benchmarks.contender.Payloads;
 import io.raftlog.benchmarks.load.AppendRun;
 import java.util.List;
-import java.util.concurrent.TimeoutException;
 
 /**
  * Closes a follower while appends continue, and opens it again. Measures how long it takes to
@@ -49,10 +48,6 @@ public final class CatchUpScenario implements Scenario {
   private static void catchUp(LocalCluster cluster, int node, long endOffset)
       throws InterruptedException {
     cluster.open(node);
-    try {
-      cluster.awaitEnd(node, endOffset);
-    } catch (TimeoutException e) {
-      throw new IllegalStateException(e);
-    }
+    cluster.awaitEnd(node, endOffset);
   }
 }

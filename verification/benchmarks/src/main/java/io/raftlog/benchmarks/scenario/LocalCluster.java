@@ -7,21 +7,18 @@ import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.benchmarks.contender.AppendTarget;
 import io.raftlog.benchmarks.contender.Contender;
-import io.raftlog.benchmarks.contender.Loopback;
 import io.raftlog.benchmarks.contender.RaftLogNodes;
 import io.raftlog.benchmarks.contender.Seat;
-import io.raftlog.benchmarks.contender.Waiting;
+import io.raftlog.harness.FreePorts;
+import io.raftlog.harness.Waiting;
 import io.raftlog.spi.NodeStorage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +36,7 @@ final class LocalCluster implements AutoCloseable {
   private final Path directory;
   private final List<String> logs;
   private final LogOptions options;
-  private final List<Integer> ports = Loopback.freePorts(Contender.REPLICAS);
+  private final List<Integer> ports = FreePorts.find(Contender.REPLICAS);
   private final @Nullable RaftLogNode[] nodes = new RaftLogNode[Contender.REPLICAS];
 
   private int producerNode = -1;
@@ -102,7 +99,7 @@ final class LocalCluster implements AutoCloseable {
   /** A place for a fourth node, which is not a member. All three nodes must be open. */
   Seat spareSeat() {
     List<Integer> all = new ArrayList<>(ports);
-    all.addAll(Loopback.freePorts(1));
+    all.addAll(FreePorts.find(1));
     return new Seat(nodes.length, all, directory, false);
   }
 
@@ -124,10 +121,10 @@ final class LocalCluster implements AutoCloseable {
   }
 
   /** Returns the leader's node of a log. Blocks until there is a leader. */
-  int awaitLeader(String log) throws InterruptedException, TimeoutException {
+  int awaitLeader(String log) throws InterruptedException {
     return Waiting.forValue(
-        "leader",
-        Waiting.LEADER_LIMIT,
+        "a leader",
+        Contender.LEADER_LIMIT,
         () ->
             IntStream.range(0, nodes.length)
                 .filter(i -> nodes[i] != null)
@@ -137,23 +134,21 @@ final class LocalCluster implements AutoCloseable {
   }
 
   /** Returns a node that neither leads the first log nor has the last {@link #producer}. */
-  int awaitFollower() throws InterruptedException, TimeoutException {
+  int awaitFollower() throws InterruptedException {
     int next = (awaitLeader(LOG) + 1) % nodes.length;
     return next == producerNode ? (next + 1) % nodes.length : next;
   }
 
   /** Waits until the first log of a node has reached an end offset. */
-  void awaitEnd(int node, long endOffset) throws InterruptedException, TimeoutException {
-    Supplier<Optional<Boolean>> caughtUp =
-        () -> log(node).status().endOffset() >= endOffset ? Optional.of(true) : Optional.empty();
-    Waiting.forValue("record " + endOffset, LIMIT, caughtUp);
+  void awaitEnd(int node, long endOffset) throws InterruptedException {
+    Waiting.until("record " + endOffset, LIMIT, () -> log(node).status().endOffset() >= endOffset);
   }
 
   /**
    * Creates a target that appends through a producer on the leader's node. Blocks until there is a
    * leader.
    */
-  AppendTarget producer(String log) throws InterruptedException, TimeoutException {
+  AppendTarget producer(String log) throws InterruptedException {
     producerNode = awaitLeader(log);
     Producer producer = log(producerNode, log).producer("load").join();
     return target(producer::append);

@@ -3,7 +3,7 @@ package io.raftlog.benchmarks.scenario;
 import io.raftlog.benchmarks.contender.Contender;
 import io.raftlog.benchmarks.contender.Payloads;
 import io.raftlog.benchmarks.load.AppendRun;
-import io.raftlog.faults.FaultyStorage;
+import io.raftlog.harness.faults.FaultyStorage;
 import io.raftlog.spi.NodeStorage;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,10 +5,10 @@ import com.google.protobuf.MessageOrBuilder;
 import io.raftlog.examples.broker.Json;
 import io.raftlog.examples.broker.proto.Batch;
 import io.raftlog.examples.broker.proto.Topic;
-import io.raftlog.trials.ChildProcess;
-import io.raftlog.trials.TrialException;
-import io.raftlog.trials.Waiting;
-import io.raftlog.trials.service.ServiceCluster;
+import io.raftlog.harness.ChildProcess;
+import io.raftlog.harness.ProcessCluster;
+import io.raftlog.harness.TrialException;
+import io.raftlog.harness.Waiting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -60,7 +60,7 @@ final class BrokerClient {
       throws InterruptedException {
     return Json.parse(
         Waiting.forValue(
-            "an answer to " + method, ServiceCluster.LIMIT, () -> attempt(post(method, request))),
+            "an answer to " + method, ProcessCluster.LIMIT, () -> attempt(post(method, request))),
         response);
   }
 

@@ -9,12 +9,12 @@ import io.raftlog.examples.broker.proto.Empty;
 import io.raftlog.examples.broker.proto.PublishRequest;
 import io.raftlog.examples.broker.proto.Published;
 import io.raftlog.examples.broker.proto.TopicName;
-import io.raftlog.trials.ChildProcess;
-import io.raftlog.trials.Console;
-import io.raftlog.trials.FreePorts;
+import io.raftlog.harness.ChildProcess;
+import io.raftlog.harness.Console;
+import io.raftlog.harness.FreePorts;
+import io.raftlog.harness.ProcessCluster;
+import io.raftlog.harness.TrialException;
 import io.raftlog.trials.Options;
-import io.raftlog.trials.TrialException;
-import io.raftlog.trials.service.ServiceCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,14 +36,14 @@ public final class BrokerTrial {
   private static final int BROWSER_MINUTES = 10;
 
   private final Console console;
-  private final ServiceCluster cluster;
+  private final ProcessCluster cluster;
   private final BrokerClient client;
   private final Traffic traffic;
   private final HttpServer receiver;
 
   private BrokerTrial(Console console) throws IOException {
     this.console = console;
-    cluster = new ServiceCluster("broker", BrokerProcess.class, NODES, console);
+    cluster = new ProcessCluster("broker", BrokerProcess.class, NODES, console);
     client = new BrokerClient(cluster.nodes());
     traffic = new Traffic(cluster, client);
     receiver =

@@ -1,7 +1,7 @@
 package io.raftlog.trials.broker;
 
 import io.raftlog.examples.broker.proto.Message;
-import io.raftlog.trials.TrialException;
+import io.raftlog.harness.TrialException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -11,11 +11,11 @@ import io.raftlog.examples.broker.proto.PullRequest;
 import io.raftlog.examples.broker.proto.Settled;
 import io.raftlog.examples.broker.proto.Subscription;
 import io.raftlog.examples.broker.proto.TopicStatus;
-import io.raftlog.trials.ChildProcess;
-import io.raftlog.trials.Console;
-import io.raftlog.trials.TrialException;
+import io.raftlog.harness.ChildProcess;
+import io.raftlog.harness.Console;
+import io.raftlog.harness.ProcessCluster;
+import io.raftlog.harness.TrialException;
 import io.raftlog.trials.broker.Receiver.Promise;
-import io.raftlog.trials.service.ServiceCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.WebSocket;
@@ -60,11 +60,11 @@ final class Traffic {
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final CountDownLatch publishers = new CountDownLatch(PUBLISHERS);
   private final Queue<Exception> failures = new ConcurrentLinkedQueue<>();
-  private final ServiceCluster cluster;
+  private final ProcessCluster cluster;
   private final BrokerClient client;
   private volatile boolean publishing = true;
 
-  Traffic(ServiceCluster cluster, BrokerClient client) {
+  Traffic(ProcessCluster cluster, BrokerClient client) {
     this.cluster = cluster;
     this.client = client;
   }
@@ -84,7 +84,7 @@ final class Traffic {
     repeat(this::readSocket);
   }
 
-  private void run(ServiceCluster.Steps steps) {
+  private void run(ProcessCluster.Steps steps) {
     threads.execute(
         () -> {
           try {
@@ -95,7 +95,7 @@ final class Traffic {
         });
   }
 
-  private void repeat(ServiceCluster.Steps steps) {
+  private void repeat(ProcessCluster.Steps steps) {
     run(
         () -> {
           while (!threads.isShutdown()) {
@@ -241,7 +241,7 @@ final class Traffic {
     long beganNanos = System.nanoTime();
     while (!isSettled(status())) {
       TrialException.unless(
-          System.nanoTime() - beganNanos < ServiceCluster.LIMIT.toNanos(),
+          System.nanoTime() - beganNanos < ProcessCluster.LIMIT.toNanos(),
           "not settled: " + status());
       TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
     }

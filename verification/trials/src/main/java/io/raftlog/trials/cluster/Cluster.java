@@ -2,8 +2,8 @@ package io.raftlog.trials.cluster;
 
 import io.raftlog.LogStatus;
 import io.raftlog.RaftLog;
-import io.raftlog.trials.FreePorts;
-import io.raftlog.trials.Waiting;
+import io.raftlog.harness.FreePorts;
+import io.raftlog.harness.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,9 +3,10 @@ package io.raftlog.trials.cluster;
 import io.raftlog.LogStatus;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
-import io.raftlog.faults.FaultyStorage;
-import io.raftlog.faults.FaultyTransport;
-import io.raftlog.faults.KillSwitch;
+import io.raftlog.harness.NodeMain;
+import io.raftlog.harness.faults.FaultyStorage;
+import io.raftlog.harness.faults.FaultyTransport;
+import io.raftlog.harness.faults.KillSwitch;
 import io.raftlog.netty.NettyTransport;
 import io.raftlog.rocksdb.RocksDbStorage;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ public final class Member implements AutoCloseable {
   /** The name of the only log. */
   public static final String LOG_ID = "lines";
 
-  public static final String CLUSTER_ID = "trial";
+  private static final String CLUSTER_ID = "trial";
 
   private final String id;
   private final Path directory;
@@ -41,6 +42,16 @@ public final class Member implements AutoCloseable {
    */
   public static Member start(String id, Path directory, Map<String, String> addresses) {
     return new Member(id, directory, addresses);
+  }
+
+  /** Starts a child process' node, without faults. A member can open its directory later. */
+  public static RaftLog startInChild(NodeMain main) {
+    return main.builder(CLUSTER_ID)
+        .transport(NettyTransport.builder().build())
+        .storage(RocksDbStorage.at(main.data()))
+        .log(LOG_ID)
+        .start()
+        .log(LOG_ID);
   }
 
   private Life begin() {

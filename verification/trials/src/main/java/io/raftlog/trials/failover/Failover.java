@@ -1,10 +1,10 @@
 package io.raftlog.trials.failover;
 
-import io.raftlog.trials.Console;
+import io.raftlog.harness.Console;
+import io.raftlog.harness.Scratch;
+import io.raftlog.harness.TrialException;
 import io.raftlog.trials.Lines;
 import io.raftlog.trials.Options;
-import io.raftlog.trials.Scratch;
-import io.raftlog.trials.TrialException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,7 @@
 package io.raftlog.trials.failover;
 
-import io.raftlog.trials.Console;
+import io.raftlog.harness.Console;
+import io.raftlog.harness.audit.Findings;
 import io.raftlog.trials.Lines;
 import io.raftlog.trials.cluster.Cluster;
 import io.raftlog.trials.cluster.Member;

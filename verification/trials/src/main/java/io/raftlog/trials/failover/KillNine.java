@@ -1,11 +1,13 @@
 package io.raftlog.trials.failover;
 
-import io.raftlog.trials.Console;
+import io.raftlog.harness.Console;
+import io.raftlog.harness.ProcessCluster;
+import io.raftlog.harness.TrialException;
 import io.raftlog.trials.Options;
-import io.raftlog.trials.Scratch;
-import io.raftlog.trials.TrialException;
-import java.nio.file.Path;
+import io.raftlog.trials.cluster.Cluster;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Kills the leader's process repeatedly with {@code kill -9}, while three processes, each with one
@@ -45,24 +47,18 @@ public final class KillNine {
    * @param classPaths class paths by node ID, for nodes that run other classes than this process
    */
   static int run(Console console, int rounds, Map<String, String> classPaths) {
-    Path directory = Scratch.create("kill9-");
-    KillReport report = KillReport.failed(rounds);
-    KillRounds killRounds = new KillRounds(console, directory, classPaths);
-    try {
-      report = killRounds.run(rounds);
-    } catch (RuntimeException | InterruptedException e) {
-      e.printStackTrace();
-      console.say("FAILED: %s", String.valueOf(e.getMessage()));
-    } finally {
-      killRounds.killAll();
-    }
-    if (report.verified()) {
-      Scratch.delete(directory);
-      console.say("verified; removed %s", directory);
-    } else {
-      console.say("NOT VERIFIED; what the processes stored and logged is kept in %s", directory);
-    }
-    console.print(report.json());
-    return report.verified() ? 0 : Failover.FAILED;
+    ProcessCluster processes =
+        new ProcessCluster("kill9", NodeProcess.class, Cluster.NODE_IDS.size(), console);
+    classPaths.forEach(processes::useClassPath);
+    AtomicReference<KillReport> report = new AtomicReference<>(KillReport.failed(rounds));
+    boolean verified =
+        processes.verify(
+            () -> {
+              KillReport found = new KillRounds(console, processes).run(rounds);
+              report.set(found);
+              TrialException.unless(found.verified(), "the logs differ from what was sent");
+            });
+    console.print(Objects.requireNonNull(report.get()).json());
+    return verified ? 0 : Failover.FAILED;
   }
 }

@@ -1,5 +1,6 @@
 package io.raftlog.trials.failover;
 
+import io.raftlog.harness.audit.RecordSource;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

@@ -3,15 +3,11 @@ package io.raftlog.trials.failover;
 import io.raftlog.AppendResult;
 import io.raftlog.LogStatus;
 import io.raftlog.RaftLog;
-import io.raftlog.RaftLogNode;
-import io.raftlog.netty.NettyTransport;
-import io.raftlog.rocksdb.RocksDbStorage;
-import io.raftlog.trials.Board;
+import io.raftlog.harness.Board;
+import io.raftlog.harness.NodeMain;
+import io.raftlog.harness.ProcessCluster;
 import io.raftlog.trials.cluster.Member;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,13 +24,10 @@ import org.jspecify.annotations.Nullable;
  * never outlives its parent process. After the command {@code mark N} it prints {@code marked N} as
  * soon as an append that was called after the command has stored a record. After the command {@code
  * stop} it prints {@code stopped 1} as soon as all records that it has sent are acknowledged. It
- * also reports the numbers {@link #LEADS} and {@link #APPENDED} with a {@link Board}.
+ * also reports the numbers {@link ProcessCluster#LEADS} and {@link #APPENDED} with a {@link Board}.
  */
 public final class NodeProcess {
   private static final int WINDOW = 64;
-
-  /** The term in which the node is the leader; 0 if it is not. */
-  static final String LEADS = "leads";
 
   /** The number of this process' appends that have stored a record. */
   static final String APPENDED = "appended";
@@ -54,38 +47,14 @@ public final class NodeProcess {
     this.log = log;
   }
 
-  /**
-   * Runs a node until standard input ends.
-   *
-   * @param arguments the node's ID; a directory for the data of all processes; and {@code
-   *     id=host:port} for each member
-   * @throws IOException if standard input cannot be read
-   */
-  public static void main(String[] arguments) throws IOException {
-    // An unexpected exception ends the process, and the parent process reports that.
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, e) -> {
-          e.printStackTrace();
-          Runtime.getRuntime().halt(1);
-        });
-    String nodeId = arguments[0];
-    Path directory = Path.of(arguments[1]);
-    RaftLogNode.Builder builder = RaftLogNode.builder(nodeId).cluster(Member.CLUSTER_ID);
-    for (String member : List.of(arguments).subList(2, arguments.length)) {
-      int separator = member.indexOf('=');
-      builder.member(member.substring(0, separator), member.substring(separator + 1));
-    }
-    RaftLogNode node =
-        builder
-            .transport(NettyTransport.builder().build())
-            .storage(RocksDbStorage.at(directory.resolve(nodeId)))
-            .log(Member.LOG_ID)
-            .start();
-    new NodeProcess(node.log(Member.LOG_ID)).run(nodeId, directory);
+  /** Runs a node until standard input ends. {@link NodeMain} describes the arguments. */
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    NodeMain main = NodeMain.begin(arguments);
+    new NodeProcess(Member.startInChild(main)).run(main.nodeId(), main.directory());
     System.exit(0);
   }
 
-  private void run(String nodeId, Path directory) throws IOException {
+  private void run(String nodeId, Path directory) throws IOException, InterruptedException {
     CountDownLatch published = new CountDownLatch(Load.producersOf(nodeId).size());
     for (String producerId : Load.producersOf(nodeId)) {
       ProducerJournal journal = ProducerJournal.open(directory, producerId);
@@ -99,7 +68,7 @@ public final class NodeProcess {
               new NodeChoice(List.of(() -> log), 0),
               WINDOW,
               acknowledgement -> onAcknowledged(journal, acknowledgement));
-      inThread(
+      NodeMain.inThread(
           producerId,
           () -> {
             publisher.run();
@@ -107,16 +76,16 @@ public final class NodeProcess {
           });
     }
     Board board = new Board();
-    board.show(LEADS, this::termAsLeader);
+    board.show(ProcessCluster.LEADS, this::termAsLeader);
     board.show(APPENDED, appended::get);
-    inThread("board", () -> board.print(System.out));
-    inThread(
+    NodeMain.inThread("board", () -> board.print(System.out));
+    NodeMain.inThread(
         "stopped",
         () -> {
           published.await();
-          System.out.println(STOPPED + " 1");
+          NodeMain.tell(STOPPED, 1);
         });
-    obey();
+    NodeMain.obey(this::execute);
   }
 
   private void onAcknowledged(ProducerJournal journal, Acknowledgement acknowledgement) {
@@ -135,43 +104,16 @@ public final class NodeProcess {
     return status.role() == LogStatus.Role.LEADER ? status.term() : 0;
   }
 
-  private void obey() throws IOException {
-    BufferedReader commands =
-        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    for (String line = commands.readLine(); line != null; line = commands.readLine()) {
-      String command = line;
-      if (command.startsWith("mark ")) {
-        FailoverClock clock = new FailoverClock();
-        clock.killing();
-        clock.killed();
-        CompletableFuture<Void> unused =
-            clock
-                .failover()
-                .thenRun(() -> System.out.println(MARKED + command.substring("mark".length())));
-        mark = clock;
-      } else {
-        loads.forEach(Load::stop);
-      }
+  private void execute(String command) {
+    if (command.startsWith("mark ")) {
+      long round = Long.parseLong(command.substring("mark ".length()));
+      FailoverClock clock = new FailoverClock();
+      clock.killing();
+      clock.killed();
+      CompletableFuture<Void> unused = clock.failover().thenRun(() -> NodeMain.tell(MARKED, round));
+      mark = clock;
+    } else {
+      loads.forEach(Load::stop);
     }
-  }
-
-  /** A task with its own thread. */
-  private interface Task {
-    void run() throws InterruptedException;
-  }
-
-  private static void inThread(String name, Task task) {
-    Thread thread =
-        new Thread(
-            () -> {
-              try {
-                task.run();
-              } catch (InterruptedException e) {
-                throw new IllegalStateException("this thread is never interrupted", e);
-              }
-            },
-            name);
-    thread.setDaemon(true);
-    thread.start();
   }
 }

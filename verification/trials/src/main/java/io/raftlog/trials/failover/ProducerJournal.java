@@ -1,5 +1,6 @@
 package io.raftlog.trials.failover;
 
+import io.raftlog.harness.audit.Ledger;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

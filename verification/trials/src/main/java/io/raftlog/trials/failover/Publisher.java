@@ -4,6 +4,7 @@ import io.raftlog.AppendResult;
 import io.raftlog.BackpressureException;
 import io.raftlog.Failure;
 import io.raftlog.RaftLogException;
+import io.raftlog.harness.audit.RecordSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;

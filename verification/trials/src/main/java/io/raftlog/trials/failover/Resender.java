@@ -3,6 +3,7 @@ package io.raftlog.trials.failover;
 import io.raftlog.AppendResult;
 import io.raftlog.Failure;
 import io.raftlog.RaftLog;
+import io.raftlog.harness.audit.RecordSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -1,5 +1,6 @@
 package io.raftlog.trials.failover;
 
+import io.raftlog.harness.audit.RecordSource;
 import io.raftlog.trials.Lines;
 
 /**

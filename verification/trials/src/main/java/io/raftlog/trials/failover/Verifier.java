@@ -1,24 +1,18 @@
 package io.raftlog.trials.failover;
 
-import io.raftlog.LogRecord;
-import io.raftlog.RaftLog;
-import io.raftlog.ReadResult;
-import io.raftlog.trials.Console;
-import io.raftlog.trials.TrialException;
-import io.raftlog.trials.Waiting;
+import io.raftlog.harness.Console;
+import io.raftlog.harness.audit.Findings;
+import io.raftlog.harness.audit.Ledger;
+import io.raftlog.harness.audit.LogAudit;
 import io.raftlog.trials.cluster.Cluster;
 import io.raftlog.trials.cluster.Member;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Reads the logs of all nodes and checks them against the published records. */
 final class Verifier {
-  private static final Duration CATCH_UP_LIMIT = Duration.ofMinutes(2);
-
   private final Console console;
   private final List<Ledger> ledgers;
   private final long published;
@@ -42,10 +36,6 @@ final class Verifier {
   Findings verify(Cluster cluster) throws InterruptedException {
     Findings all = null;
     for (Member member : cluster.members()) {
-      Waiting.until(
-          member.id() + " to have all records",
-          CATCH_UP_LIMIT,
-          () -> member.status().endOffset() >= published);
       Findings findings = verify(member);
       console.say("%s: %s", member.id(), findings.describe());
       all = all == null ? findings : all.or(findings);
@@ -69,28 +59,6 @@ final class Verifier {
                 published,
                 member.id(),
                 batch),
-        () -> verify(member.log(), consumed));
-  }
-
-  private Findings verify(RaftLog log, AtomicLong consumed) throws InterruptedException {
-    LogAudit audit = new LogAudit(ledgers);
-    long offset = 0;
-    List<LogRecord> records;
-    do {
-      ReadResult result = read(log, offset);
-      records = result.records();
-      records.forEach(audit::accept);
-      offset = result.nextOffset();
-      consumed.addAndGet(records.size());
-    } while (!records.isEmpty());
-    return audit.findings();
-  }
-
-  private ReadResult read(RaftLog log, long offset) throws InterruptedException {
-    try {
-      return log.read(offset, batch).get();
-    } catch (ExecutionException e) {
-      throw new TrialException("reading from offset " + offset + " failed: " + e.getCause(), e);
-    }
+        () -> new LogAudit(ledgers).read(member.id(), member.log(), batch, consumed::set));
   }
 }

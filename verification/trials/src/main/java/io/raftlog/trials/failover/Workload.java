@@ -1,8 +1,9 @@
 package io.raftlog.trials.failover;
 
 import io.raftlog.AppendResult;
+import io.raftlog.harness.TrialException;
+import io.raftlog.harness.audit.Ledger;
 import io.raftlog.trials.Lines;
-import io.raftlog.trials.TrialException;
 import io.raftlog.trials.cluster.Cluster;
 import io.raftlog.trials.cluster.Member;
 import java.time.Duration;

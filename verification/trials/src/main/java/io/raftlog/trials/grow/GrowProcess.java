@@ -1,5 +1,7 @@
 package io.raftlog.trials.grow;
 
+import static io.raftlog.harness.NodeMain.tell;
+
 import io.raftlog.Consistency;
 import io.raftlog.LogRecord;
 import io.raftlog.MemberStatus;
@@ -8,16 +10,14 @@ import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
+import io.raftlog.harness.NodeMain;
+import io.raftlog.harness.ProcessCluster;
+import io.raftlog.harness.TrialException;
+import io.raftlog.harness.Waiting;
 import io.raftlog.netty.NettyTransport;
 import io.raftlog.rocksdb.RocksDbStorage;
-import io.raftlog.trials.TrialException;
-import io.raftlog.trials.Waiting;
-import io.raftlog.trials.service.ServiceCluster;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -53,29 +53,21 @@ public final class GrowProcess {
 
   /** Takes the node id, the trial's directory, and {@code id=host:port} for each known member. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, e) -> {
-          e.printStackTrace();
-          Runtime.getRuntime().halt(1);
-        });
-    String id = arguments[0];
+    NodeMain main = NodeMain.begin(arguments);
     try (RaftLogNode node =
-        RaftLogNode.builder(id)
-            .cluster("grow")
-            .members(String.join(",", List.of(arguments).subList(2, arguments.length)))
+        main.builder("grow")
             .transport(NettyTransport.builder().build())
-            .storage(RocksDbStorage.at(Path.of(arguments[1], id)))
+            .storage(RocksDbStorage.at(main.data()))
             .log(BUILDER_LOG)
             .start()) {
-      GrowProcess process = new GrowProcess(id, node);
+      GrowProcess process = new GrowProcess(main.nodeId(), node);
       tell("done", 0);
-      BufferedReader input =
-          new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-      for (String line = input.readLine(); line != null; line = input.readLine()) {
-        String[] words = line.split(" ", -1);
-        process.execute(words);
-        tell("done", Long.parseLong(words[0]));
-      }
+      NodeMain.obey(
+          line -> {
+            String[] words = line.split(" ", -1);
+            process.execute(words);
+            tell("done", Long.parseLong(words[0]));
+          });
     }
   }
 
@@ -87,10 +79,10 @@ public final class GrowProcess {
       case "remove" -> members.remove(words[2]).join();
       case "replace" -> members.replace(words[2], words[3], words[4]).join();
       case "await-removal" ->
-          Waiting.until("the removal", ServiceCluster.LIMIT, members::isRemoved);
+          Waiting.until("the removal", ProcessCluster.LIMIT, members::isRemoved);
       case "await-voters" ->
           Waiting.until(
-              "the voters " + words[2], ServiceCluster.LIMIT, () -> voters().equals(words[2]));
+              "the voters " + words[2], ProcessCluster.LIMIT, () -> voters().equals(words[2]));
       case "append" -> LOGS.forEach(this::startAppending);
       case "stop" -> {
         stopped = true;
@@ -158,9 +150,5 @@ public final class GrowProcess {
 
   private static byte[] payload(String log, String producer, long sequence) {
     return (log + " " + producer + " " + sequence).getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static void tell(String name, long value) {
-    System.out.println(name + " " + value);
   }
 }

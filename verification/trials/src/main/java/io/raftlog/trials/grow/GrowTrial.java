@@ -1,9 +1,9 @@
 package io.raftlog.trials.grow;
 
-import io.raftlog.trials.ChildProcess;
-import io.raftlog.trials.Console;
-import io.raftlog.trials.TrialException;
-import io.raftlog.trials.service.ServiceCluster;
+import io.raftlog.harness.ChildProcess;
+import io.raftlog.harness.Console;
+import io.raftlog.harness.ProcessCluster;
+import io.raftlog.harness.TrialException;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -23,7 +23,7 @@ public final class GrowTrial {
   private static final int APPENDS_PER_STEP = 10;
 
   private final Console console;
-  private final ServiceCluster cluster;
+  private final ProcessCluster cluster;
 
   /** All processes that were started, including those that have ended. */
   private final Map<String, ChildProcess> processes = new TreeMap<>();
@@ -33,7 +33,7 @@ public final class GrowTrial {
 
   GrowTrial(Console console) {
     this.console = console;
-    cluster = new ServiceCluster("grow", GrowProcess.class, NODES, console);
+    cluster = new ProcessCluster("grow", GrowProcess.class, NODES, console);
   }
 
   /** Runs the trial. The system property {@code data} is the parent of its temporary directory. */

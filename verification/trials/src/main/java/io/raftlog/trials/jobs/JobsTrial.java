@@ -1,12 +1,12 @@
 package io.raftlog.trials.jobs;
 
-import io.raftlog.trials.ChildProcess;
-import io.raftlog.trials.Console;
+import io.raftlog.harness.ChildProcess;
+import io.raftlog.harness.Console;
+import io.raftlog.harness.ProcessCluster;
+import io.raftlog.harness.TrialException;
 import io.raftlog.trials.Options;
-import io.raftlog.trials.TrialException;
 import io.raftlog.trials.jobs.Scenario.Kill;
 import io.raftlog.trials.service.ServiceClient;
-import io.raftlog.trials.service.ServiceCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ public final class JobsTrial {
   private static final int MAX_JOBS = 20_000;
 
   private final Console console;
-  private final ServiceCluster cluster;
+  private final ProcessCluster cluster;
   private final ServiceClient client;
   private final List<Load> loads = new ArrayList<>();
 
@@ -41,7 +41,7 @@ public final class JobsTrial {
   JobsTrial(Console console, int nodes) {
     TrialException.unless(nodes >= 3, "nodes must be at least 3, because one is killed");
     this.console = console;
-    cluster = new ServiceCluster("jobs", JobsProcess.class, nodes, console);
+    cluster = new ProcessCluster("jobs", JobsProcess.class, nodes, console);
     client = new ServiceClient(cluster.nodes());
   }
 

@@ -1,11 +1,11 @@
 package io.raftlog.trials.jobs;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftlog.trials.TrialException;
-import io.raftlog.trials.Waiting;
+import io.raftlog.harness.ProcessCluster;
+import io.raftlog.harness.TrialException;
+import io.raftlog.harness.Waiting;
 import io.raftlog.trials.jobs.Scenario.Fate;
 import io.raftlog.trials.service.ServiceClient;
-import io.raftlog.trials.service.ServiceCluster;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -67,7 +67,7 @@ final class Load implements AutoCloseable {
 
   void start() {
     for (int i = 0; i < CLIENTS + WORKERS; i++) {
-      ServiceCluster.Steps role = i < CLIENTS ? this::submitAll : this::work;
+      ProcessCluster.Steps role = i < CLIENTS ? this::submitAll : this::work;
       threads.execute(
           () -> {
             try {
@@ -186,12 +186,12 @@ final class Load implements AutoCloseable {
     for (JsonNode counts = client.get(path); !isDrained(counts); counts = client.get(path)) {
       mustSucceed();
       TrialException.unless(
-          System.nanoTime() - sinceNanos < ServiceCluster.LIMIT.toNanos(),
+          System.nanoTime() - sinceNanos < ProcessCluster.LIMIT.toNanos(),
           "jobs are lost or stuck: " + counts);
       TimeUnit.MILLISECONDS.sleep(50);
     }
     threads.shutdown();
-    Waiting.until("the workers to finish", ServiceCluster.LIMIT, threads::isTerminated);
+    Waiting.until("the workers to finish", ProcessCluster.LIMIT, threads::isTerminated);
     mustSucceed();
   }
 

@@ -1,6 +1,6 @@
 package io.raftlog.trials.outbox;
 
-import io.raftlog.trials.TrialException;
+import io.raftlog.harness.TrialException;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -2,21 +2,15 @@ package io.raftlog.trials.outbox;
 
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
-import io.raftlog.RaftLogNode;
 import io.raftlog.Subscription;
 import io.raftlog.examples.outbox.BillingConsumer;
 import io.raftlog.examples.outbox.BillingTable;
 import io.raftlog.examples.outbox.OutboxProducer;
-import io.raftlog.netty.NettyTransport;
-import io.raftlog.rocksdb.RocksDbStorage;
-import io.raftlog.trials.Board;
-import java.io.BufferedReader;
+import io.raftlog.harness.Board;
+import io.raftlog.harness.NodeMain;
+import io.raftlog.trials.cluster.Member;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 
 /**
  * Runs a process of {@link OutboxTrial}, with one node. On the command {@code produce} it also runs
@@ -25,7 +19,6 @@ import java.util.Map;
  * parent process. It reports its progress with a {@link Board}.
  */
 public final class NodeProcess {
-  static final String LOG_ID = "requests";
   static final String PRODUCE = "produce";
   static final String CONSUME = "consume";
   static final String PRODUCER_ID = "outbox";
@@ -45,8 +38,6 @@ public final class NodeProcess {
   /** 1 if the consumer has ended because another consumer has taken over. */
   static final String FENCED = "fenced";
 
-  private static final String CLUSTER_ID = "outbox";
-
   private final RaftLog log;
   private final Path directory;
   private final Board board = new Board();
@@ -56,45 +47,11 @@ public final class NodeProcess {
     this.directory = directory;
   }
 
-  /**
-   * Runs a node until standard input ends.
-   *
-   * @param arguments the node's ID; a directory for the data of all processes; and {@code
-   *     id=host:port} for each member
-   * @throws IOException if standard input cannot be read
-   */
-  public static void main(String[] arguments) throws IOException {
-    // An unexpected exception ends the process, and the parent process reports that.
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, e) -> {
-          e.printStackTrace();
-          Runtime.getRuntime().halt(1);
-        });
-    Path directory = Path.of(arguments[1]);
-    RaftLogNode node =
-        start(arguments[0], directory, List.of(arguments).subList(2, arguments.length));
-    new NodeProcess(node.log(LOG_ID), directory).run();
+  /** Runs a node until standard input ends. {@link NodeMain} describes the arguments. */
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    NodeMain main = NodeMain.begin(arguments);
+    new NodeProcess(Member.startInChild(main), main.directory()).run();
     System.exit(0);
-  }
-
-  /** Starts a node. */
-  static RaftLogNode start(String nodeId, Path directory, List<String> members) {
-    RaftLogNode.Builder builder =
-        RaftLogNode.builder(nodeId)
-            .cluster(CLUSTER_ID)
-            .transport(NettyTransport.builder().build())
-            .storage(RocksDbStorage.at(directory.resolve(nodeId)))
-            .log(LOG_ID);
-    for (String member : members) {
-      String[] idAndAddress = member.split("=", 2);
-      builder.member(idAndAddress[0], idAndAddress[1]);
-    }
-    return builder.start();
-  }
-
-  /** Converts addresses to the arguments of {@link #main}. */
-  static List<String> members(Map<String, String> addresses) {
-    return addresses.entrySet().stream().map(e -> e.getKey() + "=" + e.getValue()).toList();
   }
 
   static Path outbox(Path directory) {
@@ -105,17 +62,16 @@ public final class NodeProcess {
     return new BillingTable(directory.resolve("billing.txt"));
   }
 
-  private void run() throws IOException {
-    inThread("board", () -> board.print(System.out));
-    BufferedReader commands =
-        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    for (String line = commands.readLine(); line != null; line = commands.readLine()) {
-      switch (line) {
-        case PRODUCE -> inThread(line, this::produce);
-        case CONSUME -> inThread(line, this::consume);
-        default -> throw new IllegalArgumentException("there is no command " + line);
-      }
-    }
+  private void run() throws IOException, InterruptedException {
+    NodeMain.inThread("board", () -> board.print(System.out));
+    NodeMain.obey(
+        line -> {
+          switch (line) {
+            case PRODUCE -> NodeMain.inThread(line, this::produce);
+            case CONSUME -> NodeMain.inThread(line, this::consume);
+            default -> throw new IllegalArgumentException("there is no command " + line);
+          }
+        });
   }
 
   private void produce() throws InterruptedException {
@@ -135,25 +91,5 @@ public final class NodeProcess {
     board.show(COMMITTED, subscription::position);
     BillingConsumer.run(log, subscription, billingTable(directory));
     board.show(FENCED, () -> 1);
-  }
-
-  /** A task with its own thread. */
-  private interface Task {
-    void run() throws InterruptedException;
-  }
-
-  private static void inThread(String name, Task task) {
-    Thread thread =
-        new Thread(
-            () -> {
-              try {
-                task.run();
-              } catch (InterruptedException e) {
-                throw new IllegalStateException("this thread is never interrupted", e);
-              }
-            },
-            name);
-    thread.setDaemon(true);
-    thread.start();
   }
 }

@@ -1,23 +1,18 @@
 package io.raftlog.trials.outbox;
 
 import io.raftlog.examples.outbox.BillingTable;
-import io.raftlog.trials.ChildProcess;
-import io.raftlog.trials.Console;
-import io.raftlog.trials.FreePorts;
-import io.raftlog.trials.TrialException;
-import java.nio.file.Path;
+import io.raftlog.harness.ChildProcess;
+import io.raftlog.harness.Console;
+import io.raftlog.harness.ProcessCluster;
+import io.raftlog.harness.TrialException;
+import io.raftlog.harness.audit.Findings;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /** Runs the steps of {@link OutboxTrial} in order. Used by one thread. */
 final class OutboxRounds implements AutoCloseable {
-  private static final List<String> NODE_IDS = List.of("n1", "n2", "n3");
   private static final String PRODUCER_NODE = "n1";
   private static final String FIRST_CONSUMER_NODE = "n2";
   private static final String NEXT_CONSUMER_NODE = "n3";
@@ -25,28 +20,25 @@ final class OutboxRounds implements AutoCloseable {
   /** The time limit for each event. The trial fails after it. */
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
-  private static final long TICK_MILLIS = 5;
   private static final double PROGRESS_SECONDS = 1;
 
   private final Console console;
-  private final Path directory;
+  private final ProcessCluster processes;
   private final Input input;
   private final Application application;
-  private final Map<String, String> addresses = FreePorts.addressesFor(NODE_IDS);
-  private final Map<String, ChildProcess> children = new HashMap<>();
   private String consumerNode = FIRST_CONSUMER_NODE;
   private double nextProgress = PROGRESS_SECONDS;
 
-  OutboxRounds(Console console, Path directory, Input input) {
+  OutboxRounds(Console console, ProcessCluster processes, Input input) {
     this.console = console;
-    this.directory = directory;
+    this.processes = processes;
     this.input = input;
-    this.application = new Application(NodeProcess.outbox(directory), input);
+    this.application = new Application(NodeProcess.outbox(processes.directory()), input);
   }
 
   Report run(int kills) throws InterruptedException {
-    console.say("three processes, each with a node, in %s", directory);
-    NODE_IDS.forEach(this::start);
+    console.say("three processes, each with a node, in %s", processes.directory());
+    processes.addresses().keySet().forEach(processes::start);
     List<Action> plan = Action.plan(kills);
     console.say(
         "%s produces from the outbox, %s consumes for billing", PRODUCER_NODE, consumerNode);
@@ -87,30 +79,18 @@ final class OutboxRounds implements AutoCloseable {
     }
   }
 
-  private void start(String nodeId) {
-    children.put(
-        nodeId,
-        ChildProcess.start(
-            NodeProcess.class,
-            System.getProperty("java.class.path"),
-            nodeId,
-            directory,
-            addresses));
-  }
-
   private void restart(String nodeId, String progress, String command, String resumed)
       throws InterruptedException {
-    ChildProcess killed = child(nodeId);
-    killed.kill();
+    ChildProcess killed = processes.node(nodeId);
+    processes.kill(killed);
     long before = killed.told(progress);
     console.say(
         "kill -9 %d: %s, which had printed \"%s %,d\"", killed.pid(), nodeId, progress, before);
-    start(nodeId);
-    child(nodeId).command(command);
+    processes.start(nodeId).command(command);
     awaitTold(nodeId, resumed, before);
     console.say(
         "  %s goes on at %,d; counted are %,d",
-        nodeId, child(nodeId).told(resumed), counts().getOrDefault(BillingTable.NEXT, 0L));
+        nodeId, processes.node(nodeId).told(resumed), counts().getOrDefault(BillingTable.NEXT, 0L));
   }
 
   private void moveConsumer() throws InterruptedException {
@@ -125,36 +105,30 @@ final class OutboxRounds implements AutoCloseable {
   }
 
   private ChildProcess producer() {
-    return child(PRODUCER_NODE);
+    return processes.node(PRODUCER_NODE);
   }
 
   private ChildProcess consumer() {
-    return child(consumerNode);
-  }
-
-  private ChildProcess child(String nodeId) {
-    ChildProcess child = children.get(nodeId);
-    if (child == null) {
-      throw new IllegalStateException("no process was started for " + nodeId);
-    }
-    return child;
+    return processes.node(consumerNode);
   }
 
   /** Waits until a process has printed a number of at least {@code least}. */
   private void awaitTold(String nodeId, String name, long least) throws InterruptedException {
-    long beganNanos = System.nanoTime();
-    BooleanSupplier isTold = () -> child(nodeId).told(name) >= least;
-    while (!isTold.getAsBoolean()) {
-      if (System.nanoTime() - beganNanos > LIMIT.toNanos()) {
-        throw new TrialException(
-            String.format(
-                "waited %d s in vain for %s to print \"%s %d\"; it printed %d",
-                LIMIT.toSeconds(), nodeId, name, least, child(nodeId).told(name)));
-      }
-      children.values().forEach(ChildProcess::mustLive);
-      application.tick();
-      showProgress();
-      TimeUnit.MILLISECONDS.sleep(TICK_MILLIS);
+    try {
+      processes.await(
+          nodeId + " to print \"" + name + " " + least + "\"",
+          LIMIT,
+          () -> {
+            if (processes.node(nodeId).told(name) >= least) {
+              return true;
+            }
+            application.tick();
+            showProgress();
+            return false;
+          });
+    } catch (TrialException e) {
+      throw new TrialException(
+          e.getMessage() + "; " + nodeId + " printed " + processes.node(nodeId).told(name), e);
     }
   }
 
@@ -172,10 +146,10 @@ final class OutboxRounds implements AutoCloseable {
   }
 
   private Report verify(List<Action> plan, double seconds) throws InterruptedException {
-    killAll();
+    processes.killAll();
     console.say("killed all three; their directories are now opened in this process");
     Verifier verifier = new Verifier(console, input);
-    LogAudit.Findings log = verifier.logs(directory, addresses);
+    Findings log = verifier.logs(processes.directory(), processes.addresses());
     SortedMap<String, Long> counts = counts();
     return new Report(
         application.written(),
@@ -189,17 +163,11 @@ final class OutboxRounds implements AutoCloseable {
   }
 
   private SortedMap<String, Long> counts() {
-    return NodeProcess.billingTable(directory).counts();
-  }
-
-  /** Kills all processes that were started here and still run. */
-  private void killAll() {
-    children.values().forEach(ChildProcess::kill);
+    return NodeProcess.billingTable(processes.directory()).counts();
   }
 
   @Override
   public void close() {
-    killAll();
     application.close();
   }
 }

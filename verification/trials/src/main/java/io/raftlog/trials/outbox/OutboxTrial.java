@@ -1,11 +1,10 @@
 package io.raftlog.trials.outbox;
 
-import io.raftlog.trials.Console;
+import io.raftlog.harness.Console;
+import io.raftlog.harness.ProcessCluster;
+import io.raftlog.harness.TrialException;
 import io.raftlog.trials.Lines;
 import io.raftlog.trials.Options;
-import io.raftlog.trials.Scratch;
-import io.raftlog.trials.TrialException;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +26,7 @@ public final class OutboxTrial {
   static final int BAD_INPUT = 2;
 
   private static final String DEFAULT_KILLS = "6";
+  private static final int NODES = 3;
   private static final int MAX_KILLS = 100;
   private static final int MAX_LINES = 1_000_000;
 
@@ -62,26 +62,16 @@ public final class OutboxTrial {
       return BAD_INPUT;
     }
     console.say("input: %s, %,d lines", input.lines().name(), input.count());
-    Path directory = Scratch.create("outbox-");
-    boolean verified = kill(console, directory, input, killCount);
-    if (verified) {
-      Scratch.delete(directory);
-      console.say("verified; removed %s", directory);
-      return 0;
-    }
-    console.say("NOT VERIFIED; what the processes stored and logged is kept in %s", directory);
-    return FAILED;
+    ProcessCluster processes = new ProcessCluster("outbox", NodeProcess.class, NODES, console);
+    return processes.verify(() -> kill(console, processes, input, killCount)) ? 0 : FAILED;
   }
 
-  private static boolean kill(Console console, Path directory, Input input, int kills) {
-    try (OutboxRounds rounds = new OutboxRounds(console, directory, input)) {
+  private static void kill(Console console, ProcessCluster processes, Input input, int kills)
+      throws InterruptedException {
+    try (OutboxRounds rounds = new OutboxRounds(console, processes, input)) {
       Report report = rounds.run(kills);
       console.print(report.table());
-      return report.isClean();
-    } catch (RuntimeException | InterruptedException e) {
-      e.printStackTrace();
-      console.say("FAILED: %s", String.valueOf(e.getMessage()));
-      return false;
+      TrialException.unless(report.isClean(), "the logs or the totals differ from the input");
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.raftlog.trials.outbox;
 
+import io.raftlog.harness.audit.Findings;
 import java.util.List;
 import java.util.Locale;
 
@@ -21,12 +22,12 @@ record Report(
     int consumerKills,
     int moves,
     long redelivered,
-    LogAudit.Findings log,
+    Findings log,
     int miscounted,
     double seconds) {
 
   boolean isClean() {
-    return log.equals(LogAudit.Findings.NONE) && miscounted == 0;
+    return log.isClean() && miscounted == 0;
   }
 
   /** Returns the result as a table. */

@@ -1,14 +1,13 @@
 package io.raftlog.trials.outbox;
 
-import io.raftlog.LogRecord;
-import io.raftlog.RaftLog;
-import io.raftlog.RaftLogNode;
-import io.raftlog.ReadOptions;
-import io.raftlog.ReadResult;
 import io.raftlog.examples.outbox.BillingTable;
-import io.raftlog.trials.Console;
+import io.raftlog.harness.Console;
+import io.raftlog.harness.audit.Findings;
+import io.raftlog.harness.audit.Ledger;
+import io.raftlog.harness.audit.LogAudit;
+import io.raftlog.trials.cluster.Cluster;
+import io.raftlog.trials.cluster.Member;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -21,7 +20,6 @@ import java.util.TreeSet;
 /** Checks the data that the processes have stored, after all of them were killed. */
 final class Verifier {
   private static final int BATCH = 1_000;
-  private static final Duration CATCH_UP_LIMIT = Duration.ofMinutes(2);
 
   private final Console console;
   private final Input input;
@@ -32,40 +30,19 @@ final class Verifier {
   }
 
   /** Opens the nodes' directories in this process, and reads each node's log. Blocks. */
-  LogAudit.Findings logs(Path directory, Map<String, String> addresses)
-      throws InterruptedException {
-    List<RaftLogNode> nodes = new ArrayList<>();
-    try {
-      for (String nodeId : addresses.keySet()) {
-        nodes.add(NodeProcess.start(nodeId, directory, NodeProcess.members(addresses)));
+  Findings logs(Path directory, Map<String, String> addresses) throws InterruptedException {
+    List<Ledger> ledgers = List.of(input.ledger());
+    List<Findings> all = new ArrayList<>();
+    try (Cluster cluster = Cluster.start(directory, addresses)) {
+      for (Member member : cluster.members()) {
+        Findings found = new LogAudit(ledgers).read(member.id(), member.log(), BATCH, read -> {});
+        console.say(
+            "%s: %d lines lost, %d doubled, %d out of order, %d foreign records",
+            member.id(), found.lost(), found.doubled(), found.misplaced(), found.foreign());
+        all.add(found);
       }
-      LogAudit.Findings all = LogAudit.Findings.NONE;
-      for (RaftLogNode node : nodes) {
-        LogAudit.Findings findings = log(node.log(NodeProcess.LOG_ID));
-        console.say("%s: %s", node.id(), findings);
-        all = all.or(findings);
-      }
-      return all;
-    } finally {
-      nodes.forEach(RaftLogNode::close);
     }
-  }
-
-  private LogAudit.Findings log(RaftLog log) throws InterruptedException {
-    LogAudit audit = new LogAudit(input);
-    ReadOptions options =
-        ReadOptions.DEFAULT
-            .withMaxRecords(BATCH)
-            .withAtLeast(input.count())
-            .withWaitFor(CATCH_UP_LIMIT);
-    ReadResult result = log.blocking().read(0, options);
-    while (!result.records().isEmpty()) {
-      for (LogRecord record : result.records()) {
-        audit.accept(record);
-      }
-      result = log.blocking().read(result.nextOffset(), BATCH);
-    }
-    return audit.findings();
+    return all.stream().reduce(Findings::or).orElseThrow();
   }
 
   /** Counts the HTTP statuses whose totals differ from those of the input. */

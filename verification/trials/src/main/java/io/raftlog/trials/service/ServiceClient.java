@@ -2,9 +2,10 @@ package io.raftlog.trials.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.raftlog.trials.ChildProcess;
-import io.raftlog.trials.TrialException;
-import io.raftlog.trials.Waiting;
+import io.raftlog.harness.ChildProcess;
+import io.raftlog.harness.ProcessCluster;
+import io.raftlog.harness.TrialException;
+import io.raftlog.harness.Waiting;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -101,7 +102,7 @@ public final class ServiceClient {
 
   private Response send(HttpRequest.Builder request, String path) throws InterruptedException {
     return Waiting.forValue(
-        "an answer from " + path, ServiceCluster.LIMIT, () -> attempt(request, path));
+        "an answer from " + path, ProcessCluster.LIMIT, () -> attempt(request, path));
   }
 
   private Optional<Response> attempt(HttpRequest.Builder request, String path) {

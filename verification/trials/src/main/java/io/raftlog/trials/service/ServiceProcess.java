@@ -1,6 +1,6 @@
 package io.raftlog.trials.service;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.raftlog.harness.NodeMain.tell;
 
 import io.raftlog.Consistency;
 import io.raftlog.LogStatus;
@@ -8,10 +8,10 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
 import io.raftlog.StateStatus;
-import java.io.BufferedReader;
+import io.raftlog.harness.NodeMain;
+import io.raftlog.harness.ProcessCluster;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.concurrent.Callable;
@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 
 /**
- * The inside of a process of a {@link ServiceCluster}: starts an example, and prints its status.
+ * The inside of a process of a {@link ProcessCluster}: starts an example, and prints its status.
  */
 public final class ServiceProcess {
   private static final long STATUS_MILLIS = 50;
@@ -45,18 +45,20 @@ public final class ServiceProcess {
     Runtime.getRuntime().halt(0);
   }
 
-  private static void serve(Started service) throws IOException {
+  private static void serve(Started service) throws IOException, InterruptedException {
     tell("port", service.port());
     var unused =
         Executors.newSingleThreadScheduledExecutor()
             .scheduleWithFixedDelay(
                 () -> tellStatus(service), 0, STATUS_MILLIS, TimeUnit.MILLISECONDS);
-    BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
-    while (input.readLine() != null) {
-      tell(
-          "checksum",
-          service.machine().query(Consistency.LINEARIZABLE, ServiceProcess::checksum).join());
-    }
+    NodeMain.obey(
+        line ->
+            tell(
+                "checksum",
+                service
+                    .machine()
+                    .query(Consistency.LINEARIZABLE, ServiceProcess::checksum)
+                    .join()));
   }
 
   private static void tellStatus(Started service) {
@@ -65,15 +67,11 @@ public final class ServiceProcess {
     tell("start", log.startOffset());
     tell("end", log.endOffset());
     tell("snapshot", state.snapshotOffset());
-    tell("leads", log.role() == LogStatus.Role.LEADER ? log.term() : -1);
+    tell(ProcessCluster.LEADS, log.role() == LogStatus.Role.LEADER ? log.term() : -1);
     tell("ready", service.node().isReady() ? 1 : 0);
     if (state.failure().isPresent() || state.difference().isPresent()) {
       tell("faulty", 1);
     }
-  }
-
-  private static void tell(String name, long value) {
-    System.out.println(name + " " + value);
   }
 
   private static long checksum(StateMachine machine) {

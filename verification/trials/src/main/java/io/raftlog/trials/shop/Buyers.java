@@ -1,10 +1,10 @@
 package io.raftlog.trials.shop;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftlog.trials.TrialException;
-import io.raftlog.trials.Waiting;
+import io.raftlog.harness.ProcessCluster;
+import io.raftlog.harness.TrialException;
+import io.raftlog.harness.Waiting;
 import io.raftlog.trials.service.ServiceClient;
-import io.raftlog.trials.service.ServiceCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -105,7 +105,7 @@ final class Buyers {
   /** Lets each buyer finish the present visit. */
   void finish() throws InterruptedException {
     threads.shutdown();
-    Waiting.until("the buyers to finish", ServiceCluster.LIMIT, threads::isTerminated);
+    Waiting.until("the buyers to finish", ProcessCluster.LIMIT, threads::isTerminated);
     mustSucceed();
   }
 

@@ -3,7 +3,7 @@ package io.raftlog.trials.shop;
 import io.raftlog.RaftLogNode;
 import io.raftlog.StateOptions;
 import io.raftlog.examples.shop.ShopService;
-import io.raftlog.trials.ChildProcess;
+import io.raftlog.harness.ChildProcess;
 import io.raftlog.trials.service.ServiceProcess;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,11 +1,11 @@
 package io.raftlog.trials.shop;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftlog.trials.ChildProcess;
-import io.raftlog.trials.Console;
-import io.raftlog.trials.TrialException;
+import io.raftlog.harness.ChildProcess;
+import io.raftlog.harness.Console;
+import io.raftlog.harness.ProcessCluster;
+import io.raftlog.harness.TrialException;
 import io.raftlog.trials.service.ServiceClient;
-import io.raftlog.trials.service.ServiceCluster;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -19,14 +19,14 @@ import java.util.function.BooleanSupplier;
 public final class ShopTrial {
   private static final int ORDERS_PER_STEP = 50;
 
-  private final ServiceCluster cluster;
+  private final ProcessCluster cluster;
   private final ServiceClient client;
   private final Buyers buyers;
   private final Console console;
 
   ShopTrial(Console console) {
     this.console = console;
-    cluster = new ServiceCluster("shop", ShopProcess.class, 5, console);
+    cluster = new ProcessCluster("shop", ShopProcess.class, 5, console);
     client = new ServiceClient(cluster.nodes());
     buyers = new Buyers(client);
   }
@@ -91,7 +91,7 @@ public final class ShopTrial {
     long beganNanos = System.nanoTime();
     while (!client.list("/carts").isEmpty()) {
       TrialException.unless(
-          System.nanoTime() - beganNanos < ServiceCluster.LIMIT.toNanos(),
+          System.nanoTime() - beganNanos < ProcessCluster.LIMIT.toNanos(),
           "a cart has not expired");
       TimeUnit.MILLISECONDS.sleep(100);
     }

@@ -3,6 +3,7 @@ package io.raftlog.trials.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlog.harness.audit.Ledger;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

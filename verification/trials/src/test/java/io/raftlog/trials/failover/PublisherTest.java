@@ -12,6 +12,7 @@ import io.raftlog.RaftLogException;
 import io.raftlog.SequenceGapException;
 import io.raftlog.SequenceReusedException;
 import io.raftlog.UnknownProducerException;
+import io.raftlog.harness.audit.RecordSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;

@@ -3,22 +3,24 @@ package io.raftlog.trials.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.examples.outbox.BillingTable;
+import io.raftlog.harness.audit.Findings;
 import io.raftlog.trials.CapturedConsole;
 import io.raftlog.trials.Lines;
-import io.raftlog.trials.outbox.LogAudit.Findings;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class ReportTest {
+  private static final Findings CLEAN = found(0, 0, 0, 0);
+
   @Test
   void shouldNotBeCleanWhenAnyNodeIsWrong() {
-    assertThat(report(Findings.NONE, 0).isClean()).isTrue();
-    assertThat(report(Findings.NONE.or(new Findings(1, 0, 0, 0)), 0).isClean()).isFalse();
-    assertThat(report(new Findings(0, 1, 0, 0).or(Findings.NONE), 0).isClean()).isFalse();
-    assertThat(report(new Findings(0, 0, 1, 0), 0).isClean()).isFalse();
-    assertThat(report(new Findings(0, 0, 0, 1), 0).isClean()).isFalse();
-    assertThat(report(Findings.NONE, 1).isClean()).isFalse();
+    assertThat(report(CLEAN, 0).isClean()).isTrue();
+    assertThat(report(CLEAN.or(found(1, 0, 0, 0)), 0).isClean()).isFalse();
+    assertThat(report(found(0, 1, 0, 0).or(CLEAN), 0).isClean()).isFalse();
+    assertThat(report(found(0, 0, 1, 0), 0).isClean()).isFalse();
+    assertThat(report(found(0, 0, 0, 1), 0).isClean()).isFalse();
+    assertThat(report(CLEAN, 1).isClean()).isFalse();
   }
 
   @Test
@@ -32,6 +34,10 @@ class ReportTest {
     assertThat(verifier.miscounted(counted)).isEqualTo(1);
     BillingTable.count(49, input.line(49), counted);
     assertThat(verifier.miscounted(counted)).isZero();
+  }
+
+  private static Findings found(long lost, long doubled, long misplaced, long foreign) {
+    return new Findings(1, lost, doubled, 0, foreign, misplaced, "digest");
   }
 
   private static Report report(Findings findings, int miscounted) {

@@ -1,5 +1,0 @@
-/** Wrappers of a real storage and a real transport that delay or drop what passes. */
-@NullMarked
-package io.raftlog.faults;
-
-import org.jspecify.annotations.NullMarked;
