@@ -1,6 +1,8 @@
 package io.raftlog.spring;
 
 import io.raftlog.Consistency;
+import io.raftlog.ConsumerFeed;
+import io.raftlog.ConsumerStatus;
 import io.raftlog.LogRecord;
 import io.raftlog.NodeClosedException;
 import io.raftlog.OffsetTrimmedException;
@@ -9,83 +11,101 @@ import io.raftlog.RaftLogException;
 import io.raftlog.RaftLogNode;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
-import io.raftlog.StartAt;
-import io.raftlog.SubscribeOptions;
-import io.raftlog.Subscription;
 import io.raftlog.spring.ListenerStatus.State;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers a log's records to one method. Owned by the thread in {@link #run}; any thread may stop
- * it or ask for its status.
+ * Keeps one listener on its log, which may be created later, or deleted and created again. With a
+ * subscription, {@link RaftLog#consume} calls the method; without one, this loop does. Owned by the
+ * thread in {@link #run}; any thread may stop it or ask for its status.
  */
 final class ListenerLoop implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(ListenerLoop.class);
 
-  /** Each batch waits for its last commit, so at most 256 records are delivered again. */
-  private static final ReadOptions BATCH =
+  private static final ReadOptions READ =
       ReadOptions.DEFAULT.withMaxRecords(256).withWaitFor(Duration.ofMinutes(1));
 
-  /** A cluster that works commits much sooner; one that does not must not delay a shutdown. */
-  private static final long LAST_COMMIT_SECONDS = 2;
-
-  private static final Duration LOG_POLL = Duration.ofMillis(100);
+  private static final Duration POLL = Duration.ofMillis(100);
   private static final long POLLS_PER_WARNING = 600;
+
+  /** A cluster that works commits much sooner; one that does not must not delay a shutdown. */
+  private static final int POLLS_FOR_LAST_COMMIT = 20;
+
+  /** Unwinds the thread after a stop. */
+  private static final class Stopped extends Exception {
+    private static final long serialVersionUID = 1;
+  }
 
   private record Activity(State state, String problem) {}
 
+  /** The present consumer, and the dead letters of earlier ones. */
+  private record Consuming(@Nullable ConsumerFeed feed, long earlierLetters) {}
+
   private final RaftLogNode node;
   private final ListenerMethod listener;
-  private final PayloadConverter converter;
+  private final ListenerCalls calls;
   private final RaftLogProperties.Listener retries;
   private final String label;
-  private final AtomicLong handled = new AtomicLong();
-  private final AtomicLong failures = new AtomicLong();
-  private final AtomicLong letters = new AtomicLong();
+  private final Semaphore changes = new Semaphore(0);
   private volatile Activity activity = new Activity(State.STOPPED, "");
-  private volatile Tenure tenure = new Tenure();
+  private volatile Consuming consuming = new Consuming(null, 0);
   private volatile boolean stopped;
   private @Nullable RaftLog lastLog;
-  private @Nullable Subscription subscription;
-  private @Nullable DeadLetters deadLetters;
-  private CompletableFuture<Void> lastCommit = CompletableFuture.completedFuture(null);
-  private long failedTenures;
+  private long failedStarts;
 
-  /** The next record; -1 for the earliest that is retained. */
+  /** The next record of a listener without a subscription; -1 for the earliest that is retained. */
   private long offset;
 
   ListenerLoop(
       RaftLogNode node,
       ListenerMethod listener,
-      PayloadConverter converter,
+      ListenerCalls calls,
       RaftLogProperties.Listener retries) {
     this.node = node;
     this.listener = listener;
-    this.converter = converter;
+    this.calls = calls;
     this.retries = retries;
     label = "node=" + node.id() + " log=" + listener.log() + " listener=" + listener.name();
   }
 
+  ListenerCalls calls() {
+    return calls;
+  }
+
   ListenerStatus status() {
-    Activity now = activity;
+    Consuming current = consuming;
+    ConsumerFeed feed = current.feed();
+    ConsumerStatus consumer = feed == null ? null : feed.status();
+    Activity now = consumer == null ? activity : activityOf(consumer);
     return new ListenerStatus(
         listener.name(),
         listener.log(),
         listener.subscription(),
         now.state(),
-        handled.get(),
-        failures.get(),
-        letters.get(),
+        calls.handled(),
+        calls.failures(),
+        current.earlierLetters() + (consumer == null ? 0 : consumer.deadLetters()),
         now.problem());
+  }
+
+  private Activity activityOf(ConsumerStatus consumer) {
+    return switch (consumer.state()) {
+      case STANDBY, STOPPED -> new Activity(State.STANDBY, "");
+      case ACTIVE -> new Activity(State.ACTIVE, "");
+      case BLOCKED ->
+          new Activity(
+              State.RETRYING,
+              consumer.blockedOffset().isPresent()
+                  ? calls.problemAt(consumer.blockedOffset().getAsLong(), consumer.problem())
+                  : consumer.problem());
+    };
   }
 
   /** Allows another {@link #run} after the previous one has returned. */
@@ -93,44 +113,39 @@ final class ListenerLoop implements Runnable {
     stopped = false;
   }
 
-  /** Lets {@link #run} return after the current record. */
+  /** Lets {@link #run} return after the calls in progress. No further call begins. */
   void stop() {
     stopped = true;
-    tenure.end();
+    changes.release();
+    ConsumerFeed feed = consuming.feed();
+    if (feed != null) {
+      feed.close();
+    }
   }
 
   @Override
   public void run() {
     while (!stopped) {
-      try (Tenure next = new Tenure()) {
-        tenure = next;
-        if (!stopped) { // A stop may have ended only the previous tenure.
-          serve();
-        }
-      } catch (Tenure.Ended | InterruptedException e) {
-        failedTenures = 0;
+      try {
+        serve();
+      } catch (Stopped e) {
+        failedStarts = 0;
       } catch (RuntimeException | Error e) {
-        tenureFailed(e);
-      } finally {
-        release();
+        failedStarts++;
+        activity = new Activity(State.RETRYING, e.toString());
+        if (e instanceof RaftLogException && !(e instanceof OffsetTrimmedException)) {
+          LOG.warn("{} starts again: {}", label, e.toString());
+        } else {
+          LOG.error("{} cannot continue, and keeps trying", label, e);
+        }
       }
     }
     enter(State.STOPPED);
   }
 
-  private void tenureFailed(Throwable failure) {
-    failedTenures++;
-    activity = new Activity(State.RETRYING, failure.toString());
-    if (failure instanceof RaftLogException && !(failure instanceof OffsetTrimmedException)) {
-      LOG.warn("{} starts again: {}", label, failure.toString());
-    } else {
-      LOG.error("{} cannot continue, and keeps trying", label, failure);
-    }
-  }
-
-  private void serve() throws Tenure.Ended, InterruptedException {
-    if (failedTenures > 0) {
-      tenure.pause(retries.backoffAfter(failedTenures));
+  private void serve() throws Stopped {
+    if (failedStarts > 0) {
+      pause(retries.backoffAfter(failedStarts));
     }
     if (!listener.deadLetterLog().isEmpty()) {
       awaitLog(listener.deadLetterLog());
@@ -141,25 +156,21 @@ final class ListenerLoop implements Runnable {
       throw new NodeClosedException("the replica is " + log.status().role());
     }
     enter(State.STANDBY);
-    boolean latest = listener.annotation().start() == RaftLogListener.Start.LATEST;
-    if (listener.isDurable()) {
-      tenure.awaitLeadership(log);
-      offset = claim(log, latest ? StartAt.latest() : StartAt.earliest());
-    } else if (!log.equals(lastLog)) {
-      offset = latest ? tenure.await(log.endOffset(Consistency.LINEARIZABLE)) : -1;
+    if (!log.equals(lastLog)) {
+      boolean atEnd = listener.startsAtEnd() && !listener.isDurable();
+      offset = atEnd ? await(log.endOffset(Consistency.LINEARIZABLE)) : -1;
       lastLog = log;
+      failedStarts = 0;
     }
-    LOG.info("{} runs here from offset {}", label, Math.max(offset, 0));
-    enter(State.ACTIVE);
-    while (true) {
-      tenure.check();
-      deliverBatch(log);
-      failedTenures = 0;
+    if (listener.isDurable()) {
+      consume(log);
+    } else {
+      follow(log);
     }
   }
 
   /** A created log is missing before its creation, and on a node with an empty disk. */
-  private void awaitLog(String id) throws Tenure.Ended, InterruptedException {
+  private void awaitLog(String id) throws Stopped {
     for (long polls = 0; node.findLog(id).isEmpty(); polls++) {
       if (polls % POLLS_PER_WARNING == 0) {
         String problem =
@@ -167,44 +178,57 @@ final class ListenerLoop implements Runnable {
         activity = new Activity(State.RETRYING, problem);
         LOG.warn("{} {}; this node has {}", label, problem, node.logs());
       }
-      tenure.pause(LOG_POLL);
+      pause(POLL);
     }
   }
 
-  private long claim(RaftLog log, StartAt start) throws Tenure.Ended, InterruptedException {
-    if (!listener.deadLetterLog().isEmpty()) {
-      deadLetters = new DeadLetters(node.log(listener.deadLetterLog()), listener, tenure);
-    }
-    tenure.check();
-    Subscription claimed =
-        tenure.await(log.subscription(listener.subscription(), start, SubscribeOptions.DEFAULT));
-    subscription = claimed;
-    if (deadLetters != null) {
-      deadLetters.settle(claimed);
-    }
-    return claimed.position();
-  }
-
-  private void deliverBatch(RaftLog log) throws Tenure.Ended, InterruptedException {
-    CompletableFuture<ReadResult> read =
-        log.read(offset < 0 ? log.status().startOffset() : offset, BATCH);
+  private void consume(RaftLog log) throws Stopped {
+    ConsumerFeed feed =
+        log.consume(listener.subscription(), listener.options(retries), calls::handle);
+    long earlierLetters = consuming.earlierLetters();
+    consuming = new Consuming(feed, earlierLetters);
     try {
-      ReadResult batch = tenure.await(read);
-      for (LogRecord record : batch.records()) {
-        deliver(record);
-        advanceTo(record.offset() + 1);
-      }
-      if (offset >= 0 || batch.nextOffset() > batch.startOffset()) {
-        advanceTo(batch.nextOffset());
-      }
-    } catch (OffsetTrimmedException e) {
-      if (offset >= 0) {
-        skipTrimmed(log, e);
-      }
+      await(feed.ended());
     } finally {
-      read.cancel(false);
+      feed.close();
+      awaitLastCommit(feed.stopped());
+      consuming = new Consuming(null, earlierLetters + feed.status().deadLetters());
     }
-    tenure.await(lastCommit);
+  }
+
+  private void awaitLastCommit(CompletableFuture<Void> committed) {
+    for (int polls = 0; !committed.isDone(); polls = calls.isIdle() ? polls + 1 : 0) {
+      if (polls == POLLS_FOR_LAST_COMMIT) {
+        LOG.info("{} could not commit, so its last records may be delivered again", label);
+        return;
+      }
+      CompletableFuture.anyOf(committed, after(POLL)).join();
+    }
+  }
+
+  private void follow(RaftLog log) throws Stopped {
+    LOG.info("{} runs here from offset {}", label, Math.max(offset, 0));
+    enter(State.ACTIVE);
+    while (!stopped) {
+      CompletableFuture<ReadResult> read =
+          log.read(offset < 0 ? log.status().startOffset() : offset, READ);
+      try {
+        ReadResult result = await(read);
+        for (LogRecord record : result.records()) {
+          deliver(record);
+        }
+        if (offset >= 0 || result.nextOffset() > result.startOffset()) {
+          offset = result.nextOffset();
+        }
+      } catch (OffsetTrimmedException e) {
+        if (offset >= 0) {
+          skipTrimmed(log, e);
+        }
+      } finally {
+        read.cancel(false);
+      }
+      failedStarts = 0;
+    }
   }
 
   private void skipTrimmed(RaftLog log, OffsetTrimmedException trimmed) {
@@ -215,66 +239,28 @@ final class ListenerLoop implements Runnable {
           case LATEST -> log.status().endOffset();
         };
     LOG.warn("{} skips from offset {} to {}: records were trimmed", label, offset, next);
-    advanceTo(next);
-  }
-
-  private void advanceTo(long next) {
-    if (subscription != null && next > offset) {
-      lastCommit = subscription.commit(next);
-    }
     offset = next;
   }
 
-  /** Returns when the method has handled the record, or the record is a dead letter. */
-  private void deliver(LogRecord record) throws Tenure.Ended, InterruptedException {
-    if (lastCommit.isCompletedExceptionally()) {
-      tenure.await(lastCommit);
-    }
-    int attempts =
-        listener.annotation().attempts() > 0
-            ? listener.annotation().attempts()
-            : retries.attempts();
+  /** Returns when the method has handled the record. */
+  private void deliver(LogRecord record) throws Stopped {
+    long at = record.offset();
     for (long attempt = 1; ; attempt++) {
-      tenure.check();
-      Throwable failure;
-      boolean isLast = attempt >= attempts;
+      checkRunning();
       try {
-        failure = listener.call(listener.arguments(record, converter));
-      } catch (IOException | RuntimeException unconvertible) {
-        failure = unconvertible;
-        isLast = true;
-      }
-      // A flag that the method has left would end every wait, and reset the attempts.
-      Thread.interrupted();
-      if (failure == null) {
-        handled.incrementAndGet();
+        calls.handle(record);
         break;
+      } catch (Exception | Error e) {
+        checkRunning(); // The shutdown may have caused the failure.
+        activity = new Activity(State.RETRYING, calls.problemAt(at, e.getClass().getName()));
+        LOG.warn("{} offset={} attempt {} has failed", label, at, attempt, e);
+      } finally {
+        Thread.interrupted(); // A flag that the method has left would fail its next call.
       }
-      tenure.check(); // The shutdown may have caused the failure.
-      failures.incrementAndGet();
-      if (isLast && deadLetters != null && subscription != null) {
-        deadLetters.move(subscription, record, failure);
-        letters.incrementAndGet();
-        LOG.error(
-            "{} offset={} moved to log {}",
-            label,
-            record.offset(),
-            listener.deadLetterLog(),
-            failure);
-        break;
-      }
-      activity = new Activity(State.RETRYING, describe(failure) + " at offset " + record.offset());
-      LOG.warn("{} offset={} attempt {} has failed", label, record.offset(), attempt, failure);
-      tenure.pause(retries.backoffAfter(attempt));
+      pause(retries.backoffAfter(attempt));
     }
+    offset = at + 1;
     enter(State.ACTIVE);
-  }
-
-  /** A foreign exception's message may quote the payload, which health checks must not show. */
-  private static String describe(Throwable failure) {
-    return failure instanceof Payloads.NotAnArrayException
-        ? String.valueOf(failure.getMessage())
-        : failure.getClass().getName();
   }
 
   private void enter(State state) {
@@ -283,21 +269,33 @@ final class ListenerLoop implements Runnable {
     }
   }
 
-  private void release() {
+  private void checkRunning() throws Stopped {
+    if (stopped) {
+      throw new Stopped();
+    }
+  }
+
+  private void pause(Duration time) throws Stopped {
+    await(after(time));
+  }
+
+  private static CompletableFuture<Boolean> after(Duration time) {
+    return new CompletableFuture<Boolean>()
+        .completeOnTimeout(true, time.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** Returns a future's result, or throws its failure without a wrapper. */
+  private <T> T await(CompletableFuture<T> future) throws Stopped {
+    changes.drainPermits();
+    var unused = future.whenComplete((result, failure) -> changes.release());
+    while (!future.isDone()) {
+      checkRunning();
+      changes.acquireUninterruptibly();
+    }
     try {
-      lastCommit.get(LAST_COMMIT_SECONDS, TimeUnit.SECONDS);
-    } catch (ExecutionException | TimeoutException | InterruptedException e) {
-      LOG.info(
-          "{} records before offset {} may be delivered again: {}", label, offset, e.toString());
-    }
-    lastCommit = CompletableFuture.completedFuture(null);
-    if (subscription != null) {
-      subscription.close();
-      subscription = null;
-    }
-    if (deadLetters != null) {
-      deadLetters.close();
-      deadLetters = null;
+      return future.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
   }
 }

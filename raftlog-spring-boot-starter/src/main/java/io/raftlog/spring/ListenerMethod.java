@@ -1,11 +1,15 @@
 package io.raftlog.spring;
 
+import io.raftlog.ConsumeOptions;
 import io.raftlog.LogRecord;
+import io.raftlog.StartAt;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
@@ -80,7 +84,7 @@ record ListenerMethod(
       Names.checkLog("deadLetterLog", deadLetterLog);
       Assert.isTrue(!subscription.isEmpty(), "deadLetterLog needs a subscription");
       Assert.isTrue(!deadLetterLog.equals(log), "deadLetterLog must differ from log");
-      Names.check("the producer of dead letters", DeadLetters.writerName(log, subscription));
+      Names.check("the producer of dead letters", "dead-letters/" + log + "/" + subscription);
     }
   }
 
@@ -88,25 +92,45 @@ record ListenerMethod(
     return !subscription.isEmpty();
   }
 
-  Object[] arguments(LogRecord record, PayloadConverter converter) throws IOException {
+  boolean startsAtEnd() {
+    return annotation.start() == RaftLogListener.Start.LATEST;
+  }
+
+  ConsumeOptions options(RaftLogProperties.Listener retries) {
+    ConsumeOptions options =
+        ConsumeOptions.DEFAULT
+            .withStart(startsAtEnd() ? StartAt.latest() : StartAt.earliest())
+            .withOnTrimmed(annotation.onTrimmed())
+            .withAttempts(annotation.attempts() > 0 ? annotation.attempts() : retries.attempts())
+            .withBackoff(atMostADay(retries.backoff()), atMostADay(retries.maxBackoff()))
+            .withRetryIf(failure -> !(failure instanceof UnconvertibleException));
+    return deadLetterLog.isEmpty() ? options : options.withDeadLetters(deadLetterLog);
+  }
+
+  private static Duration atMostADay(Duration pause) {
+    return Collections.min(List.of(pause, Duration.ofDays(1)));
+  }
+
+  Object[] arguments(LogRecord record, PayloadConverter converter) throws UnconvertibleException {
     List<@Nullable Object> arguments = new ArrayList<>();
-    for (Type type : parameters) {
-      arguments.add(Payloads.read(record, type, converter));
+    try {
+      for (Type type : parameters) {
+        arguments.add(Payloads.read(record, type, converter));
+      }
+    } catch (IOException | RuntimeException e) {
+      throw new UnconvertibleException(record.offset(), e);
     }
     return arguments.toArray();
   }
 
-  /** Calls the method, and waits until it is done. Returns its failure, or null. */
-  @Nullable Throwable call(Object[] arguments) throws InterruptedException {
+  /** Calls the method, waits until it is done, and throws its failure without a wrapper. */
+  void call(Object[] arguments) throws Exception {
     try {
       if (method.invoke(bean, arguments) instanceof CompletionStage<?> stage) {
         stage.toCompletableFuture().get();
       }
-      return null;
     } catch (InvocationTargetException | ExecutionException e) {
-      return Objects.requireNonNullElse(e.getCause(), e);
-    } catch (IllegalAccessException | RuntimeException e) {
-      return e;
+      ReflectionUtils.rethrowException(Objects.requireNonNullElse(e.getCause(), e));
     }
   }
 }

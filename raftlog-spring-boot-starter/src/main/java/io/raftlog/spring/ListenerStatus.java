@@ -23,11 +23,14 @@ public record ListenerStatus(
     String problem) {
   /** What a listener does. */
   public enum State {
-    /** Waits until this node leads the log, or until the log has a leader. */
+    /** Waits while another instance has the subscription, or until the log has a leader. */
     STANDBY,
     /** Handles records, or waits for the next. */
     ACTIVE,
-    /** Repeats a record or a call of the log that has failed, or waits for a missing log. */
+    /**
+     * Repeats a record or a call of the log that has failed, waits for a missing log, or has been
+     * in one call for a minute.
+     */
     RETRYING,
     /** Does not run. */
     STOPPED

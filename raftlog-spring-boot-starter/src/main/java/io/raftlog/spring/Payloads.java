@@ -16,16 +16,12 @@ import org.springframework.util.Assert;
 
 /** Converts text and bytes, and leaves other types to a {@link PayloadConverter}. */
 final class Payloads {
-  /** Explains the failure of a parameter that was probably meant as a batch. */
-  static final class NotAnArrayException extends IOException {
+  /** A record does not fit a parameter. The message quotes no payload. */
+  static final class MismatchException extends IOException {
     private static final long serialVersionUID = 1;
 
-    NotAnArrayException(Type type, Throwable cause) {
-      super(
-          "the parameter "
-              + type.getTypeName()
-              + " means one record with a JSON array, not a batch of records; the payload is no array",
-          cause);
+    MismatchException(String message, @Nullable Throwable cause) {
+      super(message, cause);
     }
   }
 
@@ -100,7 +96,11 @@ final class Payloads {
       if (converter instanceof JsonConverters.Json
           && (raw.isArray() || Iterable.class.isAssignableFrom(raw))
           && !new String(payload, UTF_8).stripLeading().startsWith("[")) {
-        throw new NotAnArrayException(type, e);
+        throw new MismatchException(
+            "the parameter "
+                + type.getTypeName()
+                + " means one record with a JSON array, not a batch of records; the payload is no array",
+            e);
       }
       throw e;
     }

@@ -8,7 +8,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Calls a method of a singleton bean with each record of a log, in order, on a thread of its own.
+ * Calls a method of a singleton bean with each record of a log, in order. The method may block.
  *
  * <pre>
  * &#64;RaftLogListener(log = "orders", subscription = "billing", deadLetterLog = "failed")
@@ -29,7 +29,7 @@ public @interface RaftLogListener {
   String log();
 
   /**
-   * The name of a durable subscription. The method runs in the instance that leads the log, and
+   * The name of a durable subscription. The method runs in one of the instances that have it, and
    * gets each record at least once. Without a name it runs in every instance, and begins anew with
    * each process.
    */

@@ -2,8 +2,9 @@ package io.raftlog.spring;
 
 import io.raftlog.RaftLogNode;
 import java.lang.reflect.Method;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -22,8 +23,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.Assert;
 
 /**
- * Finds the methods with {@link RaftLogListener}, and runs each on a thread. Thread-safe: starts
- * and stops take a lock.
+ * Finds the methods with {@link RaftLogListener}, and runs them. Thread-safe: starts and stops take
+ * a lock.
  */
 public final class RaftLogListeners implements SmartInitializingSingleton, SmartLifecycle {
   /**
@@ -40,7 +41,7 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
   private final PayloadConverter converter;
   private final RaftLogProperties properties;
   private final List<ListenerLoop> loops = new CopyOnWriteArrayList<>();
-  private final List<Thread> threads = new ArrayList<>();
+  private final Map<ListenerLoop, Thread> threads = new LinkedHashMap<>();
   private final ReentrantLock lock = new ReentrantLock();
   private volatile boolean running;
 
@@ -105,7 +106,8 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
                 && other.subscription().equals(listener.subscription());
         Assert.isTrue(!same || !listener.isDurable(), other.name() + " has the same subscription");
       }
-      ListenerLoop loop = new ListenerLoop(node, listener, converter, properties.listener());
+      ListenerCalls calls = new ListenerCalls(listener, converter, beans.getBeanClassLoader());
+      ListenerLoop loop = new ListenerLoop(node, listener, calls, properties.listener());
       loops.add(loop);
       if (running) {
         run(loop);
@@ -140,8 +142,9 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
       if (running) {
         return;
       }
-      threads.removeIf(thread -> !thread.isAlive());
-      Assert.state(threads.isEmpty(), "listeners have not ended since the last stop: " + threads);
+      threads.values().removeIf(thread -> !thread.isAlive());
+      Assert.state(
+          threads.isEmpty(), "listeners have not ended since the last stop: " + threads.values());
       running = true;
       loops.forEach(this::run);
     } finally {
@@ -152,8 +155,7 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
   private void run(ListenerLoop loop) {
     Thread thread = new Thread(loop, "raftlog-" + node.id() + "-listener-" + loop.status().name());
     thread.setDaemon(true);
-    thread.setContextClassLoader(beans.getBeanClassLoader());
-    threads.add(thread);
+    threads.put(loop, thread);
     loop.resume();
     thread.start();
   }
@@ -169,9 +171,10 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
       running = false;
       loops.forEach(ListenerLoop::stop);
       long deadlineNanos = System.nanoTime() + properties.shutdownTimeout().toNanos();
-      for (Thread thread : threads) {
-        if (!thread.equals(Thread.currentThread())) {
-          awaitOrInterrupt(thread, deadlineNanos);
+      for (Map.Entry<ListenerLoop, Thread> each : threads.entrySet()) {
+        ListenerCalls calls = each.getKey().calls();
+        if (!calls.isCaller()) {
+          awaitOrInterrupt(each.getValue(), calls, deadlineNanos);
         }
       }
     } catch (InterruptedException e) {
@@ -181,7 +184,8 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
     }
   }
 
-  private void awaitOrInterrupt(Thread thread, long deadlineNanos) throws InterruptedException {
+  private void awaitOrInterrupt(Thread thread, ListenerCalls calls, long deadlineNanos)
+      throws InterruptedException {
     TimeUnit.NANOSECONDS.timedJoin(thread, deadlineNanos - System.nanoTime());
     if (thread.isAlive()) {
       LOG.warn(
@@ -189,7 +193,7 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
           node.id(),
           thread.getName(),
           properties.shutdownTimeout());
-      thread.interrupt();
+      calls.interrupt();
       TimeUnit.SECONDS.timedJoin(thread, 1);
     }
   }

@@ -3,29 +3,31 @@ package io.raftlog.spring;
 import static io.raftlog.spring.Application.texts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlog.DeadLetter;
 import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
-import io.raftlog.NodeClosedException;
+import io.raftlog.Producer;
+import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.Retention;
+import io.raftlog.StartAt;
+import io.raftlog.SubscribeOptions;
 import io.raftlog.Subscription;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
-import java.io.IOException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.core.env.StandardEnvironment;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @RaftLogCluster(
     nodes = 1,
@@ -66,6 +68,8 @@ class DeadLettersTest {
         .extracting(header -> UTF_8.decode(header.value()).toString())
         .containsExactly(
             "t", "orders", "billing", "1", "java.lang.IllegalStateException: negative");
+    assertThat(DeadLetter.header(letters.get(1), DeadLetter.EXCEPTION))
+        .hasValue("java.lang.NumberFormatException: For input string: \"x\"");
   }
 
   @Test
@@ -85,10 +89,9 @@ class DeadLettersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, false", "1, true", "2, false", "2, true"})
-  void shouldHaveOneLetterAfterACrashAtACommit(
-      long position, boolean committed, TestCluster cluster) throws Exception {
-    crashInSecondRecord(cluster, position, committed);
+  @ValueSource(ints = {1, 2, 3, 4})
+  void shouldHaveOneLetterAfterACrashBetweenTwoSteps(int steps, TestCluster cluster) {
+    crashInSecondRecord(cluster, steps);
 
     consume(cluster, -3);
 
@@ -97,9 +100,9 @@ class DeadLettersTest {
 
   @Test
   @Tag("long")
-  void shouldHoldAnUnsettledLetterAgainstTheRetention(TestCluster cluster) throws Exception {
+  void shouldHoldAnUnsettledLetterAgainstTheRetention(TestCluster cluster) {
     cluster.await(cluster.log("dead").append("other", 0, new byte[100_000]));
-    crashInSecondRecord(cluster, 2, false);
+    crashInSecondRecord(cluster, 3);
     cluster.await(cluster.log("dead").changeRetention(Retention.NEEDED));
     cluster.await(() -> cluster.log("dead").status().startOffset() > 0);
 
@@ -164,40 +167,24 @@ class DeadLettersTest {
   }
 
   /**
-   * Moves the second of two records, and restarts the node just before or after the commit of a
-   * position.
+   * Takes the first steps of the second record's letter, under the names that every release stores,
+   * and restarts the node.
    */
-  private void crashInSecondRecord(TestCluster cluster, long position, boolean committed)
-      throws Exception {
-    cluster.await(
-        cluster.log().append("shop", 0, List.of("1".getBytes(UTF_8), "-2".getBytes(UTF_8))));
-    Method method = Billing.class.getDeclaredMethod("bill", int.class);
-    ListenerMethod listener =
-        ListenerMethod.of(
-            "bean",
-            billing,
-            method,
-            method.getAnnotation(RaftLogListener.class),
-            new StandardEnvironment()::resolvePlaceholders);
-    DeadLetters letters = new DeadLetters(cluster.log("dead"), listener, new Tenure());
+  private static void crashInSecondRecord(TestCluster cluster, int steps) {
+    byte[] bad = "-2".getBytes(UTF_8);
+    cluster.await(cluster.log().append("shop", 0, List.of("1".getBytes(UTF_8), bad)));
+    String writer = "dead-letters/orders/billing";
+    RaftLog dead = cluster.log("dead");
+    Producer producer = cluster.await(dead.producer(writer));
     Subscription source = cluster.await(cluster.log().subscription("billing"));
-    Subscription crashing =
-        (Subscription)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {Subscription.class},
-                (proxy, commit, arguments) -> {
-                  long next = (long) arguments[0];
-                  if (next != position) {
-                    return source.commit(next);
-                  }
-                  if (committed) {
-                    cluster.await(source.commit(next));
-                  }
-                  throw new NodeClosedException("crash");
-                });
-    assertThatThrownBy(() -> letters.move(crashing, cluster.records().get(1), new IOException()))
-        .hasMessage("crash");
+    Message letter = Message.of(bad).withHeader(DeadLetter.OFFSET, "1".getBytes(UTF_8));
+    Stream.<Supplier<CompletableFuture<?>>>of(
+            () -> source.commit(1),
+            () -> dead.subscription(writer, StartAt.latest(), SubscribeOptions.DEFAULT),
+            () -> producer.append(letter),
+            () -> source.commit(2))
+        .limit(steps)
+        .forEach(step -> cluster.await(step.get()));
     cluster.restart(cluster.leader());
   }
 }

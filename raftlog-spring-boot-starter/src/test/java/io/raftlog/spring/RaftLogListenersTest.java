@@ -8,6 +8,7 @@ import io.raftlog.LogRecord;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
+import io.raftlog.spring.ListenerStatus.State;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -116,6 +117,55 @@ class RaftLogListenersTest {
   }
 
   @Test
+  @RaftLogCluster(nodes = 2)
+  void shouldRunOnExactlyOneInstanceAndHandOverAtAStop(TestCluster cluster) {
+    try (Application follower = new Application(cluster.followers().get(0), new Durable())) {
+      cluster.await(() -> follower.status().state() == State.ACTIVE);
+      try (Application leader = new Application(cluster.leader(), new Durable())) {
+        cluster.await(leader.template.append("test", "a"));
+        cluster.await(
+            () -> follower.status().handled() == 1 && leader.status().state() == State.STANDBY);
+
+        follower.listeners.stop();
+        cluster.await(leader.template.append("test", "b"));
+
+        cluster.await(() -> leader.status().handled() == 1);
+        assertThat(follower.status().state()).isEqualTo(State.STOPPED);
+      }
+    }
+    assertThat(calls).containsExactly("a", "b");
+  }
+
+  @Test
+  void shouldFinishAndCommitItsRecordAtAStop(TestCluster cluster) {
+    outcome = new CompletableFuture<>();
+    try (Application application = new Application(cluster.leader(), new Durable())) {
+      cluster.await(application.template.appendAll("test", List.of("a", "b")));
+      cluster.await(() -> calls.size() == 1);
+      CompletableFuture<Void> stop = CompletableFuture.runAsync(application.listeners::stop);
+      cluster.await(() -> !application.listeners.isRunning());
+
+      outcome.complete(null);
+      cluster.await(stop);
+
+      assertThat(cluster.log().subscriptions().get(0).position()).isEqualTo(calls.size());
+    }
+  }
+
+  @Test
+  void shouldGoOnWhenAnOperatorSkipsItsRecord(TestCluster cluster) {
+    outcome = CompletableFuture.failedFuture(new IOException());
+    try (Application application = new Application(cluster.leader(), new Durable())) {
+      cluster.await(application.template.appendAll("test", List.of("a", "b")));
+      cluster.await(() -> application.status().problem().endsWith("at offset 0"));
+
+      cluster.await(cluster.log().skip("s", 0));
+
+      cluster.await(() -> calls.contains("b"));
+    }
+  }
+
+  @Test
   void shouldNotSkipTrimmedRecordsUnasked(TestCluster cluster) {
     cluster.await(cluster.log().subscription("s"));
     cluster.await(cluster.log().append("p", 0, List.of(new byte[1], new byte[1])));
@@ -129,7 +179,7 @@ class RaftLogListenersTest {
   }
 
   @Test
-  void shouldWaitForLogsThatAreCreatedLater(TestCluster cluster) {
+  void shouldWaitForLogsThatAreCreatedLaterOrAgain(TestCluster cluster) {
     try (Application application = new Application(cluster.leader(), new OnCreated())) {
       for (String log : List.of("dead", "created")) {
         cluster.await(() -> application.status().problem().startsWith("waits for log \"" + log));
@@ -139,6 +189,12 @@ class RaftLogListenersTest {
       cluster.await(application.template.append("created", "a"));
 
       cluster.await(() -> calls.equals(List.of("a")));
+
+      cluster.await(cluster.leader().deleteLog("created"));
+      cluster.await(cluster.leader().createLog("created", TestCluster.quickOptions().build()));
+      cluster.await(application.template.append("created", "b"));
+
+      cluster.await(() -> calls.equals(List.of("a", "b")));
     }
   }
 

@@ -1,0 +1,82 @@
+package io.raftlog.spring;
+
+import io.raftlog.LogRecord;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** Calls a listener's method, counts the outcomes, and knows the calls in progress. Any thread. */
+final class ListenerCalls {
+  private final ListenerMethod listener;
+  private final PayloadConverter converter;
+  private final @Nullable ClassLoader classLoader;
+  private final Map<Thread, Boolean> callers = new ConcurrentHashMap<>();
+  private final AtomicLong handled = new AtomicLong();
+  private final AtomicLong failures = new AtomicLong();
+  private volatile @Nullable UnconvertibleException lastUnconvertible;
+
+  ListenerCalls(
+      ListenerMethod listener, PayloadConverter converter, @Nullable ClassLoader classLoader) {
+    this.listener = listener;
+    this.converter = converter;
+    this.classLoader = classLoader;
+  }
+
+  void handle(LogRecord record) throws Exception {
+    Thread thread = Thread.currentThread();
+    ClassLoader nodeLoader = thread.getContextClassLoader();
+    thread.setContextClassLoader(classLoader);
+    callers.put(thread, true);
+    try {
+      listener.call(listener.arguments(record, converter));
+      handled.incrementAndGet();
+    } catch (Exception | Error e) {
+      failures.incrementAndGet();
+      if (e instanceof UnconvertibleException unconvertible) {
+        lastUnconvertible = unconvertible;
+      }
+      throw e;
+    } finally {
+      callers.remove(thread);
+      thread.setContextClassLoader(nodeLoader);
+    }
+  }
+
+  long handled() {
+    return handled.get();
+  }
+
+  long failures() {
+    return failures.get();
+  }
+
+  /** Describes the failure at an offset, of which the caller knows only the class. */
+  String problemAt(long offset, String failure) {
+    UnconvertibleException last = lastUnconvertible;
+    if (last != null && last.offset == offset && failure.equals(last.getClass().getName())) {
+      return last.problem + " at offset " + offset;
+    }
+    return failure + " at offset " + offset;
+  }
+
+  boolean isIdle() {
+    return callers.isEmpty();
+  }
+
+  boolean isCaller() {
+    return callers.containsKey(Thread.currentThread());
+  }
+
+  /** Atomic with the end of a call: afterwards the node's thread does other work. */
+  void interrupt() {
+    for (Thread caller : callers.keySet()) {
+      callers.computeIfPresent(
+          caller,
+          (thread, present) -> {
+            thread.interrupt();
+            return present;
+          });
+    }
+  }
+}
