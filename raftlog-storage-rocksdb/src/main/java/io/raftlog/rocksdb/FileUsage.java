@@ -167,6 +167,7 @@ final class FileUsage {
 
   /** Has the sparse files and one more emptied, although they may waste little. */
   void eraseSparseFilesAnd(long file) {
+    files.values().forEach(usage -> usage.isDamaged = false); // the entry may be repaired by now
     movable(usage -> usage.neededShare() < SPARSE_AFTER_LOSS || usage.equals(files.get(file)))
         .forEach(usage -> usage.isToErase = true);
   }

@@ -49,6 +49,9 @@ final class SpaceReclaimer implements Runnable {
   /** The longest pause. After it the disk is measured, and failed work is tried again. */
   private static final long RETRY_PAUSE_MILLIS = 1000;
 
+  /** A start forgets when the last trim was, so a node that restarts often must erase sooner. */
+  private static final int SOONER_AFTER_START = 60;
+
   private static final long REPORT_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
@@ -208,7 +211,7 @@ final class SpaceReclaimer implements Runnable {
       usage = new FileUsage(database, files, () -> ended);
       knownUsage = usage;
       if (isAnyTrimmed) {
-        planErasure();
+        planErasure(eraseAfter.dividedBy(SOONER_AFTER_START));
       }
     }
     for (Map.Entry<Integer, Long> truncation : Map.copyOf(truncations).entrySet()) {
@@ -220,7 +223,7 @@ final class SpaceReclaimer implements Runnable {
       trims.remove(trim.logNumber(), trim);
       usage.removed(trim.logNumber(), 0, trim.firstIndex());
       isAnyTrimmed = true;
-      planErasure();
+      planErasure(eraseAfter);
     }
     eraseIfDue(usage);
     usage.addBefore(currentFile);
@@ -241,9 +244,9 @@ final class SpaceReclaimer implements Runnable {
     return needsTables ? TABLES_PAUSE_MILLIS : RETRY_PAUSE_MILLIS;
   }
 
-  private void planErasure() {
+  private void planErasure(Duration delay) {
     if (eraseNanos.isEmpty()) {
-      eraseNanos = OptionalLong.of(System.nanoTime() + eraseAfter.toNanos());
+      eraseNanos = OptionalLong.of(System.nanoTime() + delay.toNanos());
     }
   }
 

@@ -391,6 +391,21 @@ class SpaceReclaimerTest {
   }
 
   @Test
+  void shouldEraseSoonAfterAStart() {
+    try (RocksDbStorage node = open()) {
+      TestLog log = new TestLog(node, "orders");
+      log.appendAndWait(1, 3, 1);
+      log.trimAndWait(2);
+    }
+
+    try (RocksDbStorage node =
+        RocksDbStorage.builder(temp).eraseAfter(Duration.ofMinutes(2)).build()) {
+      node.open("c", CrashImage.NODE);
+      awaitErased("entry 1 term 1");
+    }
+  }
+
+  @Test
   void shouldFreeTheFilesOfADeletedLog() {
     try (RocksDbStorage node = open()) {
       TestLog loud = new TestLog(node, "loud");
