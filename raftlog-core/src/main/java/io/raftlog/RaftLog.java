@@ -345,7 +345,7 @@ public interface RaftLog {
    * records by key}. The position is committed after the handler has returned. Does not block.
    *
    * <p>An owner that is cut off or paused begins no call after its lease, and commits nothing once
-   * it is replaced. A call that it has begun may overlap with those of the next owner.
+   * it is replaced. Its last calls may overlap with those of the next owner.
    *
    * <p>The feed fails if the node closes, the replica stops, or the subscription cannot be created.
    *

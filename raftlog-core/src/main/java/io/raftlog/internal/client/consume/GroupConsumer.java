@@ -132,6 +132,10 @@ final class GroupConsumer implements ConsumerFeed {
     tasks.execute(
         () -> {
           if (next.term() >= grant.term()) {
+            if (granted().isEmpty()) {
+              // After a pause of the process, others may have owned the slices meanwhile.
+              slices.values().forEach(slice -> slice.isRetired = true);
+            }
             leaseEndNanos = sinceNanos + call.options().lease().toNanos();
             if (!next.equals(grant)) {
               run(() -> grant = next);

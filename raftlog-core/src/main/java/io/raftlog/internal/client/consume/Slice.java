@@ -78,10 +78,9 @@ final class Slice {
   }
 
   /** The slice of a record. Stored positions depend on it, so it never changes. */
-  static int of(LogRecord record, int slices) {
-    ByteBuffer key = record.key();
+  static int of(@Nullable ByteBuffer key, long offset, int slices) {
     if (key == null) {
-      return (int) (record.offset() % slices);
+      return (int) (offset % slices);
     }
     CRC32C crc = new CRC32C();
     crc.update(key);

@@ -131,7 +131,9 @@ final class SliceReads {
         count == 1
             ? Map.of(0, result.records())
             : result.records().stream()
-                .collect(Collectors.groupingBy(record -> Slice.of(record, count)));
+                .collect(
+                    Collectors.groupingBy(
+                        record -> Slice.of(record.key(), record.offset(), count)));
     for (Slice slice : slices) {
       if (slice.takesRecords()
           && slice.chunks.size() < MAX_CHUNKS

@@ -1,5 +1,6 @@
 package io.raftlog.internal.client.consume;
 
+import io.raftlog.Failure;
 import io.raftlog.ConsumerStatus;
 import io.raftlog.LogRecord;
 import io.raftlog.OffsetTrimmedException;
@@ -278,6 +279,10 @@ final class SliceWork {
       LOG.warn("{} skips trimmed records: from={} to={}", call.label(), slice.cursor, next);
       slice.cursor = next;
       slice.isCommitDue = true;
+      return;
+    }
+    if (Failure.of(cause).retry() == Failure.Retry.LATER) {
+      pause(slice, 1);
       return;
     }
     slice.failed(slice.cursor, cause.toString());

@@ -53,6 +53,24 @@ class EntryGoldenTest {
     assertThat(run.control()).isEqualTo(new ControlRun.Precedence());
   }
 
+  @Test
+  void shouldWriteAndReadTheGoldenBytesOfSeeks() {
+    SubscriptionId group = SubscriptionId.of("mails");
+    List<ControlRun> seeks =
+        List.of(
+            new ControlRun.Seek(0, 7, group, ControlRun.Seek.Mode.SLICE, 256, 1),
+            new ControlRun.Seek(3, 8, group, ControlRun.Seek.Mode.MOVE, 0, 2),
+            new ControlRun.Seek(4, 9, group, ControlRun.Seek.Mode.SKIP, 0, 3),
+            new ControlRun.Seek(5, 10, group, ControlRun.Seek.Mode.REMOVE, 0, 0));
+
+    GoldenBytes.assertGolden("entry/records_seek", SampleEntries.controlRuns(seeks), WHEN_CHANGED);
+    RunCursor run = new RunCursor(ByteBuffer.wrap(GoldenBytes.read("entry/records_seek")));
+    for (ControlRun seek : seeks) {
+      assertThat(run.nextRun()).isTrue();
+      assertThat(run.control()).isEqualTo(seek);
+    }
+  }
+
   @ParameterizedTest
   @EnumSource
   void shouldReadTheGoldenHeader(EntryKind kind) {

@@ -1,0 +1,61 @@
+package io.raftlog.internal.client.consume;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.ConsumerStatus;
+import io.raftlog.NodeId;
+import io.raftlog.internal.format.entry.GoldenBytes;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+/** What consumers send, and what their stored positions depend on. */
+class ConsumeGoldenTest {
+  @Test
+  void shouldWriteAndReadTheGoldenBytesOfAReport() {
+    NodeId from = new NodeId("n1");
+    BitSet held = BitSet.valueOf(new long[] {0x205});
+    Report report =
+        new Report(
+            1,
+            2,
+            new Report.Echo(3, 4),
+            List.of(
+                new Report.Entry(
+                    new Presence(5, "orders", "mails", 16, 6, true, held),
+                    new ConsumerStatus(
+                        "mails",
+                        from,
+                        ConsumerStatus.State.BLOCKED,
+                        List.of(0, 9),
+                        7,
+                        8,
+                        9,
+                        OptionalLong.of(10),
+                        "why"))),
+            List.of(new Report.Grant(11, 12, held)));
+
+    GoldenBytes.assertGolden(
+        "note/consumers",
+        report.encode(),
+        "A new field goes to the end, where released nodes ignore it.");
+    assertThat(Report.decode(from, ByteBuffer.wrap(GoldenBytes.read("note/consumers"))))
+        .isEqualTo(report);
+  }
+
+  @Test
+  void shouldKeepTheSliceOfAKeyAndTheNameOfASlice() {
+    // The check value of CRC-32C is 0xE3069283.
+    assertThat(Slice.of(ByteBuffer.wrap("123456789".getBytes(UTF_8)), 0, 250))
+        .isEqualTo((int) (0xE3069283L % 250));
+    assertThat(Slice.of(null, 35, 16)).isEqualTo(3);
+    SubscriptionId group = SubscriptionId.of("a/b");
+    assertThat(group.slice(3, 16).name()).isEqualTo(ProducerId.internal("16/3/a/b"));
+    assertThat(group.slice(3, 16).group()).isEqualTo(group);
+  }
+}
