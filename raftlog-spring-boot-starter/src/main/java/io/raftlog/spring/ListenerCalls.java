@@ -1,6 +1,7 @@
 package io.raftlog.spring;
 
 import io.raftlog.LogRecord;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -9,28 +10,26 @@ import org.jspecify.annotations.Nullable;
 /** Calls a listener's method, counts the outcomes, and knows the calls in progress. Any thread. */
 final class ListenerCalls {
   private final ListenerMethod listener;
-  private final PayloadConverter converter;
+
   private final @Nullable ClassLoader classLoader;
   private final Map<Thread, Boolean> callers = new ConcurrentHashMap<>();
   private final AtomicLong handled = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
   private volatile @Nullable UnconvertibleException lastUnconvertible;
 
-  ListenerCalls(
-      ListenerMethod listener, PayloadConverter converter, @Nullable ClassLoader classLoader) {
+  ListenerCalls(ListenerMethod listener, @Nullable ClassLoader classLoader) {
     this.listener = listener;
-    this.converter = converter;
     this.classLoader = classLoader;
   }
 
-  void handle(LogRecord record) throws Exception {
+  void handle(List<LogRecord> records) throws Exception {
     Thread thread = Thread.currentThread();
     ClassLoader nodeLoader = thread.getContextClassLoader();
     thread.setContextClassLoader(classLoader);
     callers.put(thread, true);
     try {
-      listener.call(listener.arguments(record, converter));
-      handled.incrementAndGet();
+      listener.call(listener.arguments().of(records));
+      handled.addAndGet(records.size());
     } catch (Exception | Error e) {
       failures.incrementAndGet();
       if (e instanceof UnconvertibleException unconvertible) {

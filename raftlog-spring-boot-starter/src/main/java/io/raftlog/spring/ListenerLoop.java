@@ -1,6 +1,7 @@
 package io.raftlog.spring;
 
 import io.raftlog.Consistency;
+import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.ConsumerStatus;
 import io.raftlog.LogRecord;
@@ -13,6 +14,7 @@ import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.spring.ListenerStatus.State;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
@@ -30,7 +32,9 @@ final class ListenerLoop implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(ListenerLoop.class);
 
   private static final ReadOptions READ =
-      ReadOptions.DEFAULT.withMaxRecords(256).withWaitFor(Duration.ofMinutes(1));
+      ReadOptions.DEFAULT
+          .withMaxRecords(ConsumeOptions.MAX_BATCH)
+          .withWaitFor(Duration.ofMinutes(1));
 
   private static final Duration POLL = Duration.ofMillis(100);
   private static final long POLLS_PER_WARNING = 600;
@@ -184,7 +188,7 @@ final class ListenerLoop implements Runnable {
 
   private void consume(RaftLog log) throws Stopped {
     ConsumerFeed feed =
-        log.consume(listener.subscription(), listener.options(retries), calls::handle);
+        log.consumeBatches(listener.subscription(), listener.options(retries), calls::handle);
     long earlierLetters = consuming.earlierLetters();
     consuming = new Consuming(feed, earlierLetters);
     try {
@@ -214,9 +218,7 @@ final class ListenerLoop implements Runnable {
           log.read(offset < 0 ? log.status().startOffset() : offset, READ);
       try {
         ReadResult result = await(read);
-        for (LogRecord record : result.records()) {
-          deliver(record);
-        }
+        deliver(result.records(), listener.maxRecords());
         if (offset >= 0 || result.nextOffset() > result.startOffset()) {
           offset = result.nextOffset();
         }
@@ -242,13 +244,19 @@ final class ListenerLoop implements Runnable {
     offset = next;
   }
 
-  /** Returns when the method has handled the record. */
-  private void deliver(LogRecord record) throws Stopped {
-    long at = record.offset();
+  private void deliver(List<LogRecord> records, int perCall) throws Stopped {
+    for (int from = 0; from < records.size(); from += perCall) {
+      deliver(records.subList(from, Math.min(from + perCall, records.size())));
+    }
+  }
+
+  /** Returns when the method has handled the records. After a failure they come one by one. */
+  private void deliver(List<LogRecord> batch) throws Stopped {
+    long at = batch.get(0).offset();
     for (long attempt = 1; ; attempt++) {
       checkRunning();
       try {
-        calls.handle(record);
+        calls.handle(batch);
         break;
       } catch (Exception | Error e) {
         checkRunning(); // The shutdown may have caused the failure.
@@ -258,8 +266,12 @@ final class ListenerLoop implements Runnable {
         Thread.interrupted(); // A flag that the method has left would fail its next call.
       }
       pause(retries.backoffAfter(attempt));
+      if (batch.size() > 1) {
+        deliver(batch, 1);
+        break;
+      }
     }
-    offset = at + 1;
+    offset = batch.get(batch.size() - 1).offset() + 1;
     enter(State.ACTIVE);
   }
 

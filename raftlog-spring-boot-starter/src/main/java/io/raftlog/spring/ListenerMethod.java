@@ -1,25 +1,18 @@
 package io.raftlog.spring;
 
 import io.raftlog.ConsumeOptions;
-import io.raftlog.LogRecord;
 import io.raftlog.StartAt;
-import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Type;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.Assert;
@@ -30,7 +23,7 @@ record ListenerMethod(
     String name,
     Object bean,
     Method method,
-    List<Type> parameters,
+    ListenerArguments arguments,
     RaftLogListener annotation,
     String log,
     String subscription,
@@ -41,7 +34,8 @@ record ListenerMethod(
       Object bean,
       Method method,
       RaftLogListener annotation,
-      UnaryOperator<String> names) {
+      UnaryOperator<String> names,
+      PayloadConverter converter) {
     Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
     Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
     ReflectionUtils.makeAccessible(invocable);
@@ -53,9 +47,7 @@ record ListenerMethod(
         beanName + "." + method.getName(),
         bean,
         invocable,
-        Stream.of(method.getGenericParameterTypes())
-            .map(parameter -> GenericTypeResolver.resolveType(parameter, type))
-            .toList(),
+        new ListenerArguments(method, type, annotation.batch(), converter),
         annotation,
         names.apply(annotation.log()),
         names.apply(annotation.subscription()),
@@ -68,9 +60,10 @@ record ListenerMethod(
   }
 
   ListenerMethod {
-    long payloads = parameters.stream().filter(type -> !type.equals(LogRecord.class)).count();
+    Assert.isTrue(annotation.batch() || annotation.maxBatch() == 0, "maxBatch needs batch = true");
     Assert.isTrue(
-        !parameters.isEmpty() && payloads <= 1, "it must take a payload, a LogRecord, or both");
+        annotation.maxBatch() >= 0 && annotation.maxBatch() <= ConsumeOptions.MAX_BATCH,
+        "maxBatch must be from 1 to " + ConsumeOptions.MAX_BATCH);
     Assert.isTrue(annotation.attempts() >= 0, "attempts must not be negative");
     Names.checkLog("log", log);
     if (!annotation.subscription().isEmpty()) {
@@ -96,10 +89,19 @@ record ListenerMethod(
     return annotation.start() == RaftLogListener.Start.LATEST;
   }
 
+  /** The most records in one call. */
+  int maxRecords() {
+    if (!annotation.batch()) {
+      return 1;
+    }
+    return annotation.maxBatch() > 0 ? annotation.maxBatch() : ConsumeOptions.DEFAULT.maxBatch();
+  }
+
   ConsumeOptions options(RaftLogProperties.Listener retries) {
     ConsumeOptions options =
         ConsumeOptions.DEFAULT
             .withStart(startsAtEnd() ? StartAt.latest() : StartAt.earliest())
+            .withMaxBatch(maxRecords())
             .withOnTrimmed(annotation.onTrimmed())
             .withAttempts(annotation.attempts() > 0 ? annotation.attempts() : retries.attempts())
             .withBackoff(atMostADay(retries.backoff()), atMostADay(retries.maxBackoff()))
@@ -111,22 +113,10 @@ record ListenerMethod(
     return Collections.min(List.of(pause, Duration.ofDays(1)));
   }
 
-  Object[] arguments(LogRecord record, PayloadConverter converter) throws UnconvertibleException {
-    List<@Nullable Object> arguments = new ArrayList<>();
-    try {
-      for (Type type : parameters) {
-        arguments.add(Payloads.read(record, type, converter));
-      }
-    } catch (IOException | RuntimeException e) {
-      throw new UnconvertibleException(record.offset(), e);
-    }
-    return arguments.toArray();
-  }
-
   /** Calls the method, waits until it is done, and throws its failure without a wrapper. */
-  void call(Object[] arguments) throws Exception {
+  void call(Object[] values) throws Exception {
     try {
-      if (method.invoke(bean, arguments) instanceof CompletionStage<?> stage) {
+      if (method.invoke(bean, values) instanceof CompletionStage<?> stage) {
         stage.toCompletableFuture().get();
       }
     } catch (InvocationTargetException | ExecutionException e) {

@@ -25,8 +25,7 @@ final class Payloads {
     }
   }
 
-  private static final Set<Type> UNCONVERTED =
-      Set.of(LogRecord.class, byte[].class, ByteBuffer.class, String.class);
+  private static final Set<Type> UNCONVERTED = Set.of(byte[].class, ByteBuffer.class, String.class);
 
   private Payloads() {}
 
@@ -56,7 +55,7 @@ final class Payloads {
         !namesRecord(ResolvableType.forType(type), new HashSet<>()),
         "it cannot take "
             + type.getTypeName()
-            + ": a listener gets one record at a time, as its payload, as a LogRecord, or both");
+            + ": a listener gets one record at a time, as its payload, as a LogRecord, or both; for a List of several records, set batch = true");
     if (converter instanceof JsonConverters.Json json) {
       json.checkReadable(type);
     }
@@ -74,9 +73,7 @@ final class Payloads {
 
   static @Nullable Object read(LogRecord record, Type type, PayloadConverter converter)
       throws IOException {
-    if (type.equals(LogRecord.class)) {
-      return record;
-    }
+
     if (type.equals(ByteBuffer.class)) {
       return record.payload();
     }
@@ -99,7 +96,7 @@ final class Payloads {
         throw new MismatchException(
             "the parameter "
                 + type.getTypeName()
-                + " means one record with a JSON array, not a batch of records; the payload is no array",
+                + " means one record with a JSON array, not a batch of records; the payload is no array. For batches, set batch = true",
             e);
       }
       throw e;

@@ -56,6 +56,16 @@ public @interface RaftLogListener {
    */
   OnTrimmed onTrimmed() default OnTrimmed.FAIL;
 
+  /**
+   * Whether the method gets several records in one call. Each parameter is then a {@code List} with
+   * one element for each record. A batch never waits to fill. After a failure its records come in
+   * batches of one, so that only a bad record blocks or becomes a dead letter.
+   */
+  boolean batch() default false;
+
+  /** {@return the most records in a batch, up to 1,024; 0 for 256} */
+  int maxBatch() default 0;
+
   /** Where a listener begins. */
   enum Start {
     /** At the first retained record. */

@@ -98,15 +98,14 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
     try {
       Assert.isTrue(beans.isSingleton(beanName), "its bean must be a singleton");
       ListenerMethod listener =
-          ListenerMethod.of(beanName, bean.get(), method, annotation, this::resolve);
-      listener.parameters().forEach(type -> Payloads.checkReadable(type, converter));
+          ListenerMethod.of(beanName, bean.get(), method, annotation, this::resolve, converter);
       for (ListenerStatus other : statuses()) {
         boolean same =
             other.log().equals(listener.log())
                 && other.subscription().equals(listener.subscription());
         Assert.isTrue(!same || !listener.isDurable(), other.name() + " has the same subscription");
       }
-      ListenerCalls calls = new ListenerCalls(listener, converter, beans.getBeanClassLoader());
+      ListenerCalls calls = new ListenerCalls(listener, beans.getBeanClassLoader());
       ListenerLoop loop = new ListenerLoop(node, listener, calls, properties.listener());
       loops.add(loop);
       if (running) {

@@ -1,0 +1,106 @@
+package io.raftlog.spring;
+
+import static io.raftlog.spring.Application.texts;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlog.LogRecord;
+import io.raftlog.junit.RaftLogCluster;
+import io.raftlog.junit.TestCluster;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+@SuppressWarnings({"UnusedMethod", "UnusedVariable"}) // The starter calls the listeners.
+@RaftLogCluster(
+    nodes = 1,
+    logs = {"test", "dead"})
+class ListenerFeaturesTest {
+  private final List<Object> calls = new CopyOnWriteArrayList<>();
+
+  @Test
+  void shouldGiveBatchesAndMoveOnlyABadRecord(TestCluster cluster) {
+    append(cluster, "1", "2", "3", "x", "5");
+    Object bean =
+        new Object() {
+          @RaftLogListener(
+              log = "test",
+              subscription = "s",
+              deadLetterLog = "dead",
+              batch = true,
+              maxBatch = 2)
+          void take(List<Integer> numbers, List<LogRecord> records) {
+            calls.add(numbers + " from " + records.get(0).offset());
+          }
+        };
+
+    run(cluster, bean, 4);
+
+    assertThat(calls).containsExactly("[1, 2] from 0", "[3] from 2", "[5] from 4");
+    assertThat(texts(cluster.records("dead"))).containsExactly("x");
+  }
+
+  @Test
+  void shouldGiveBatchesWithoutASubscriptionUpToABadRecord(TestCluster cluster) {
+    append(cluster, "1", "2", "3", "x");
+    Object bean =
+        new Object() {
+          @RaftLogListener(log = "test", batch = true, maxBatch = 2)
+          void take(List<? extends Integer> numbers) {
+            calls.add(numbers);
+          }
+        };
+
+    try (Application application = new Application(cluster.leader(), bean)) {
+      cluster.await(
+          () ->
+              application.status().problem().equals("java.lang.NumberFormatException at offset 3"));
+    }
+
+    assertThat(calls).containsExactly(List.of(1, 2), List.of(3));
+  }
+
+  @Test
+  void shouldRefuseBatchesThatCannotWork(TestCluster cluster) {
+    assertRefused(
+        cluster,
+        "each parameter is a List",
+        new Object() {
+          @RaftLogListener(log = "test", batch = true)
+          void take(String text) {}
+        });
+    assertRefused(
+        cluster,
+        "set batch = true",
+        new Object() {
+          @RaftLogListener(log = "test")
+          void take(List<LogRecord> records) {}
+        });
+    assertRefused(
+        cluster,
+        "maxBatch must be from 1 to 1024",
+        new Object() {
+          @RaftLogListener(log = "test", batch = true, maxBatch = 1025)
+          void take(List<String> texts) {}
+        });
+  }
+
+  private static void append(TestCluster cluster, String... texts) {
+    cluster.await(
+        cluster
+            .log("test")
+            .append("p", 0, Stream.of(texts).map(text -> text.getBytes(UTF_8)).toList()));
+  }
+
+  private static void run(TestCluster cluster, Object bean, int records) {
+    try (Application application = new Application(cluster.leader(), bean)) {
+      cluster.await(() -> application.status().handled() == records);
+    }
+  }
+
+  private static void assertRefused(TestCluster cluster, String reason, Object bean) {
+    assertThatThrownBy(() -> new Application(cluster.leader(), bean)).hasMessageContaining(reason);
+  }
+}
