@@ -191,7 +191,7 @@ public final class Consumers {
 
   private List<Report.Entry> ownEntries() {
     List<Report.Entry> entries = new ArrayList<>();
-    for (GroupConsumer consumer : own.values()) {
+    for (GroupConsumer consumer : List.copyOf(own.values())) {
       consumer.tick();
       ConsumerStatus status = consumer.status();
       if (status.state() == ConsumerStatus.State.STOPPED) {

@@ -2,6 +2,7 @@ package io.raftlog.internal.format.entry;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A run that changes the state of a producer or of a durable subscription. The leader checks each
@@ -84,15 +85,29 @@ public sealed interface ControlRun {
     /** Bytes between the run's name and that of the group. */
     static final int FIXED_BYTES = 1 + Short.BYTES + Long.BYTES;
 
-    /** What happens to the slices. The ordinals are stored. */
+    /** What happens to the slices. The code is stored and sent. */
     public enum Mode {
       /** All get the position. */
-      MOVE,
+      MOVE(0),
       /** Those at the position pass one record. */
-      SKIP,
+      SKIP(1),
       /** Their number changes, and all begin at the lowest position. A new group gets the run's. */
-      SLICE,
-      REMOVE
+      SLICE(2),
+      REMOVE(3);
+
+      final byte code;
+
+      Mode(int code) {
+        this.code = (byte) code;
+      }
+
+      static Mode ofCode(byte code) {
+        return Stream.of(values())
+            .filter(mode -> mode.code == code)
+            .findAny()
+            .orElseThrow(
+                () -> new MalformedEntryException("malformed seek of unknown mode " + code));
+      }
     }
 
     @Override

@@ -96,7 +96,7 @@ public final class EntryDraft {
       beginRun(run.kind(), name, removal.generation(), 0);
     } else if (run instanceof ControlRun.Seek seek) {
       beginRun(run.kind(), name, seek.nonce(), seek.replaces());
-      buffer.put((byte) seek.mode().ordinal()).putShort((short) seek.slices());
+      buffer.put(seek.mode().code).putShort((short) seek.slices());
       seek.group().name().put(buffer.putLong(seek.position()));
     } else if (run instanceof ControlRun.Precedence) {
       beginRun(run.kind(), name, 1, 0);

@@ -82,9 +82,7 @@ public final class RunCursor {
   }
 
   private boolean isSeekWellFormed(int nameBytes) {
-    if (nameBytes <= 0
-        || nameBytes > EntryLayout.MAX_PRODUCER_ID_BYTES
-        || Byte.toUnsignedInt(entry.get(recordsFrom)) >= ControlRun.Seek.Mode.values().length) {
+    if (nameBytes <= 0 || nameBytes > EntryLayout.MAX_PRODUCER_ID_BYTES) {
       return false;
     }
     ControlRun.Seek seek = seek();
@@ -101,7 +99,7 @@ public final class RunCursor {
         firstSequence,
         registration,
         new SubscriptionId(ProducerId.copyOf(entry, nameAt, runEnd - nameAt)),
-        ControlRun.Seek.Mode.values()[entry.get(recordsFrom)],
+        ControlRun.Seek.Mode.ofCode(entry.get(recordsFrom)),
         entry.getShort(recordsFrom + 1),
         entry.getLong(nameAt - Long.BYTES));
   }
