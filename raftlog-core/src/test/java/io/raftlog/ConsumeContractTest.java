@@ -134,6 +134,27 @@ class ConsumeContractTest {
   }
 
   @Test
+  void shouldSpreadSimilarKeysOverAllSlices() {
+    cluster.form("a");
+    RaftLog log = cluster.log("a");
+    get(
+        log.appendMessages(
+            "p",
+            0,
+            IntStream.rangeClosed('a', 'z')
+                .mapToObj(letter -> Message.of(bytes("r")).withKey(new byte[] {(byte) letter}))
+                .toList()));
+
+    consume(
+        "a",
+        QUICK.withSlices(4).withBackoff(Duration.ofHours(1), Duration.ofHours(1)),
+        LongStream.range(0, 26).toArray());
+
+    // Each slice fails once, at its first record.
+    soon(() -> log.consumers().get(0).failures() == 4);
+  }
+
+  @Test
   void shouldGoOnElsewhereWhenTheOwnerIsCutOff() {
     cluster.form("a", "b", "c");
     ConsumeOptions options = QUICK.withLease(Duration.ofSeconds(1));

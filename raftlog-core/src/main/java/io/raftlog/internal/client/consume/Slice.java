@@ -84,7 +84,8 @@ final class Slice {
     }
     CRC32C crc = new CRC32C();
     crc.update(key);
-    return (int) (crc.getValue() % slices);
+    // A CRC is linear: without mixing, the keys "a" to "z" reach only 2 of 4 slices.
+    return (int) (((crc.getValue() * 0x9E3779B97F4A7C15L) >>> 32) % slices);
   }
 
   void claimed(long newGeneration, long at) {

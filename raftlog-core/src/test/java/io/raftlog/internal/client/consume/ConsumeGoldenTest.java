@@ -50,9 +50,8 @@ class ConsumeGoldenTest {
 
   @Test
   void shouldKeepTheSliceOfAKeyAndTheNameOfASlice() {
-    // The check value of CRC-32C is 0xE3069283.
-    assertThat(Slice.of(ByteBuffer.wrap("123456789".getBytes(UTF_8)), 0, 250))
-        .isEqualTo((int) (0xE3069283L % 250));
+    // The check value of CRC-32C is 0xE3069283, which is mixed to 0xF0071C4A.
+    assertThat(Slice.of(ByteBuffer.wrap("123456789".getBytes(UTF_8)), 0, 250)).isEqualTo(84);
     assertThat(Slice.of(null, 35, 16)).isEqualTo(3);
     SubscriptionId group = SubscriptionId.of("a/b");
     assertThat(group.slice(3, 16).name()).isEqualTo(ProducerId.internal("16/3/a/b"));
