@@ -1,5 +1,7 @@
 package io.raftlog.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftlog.ConsumeOptions;
 import io.raftlog.StartAt;
 import java.lang.reflect.InvocationTargetException;
@@ -27,7 +29,10 @@ record ListenerMethod(
     RaftLogListener annotation,
     String log,
     String subscription,
-    String deadLetterLog) {
+    String deadLetterLog,
+    int concurrency) {
+
+  private static final int MAX_SHARED_NAME_BYTES = 240;
 
   static ListenerMethod of(
       String beanName,
@@ -51,7 +56,16 @@ record ListenerMethod(
         annotation,
         names.apply(annotation.log()),
         names.apply(annotation.subscription()),
-        names.apply(annotation.deadLetterLog()));
+        names.apply(annotation.deadLetterLog()),
+        parseConcurrency(names.apply(annotation.concurrency())));
+  }
+
+  private static int parseConcurrency(String text) {
+    int slices = text.strip().matches("[0-9]{1,3}") ? Integer.parseInt(text.strip()) : 0;
+    Assert.isTrue(
+        slices >= 1 && slices <= ConsumeOptions.MAX_SLICES,
+        "concurrency must be from 1 to " + ConsumeOptions.MAX_SLICES + ", is " + text);
+    return slices;
   }
 
   private static boolean isAsync(Method method, Class<?> type) {
@@ -69,6 +83,14 @@ record ListenerMethod(
     if (!annotation.subscription().isEmpty()) {
       Names.check("subscription", subscription);
     }
+    if (concurrency > 1) {
+      Assert.isTrue(!subscription.isEmpty(), "concurrency needs a subscription");
+      Assert.isTrue(
+          subscription.getBytes(UTF_8).length <= MAX_SHARED_NAME_BYTES,
+          "with concurrency, a subscription has at most "
+              + MAX_SHARED_NAME_BYTES
+              + " bytes of UTF-8");
+    }
     if (deadLetterLog.isEmpty()) {
       Assert.isTrue(
           annotation.attempts() == 0,
@@ -77,7 +99,9 @@ record ListenerMethod(
       Names.checkLog("deadLetterLog", deadLetterLog);
       Assert.isTrue(!subscription.isEmpty(), "deadLetterLog needs a subscription");
       Assert.isTrue(!deadLetterLog.equals(log), "deadLetterLog must differ from log");
-      Names.check("the producer of dead letters", "dead-letters/" + log + "/" + subscription);
+      String slice = concurrency == 1 ? "" : "-" + (concurrency - 1);
+      Names.check(
+          "the producer of dead letters", "dead-letters" + slice + "/" + log + "/" + subscription);
     }
   }
 
@@ -101,6 +125,8 @@ record ListenerMethod(
     ConsumeOptions options =
         ConsumeOptions.DEFAULT
             .withStart(startsAtEnd() ? StartAt.latest() : StartAt.earliest())
+            .withSlices(concurrency)
+            .withThreads(concurrency)
             .withMaxBatch(maxRecords())
             .withOnTrimmed(annotation.onTrimmed())
             .withAttempts(annotation.attempts() > 0 ? annotation.attempts() : retries.attempts())

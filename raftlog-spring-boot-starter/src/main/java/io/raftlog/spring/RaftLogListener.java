@@ -66,6 +66,13 @@ public @interface RaftLogListener {
   /** {@return the most records in a batch, up to 1,024; 0 for 256} */
   int maxBatch() default 0;
 
+  /**
+   * How many calls may run at once in all instances together, from 1 to 256. Needs a subscription.
+   * The records are {@linkplain io.raftlog.ConsumeOptions#withSlices shared by key}, and only those
+   * of one key stay in order.
+   */
+  String concurrency() default "1";
+
   /** Where a listener begins. */
   enum Start {
     /** At the first retained record. */

@@ -9,7 +9,11 @@ import io.raftlog.LogRecord;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -84,6 +88,61 @@ class ListenerFeaturesTest {
         new Object() {
           @RaftLogListener(log = "test", batch = true, maxBatch = 1025)
           void take(List<String> texts) {}
+        });
+  }
+
+  @Test
+  @RaftLogCluster(nodes = 2)
+  void shouldShareRecordsByKeyOverInstancesAndThreads(TestCluster cluster) {
+    Map<Byte, List<Integer>> byKey = new ConcurrentHashMap<>();
+    CountDownLatch atOnce = new CountDownLatch(4);
+    Object bean =
+        new Object() {
+          @RaftLogListener(log = "test", subscription = "s", concurrency = "${threads:4}")
+          void take(int number) throws InterruptedException {
+            atOnce.countDown();
+            atOnce.await();
+            byKey
+                .computeIfAbsent((byte) (number % 16), key -> new CopyOnWriteArrayList<>())
+                .add(number);
+          }
+        };
+    try (Application first = new Application(cluster.node("n1"), bean);
+        Application second = new Application(cluster.node("n2"), bean)) {
+      cluster.await(
+          () ->
+              cluster.log().consumers().stream().filter(each -> each.slices().size() == 2).count()
+                  == 2);
+
+      cluster.await(
+          first.template.appendAll(
+              "test",
+              IntStream.range(0, 160)
+                  .mapToObj(
+                      number ->
+                          first.template.message(number).withKey(new byte[] {(byte) (number % 16)}))
+                  .toList()));
+
+      cluster.await(() -> first.status().handled() + second.status().handled() == 160);
+    }
+    assertThat(byKey.values()).allSatisfy(numbers -> assertThat(numbers).hasSize(10).isSorted());
+  }
+
+  @Test
+  void shouldRefuseAConcurrencyThatCannotWork(TestCluster cluster) {
+    assertRefused(
+        cluster,
+        "concurrency needs a subscription",
+        new Object() {
+          @RaftLogListener(log = "test", concurrency = "2")
+          void take(String text) {}
+        });
+    assertRefused(
+        cluster,
+        "from 1 to 256, is 3-10",
+        new Object() {
+          @RaftLogListener(log = "test", subscription = "s", concurrency = "3-10")
+          void take(String text) {}
         });
   }
 
