@@ -1,18 +1,25 @@
 package io.raftlog.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftlog.LogRecord;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.lang.reflect.WildcardType;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedMethod;
+import org.springframework.core.convert.ConversionService;
+import org.springframework.core.convert.support.DefaultConversionService;
 import org.springframework.util.Assert;
 
 /** Turns records into the arguments of a listener's method. Thread-safe. */
@@ -22,18 +29,31 @@ final class ListenerArguments {
     @Nullable Object read(LogRecord record) throws IOException;
   }
 
+  private static final ConversionService TEXT = DefaultConversionService.getSharedInstance();
+
   private final List<Reader> readers = new ArrayList<>();
   private final boolean isBatch;
 
   /** Throws {@link IllegalArgumentException} for parameters that no record can fill. */
-  ListenerArguments(Method method, Class<?> beanType, boolean isBatch, PayloadConverter converter) {
+  ListenerArguments(
+      Method method,
+      Class<?> beanType,
+      boolean isBatch,
+      UnaryOperator<String> names,
+      PayloadConverter converter) {
     this.isBatch = isBatch;
     int payloads = 0;
     for (MethodParameter parameter : new AnnotatedMethod(method).getMethodParameters()) {
       Type declared =
           GenericTypeResolver.resolveType(parameter.getGenericParameterType(), beanType);
       Type type = isBatch ? elementOf(declared) : declared;
-      if (type.equals(LogRecord.class)) {
+      RaftLogHeader header = parameter.getParameterAnnotation(RaftLogHeader.class);
+      if (header != null) {
+        String name = names.apply(header.value());
+        readers.add(partReader("header " + name, record -> Payloads.header(record, name), type));
+      } else if (parameter.hasParameterAnnotation(RaftLogKey.class)) {
+        readers.add(partReader("key", LogRecord::key, type));
+      } else if (type.equals(LogRecord.class)) {
         readers.add(record -> record);
       } else {
         payloads++;
@@ -42,7 +62,39 @@ final class ListenerArguments {
       }
     }
     Assert.isTrue(
-        !readers.isEmpty() && payloads <= 1, "it must take a payload, a LogRecord, or both");
+        !readers.isEmpty() && payloads <= 1,
+        "it must take a payload, a LogRecord, or both; other parameters need @RaftLogKey or @RaftLogHeader");
+  }
+
+  /** Finds a record's key or one of its headers. */
+  private interface Part {
+    @Nullable ByteBuffer of(LogRecord record);
+  }
+
+  private static Reader partReader(String what, Part part, Type type) {
+    ResolvableType declared = ResolvableType.forType(type);
+    boolean isOptional = declared.toClass() == Optional.class;
+    Class<?> target = (isOptional ? declared.getGeneric() : declared).toClass();
+    Assert.isTrue(
+        target == ByteBuffer.class || TEXT.canConvert(String.class, target),
+        "the " + what + " cannot become a " + type.getTypeName() + "; take it as String or byte[]");
+    return record -> {
+      ByteBuffer bytes = part.of(record);
+      Object value = bytes == null ? null : convert(bytes, target);
+      if (value == null && target.isPrimitive()) {
+        throw new Payloads.MismatchException("the record has no " + what, null);
+      }
+      return isOptional ? Optional.ofNullable(value) : value;
+    };
+  }
+
+  private static @Nullable Object convert(ByteBuffer bytes, Class<?> target) throws IOException {
+    if (target == ByteBuffer.class) {
+      return bytes;
+    }
+    return target == byte[].class
+        ? Payloads.copy(bytes)
+        : TEXT.convert(UTF_8.newDecoder().decode(bytes).toString(), target);
   }
 
   private static Type elementOf(Type list) {

@@ -52,7 +52,7 @@ record ListenerMethod(
         beanName + "." + method.getName(),
         bean,
         invocable,
-        new ListenerArguments(method, type, annotation.batch(), converter),
+        new ListenerArguments(method, type, annotation.batch(), names, converter),
         annotation,
         names.apply(annotation.log()),
         names.apply(annotation.subscription()),

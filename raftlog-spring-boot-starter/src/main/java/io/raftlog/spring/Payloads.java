@@ -2,6 +2,7 @@ package io.raftlog.spring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftlog.Header;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import java.io.IOException;
@@ -101,6 +102,17 @@ final class Payloads {
       }
       throw e;
     }
+  }
+
+  /** Returns the value of the last header with a name, or null. */
+  static @Nullable ByteBuffer header(LogRecord record, String name) {
+    ByteBuffer last = null;
+    for (Header header : record.headers()) {
+      if (header.name().equals(name)) {
+        last = header.value();
+      }
+    }
+    return last;
   }
 
   static byte[] copy(ByteBuffer buffer) {

@@ -16,9 +16,10 @@ import java.lang.annotation.Target;
  * </pre>
  *
  * <p>The method takes the payload, as the {@link PayloadConverter} reads it, or the {@link
- * io.raftlog.LogRecord}, or both. It returns nothing, or a {@link
- * java.util.concurrent.CompletionStage}, which is awaited. When it fails, it is called again with
- * the same record. All strings may have <code>${placeholders}</code> and <code>#{expressions}
+ * io.raftlog.LogRecord}, or both, and may take the {@link RaftLogKey} and any {@link
+ * RaftLogHeader}. It returns nothing, or a {@link java.util.concurrent.CompletionStage}, which is
+ * awaited. When it fails, it is called again with the same record. All strings may have <code>
+ * ${placeholders}</code> and <code>#{expressions}
  * </code>.
  */
 @Documented

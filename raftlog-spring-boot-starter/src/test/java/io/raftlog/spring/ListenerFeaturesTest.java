@@ -5,11 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlog.DeadLetter;
 import io.raftlog.LogRecord;
+import io.raftlog.Message;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -143,6 +147,52 @@ class ListenerFeaturesTest {
         new Object() {
           @RaftLogListener(log = "test", subscription = "s", concurrency = "3-10")
           void take(String text) {}
+        });
+  }
+
+  @Test
+  void shouldGiveTheKeyAndHeaders(TestCluster cluster) {
+    Message bare = Message.of("1".getBytes(UTF_8));
+    Message counted =
+        bare.withHeader("n", "6".getBytes(UTF_8)).withHeader("n", "7".getBytes(UTF_8));
+    cluster.await(
+        cluster
+            .log("test")
+            .appendMessages(
+                "p",
+                0,
+                List.of(
+                    counted.withKey("ann".getBytes(UTF_8)).withHeader("raw", new byte[] {-1}),
+                    bare,
+                    counted)));
+    Object bean =
+        new Object() {
+          @RaftLogListener(log = "test", subscription = "s", deadLetterLog = "dead")
+          void take(
+              @RaftLogKey String key,
+              @RaftLogHeader("${name:n}") long count,
+              @RaftLogHeader("raw") Optional<byte[]> raw,
+              int payload) {
+            calls.add(key + " " + count + " " + raw.map(Arrays::toString) + " " + payload);
+          }
+        };
+
+    run(cluster, bean, 2);
+
+    assertThat(calls).containsExactly("ann 7 Optional[[-1]] 1", "null 7 Optional.empty 1");
+    assertThat(
+            DeadLetter.header(cluster.records("dead").get(0), DeadLetter.EXCEPTION).orElseThrow())
+        .endsWith("the record has no header n");
+  }
+
+  @Test
+  void shouldRefuseAKeyThatNoTextCanBecome(TestCluster cluster) {
+    assertRefused(
+        cluster,
+        "the key cannot become a java.lang.Runnable",
+        new Object() {
+          @RaftLogListener(log = "test")
+          void take(@RaftLogKey Runnable key) {}
         });
   }
 
