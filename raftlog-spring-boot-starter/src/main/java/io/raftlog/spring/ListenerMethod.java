@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -33,6 +34,9 @@ record ListenerMethod(
     int concurrency) {
 
   private static final int MAX_SHARED_NAME_BYTES = 240;
+
+  /** A chain of causes may be a cycle. */
+  private static final int MAX_CAUSES = 100;
 
   static ListenerMethod of(
       String beanName,
@@ -93,8 +97,10 @@ record ListenerMethod(
     }
     if (deadLetterLog.isEmpty()) {
       Assert.isTrue(
-          annotation.attempts() == 0,
-          "attempts needs a deadLetterLog: without one, a record is repeated until it succeeds");
+          annotation.attempts() == 0
+              && annotation.retryOn().length == 0
+              && annotation.noRetryOn().length == 0,
+          "each of attempts, retryOn and noRetryOn needs a deadLetterLog: without one, a record is repeated until it succeeds");
     } else {
       Names.checkLog("deadLetterLog", deadLetterLog);
       Assert.isTrue(!subscription.isEmpty(), "deadLetterLog needs a subscription");
@@ -131,8 +137,20 @@ record ListenerMethod(
             .withOnTrimmed(annotation.onTrimmed())
             .withAttempts(annotation.attempts() > 0 ? annotation.attempts() : retries.attempts())
             .withBackoff(atMostADay(retries.backoff()), atMostADay(retries.maxBackoff()))
-            .withRetryIf(failure -> !(failure instanceof UnconvertibleException));
+            .withRetryIf(this::isWorthRetrying);
     return deadLetterLog.isEmpty() ? options : options.withDeadLetters(deadLetterLog);
+  }
+
+  private boolean isWorthRetrying(Throwable failure) {
+    return !(failure instanceof UnconvertibleException)
+        && !matches(failure, annotation.noRetryOn())
+        && (annotation.retryOn().length == 0 || matches(failure, annotation.retryOn()));
+  }
+
+  private static boolean matches(Throwable failure, Class<?>[] classes) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(MAX_CAUSES)
+        .anyMatch(cause -> Stream.of(classes).anyMatch(type -> type.isInstance(cause)));
   }
 
   private static Duration atMostADay(Duration pause) {

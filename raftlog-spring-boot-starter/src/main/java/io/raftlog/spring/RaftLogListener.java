@@ -74,6 +74,16 @@ public @interface RaftLogListener {
    */
   String concurrency() default "1";
 
+  /**
+   * The only failures that get further attempts; empty for all. After any other, the record becomes
+   * a dead letter at once. A class matches its subclasses, and the causes of a failure too. Needs a
+   * dead letter log.
+   */
+  Class<? extends Throwable>[] retryOn() default {};
+
+  /** {@return failures that get no further attempt, even if {@link #retryOn} matches them} */
+  Class<? extends Throwable>[] noRetryOn() default {};
+
   /** Where a listener begins. */
   enum Start {
     /** At the first retained record. */

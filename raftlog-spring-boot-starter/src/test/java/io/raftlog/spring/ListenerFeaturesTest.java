@@ -10,6 +10,10 @@ import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.SocketException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -193,6 +197,46 @@ class ListenerFeaturesTest {
         new Object() {
           @RaftLogListener(log = "test")
           void take(@RaftLogKey Runnable key) {}
+        });
+  }
+
+  @Test
+  void shouldRetryOnlyTheNamedFailures(TestCluster cluster) {
+    append(cluster, "wrapped", "excepted", "other", "good");
+    Object bean =
+        new Object() {
+          @RaftLogListener(
+              log = "test",
+              subscription = "s",
+              deadLetterLog = "dead",
+              attempts = 2,
+              retryOn = IOException.class,
+              noRetryOn = EOFException.class)
+          void take(String text) throws IOException {
+            calls.add(text);
+            switch (text) {
+              case "wrapped" -> throw new UncheckedIOException(new SocketException());
+              case "excepted" -> throw new EOFException();
+              case "other" -> throw new IllegalStateException();
+              default -> {}
+            }
+          }
+        };
+
+    run(cluster, bean, 1);
+
+    assertThat(calls).containsExactly("wrapped", "wrapped", "excepted", "other", "good");
+    assertThat(texts(cluster.records("dead"))).containsExactly("wrapped", "excepted", "other");
+  }
+
+  @Test
+  void shouldRefuseARetryRuleWithoutDeadLetters(TestCluster cluster) {
+    assertRefused(
+        cluster,
+        "needs a deadLetterLog",
+        new Object() {
+          @RaftLogListener(log = "test", subscription = "s", noRetryOn = IOException.class)
+          void take(String text) {}
         });
   }
 
