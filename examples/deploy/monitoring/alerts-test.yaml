@@ -18,6 +18,7 @@ tests:
       - {series: 'raftlog_follower_lag{peer="n2"}', values: '900000-20000x30'}
       - {series: 'raftlog_subscription_lag{subscription="s"}', values: '9+0x30'}
       - {series: 'raftlog_subscription_position{subscription="s"}', values: '0+1x30'}
+      - {series: 'raftlog_subscription_blocked{subscription="s"}', values: '0+0x9 1 1 0+0x18'}
       - {series: 'raftlog_state_stopped{log="a"}', values: '0+0x30'}
       - {series: 'raftlog_certificate_expiry_seconds{member="n1"}', values: '9000+0x10 90000+0x19'}
       - {series: 'raftlog_certificate_due{member="n1"}', values: '0+0x5 1+0x4 0+0x19'}
@@ -43,6 +44,7 @@ tests:
       - {series: 'raftlog_follower_lag{peer="n2"}', values: '200000+9x30'}
       - {series: 'raftlog_subscription_lag{subscription="s"}', values: '9+0x30'}
       - {series: 'raftlog_subscription_position{subscription="s"}', values: '7+0x30'}
+      - {series: 'raftlog_subscription_blocked{subscription="s"}', values: '1+0x30'}
       - {series: 'raftlog_state_stopped{log="a"}', values: '1+0x30'}
       - {series: 'raftlog_certificate_expiry_seconds{member="n1"}', values: '1200+0x30'}
       - {series: 'raftlog_certificate_due{member="n1"}', values: '1+0x30'}
@@ -50,4 +52,4 @@ tests:
     promql_expr_test:
       - expr: count(count by (alertname) (last_over_time(ALERTS{alertstate="firing"}[30m])))
         eval_time: 30m
-        exp_samples: [{labels: '{}', value: 16}]
+        exp_samples: [{labels: '{}', value: 17}]

@@ -108,4 +108,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Subscription {{ $labels.subscription }} of {{ $labels.log }} does not advance
-          description: Start or repair its consumer, or remove the subscription.
+          description: Start or repair its consumer, or use `raftlog subscriptions remove`.
+      - alert: RaftLogConsumerBlocked
+        expr: max by (job, log, subscription) (raftlog_subscription_blocked) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A consumer of {{ $labels.subscription }} on {{ $labels.log }} is blocked
+          description: Correct the cause that `raftlog status` names, or run the command that it prints.

@@ -216,7 +216,18 @@ public final class RaftLogNode implements AutoCloseable {
    * @return empty when this node has no such log, or no machine on it
    */
   public Optional<StateStatus> stateStatus(String logId) {
-    return node.stateStatus(Objects.requireNonNull(logId, "log id must not be null"));
+    return findReplicated(logId).map(Replicated::status);
+  }
+
+  /**
+   * Finds the state machine that was started on a log of this node, for an operator's tools. Does
+   * not block; any thread.
+   *
+   * @param logId the machine's log
+   * @return empty when this node has no such log, or no machine on it
+   */
+  public Optional<Replicated<?>> findReplicated(String logId) {
+    return node.findReplicated(Objects.requireNonNull(logId, "log id must not be null"));
   }
 
   /**

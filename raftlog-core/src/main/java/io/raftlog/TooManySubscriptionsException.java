@@ -19,7 +19,7 @@ public final class TooManySubscriptionsException extends RaftLogException {
             + name
             + "\" was not created: the log has "
             + limit
-            + " durable subscriptions already; remove an unused one",
+            + " durable subscriptions already; remove an unused one with `raftlog subscriptions remove`",
         null);
   }
 

@@ -283,7 +283,7 @@ class ColdReadTest {
     CorruptedLogException corrupted =
         failure(cluster.log("n2").read(1), CorruptedLogException.class);
     // then
-    assertThat(corrupted).hasMessageContaining("offset 1").hasMessageContaining("trimBefore(2)");
+    assertThat(corrupted).hasMessageContaining("offset 1").hasMessageContaining("--before 2`");
     assertThat(get(cluster.log("n2").append("p", 3, bytes("x"))).offset()).isEqualTo(3);
     assertThat(get(cluster.log("n2").read(0)).records()).hasSize(1);
     assertThat(get(cluster.log("n2").read(2, LINEARIZABLE)).records()).isNotEmpty();

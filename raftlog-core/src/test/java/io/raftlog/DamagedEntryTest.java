@@ -89,7 +89,7 @@ class DamagedEntryTest {
 
     nodes.start("n3");
 
-    until(() -> problems().anyMatch(problem -> problem.contains("trimBefore(7)")));
+    until(() -> problems().anyMatch(problem -> problem.contains("--before 7`")));
     cluster.append(cluster.leader(), 1);
     get(cluster.leader().trimBefore(7));
     cluster.assertAllBeginAt(7);

@@ -52,7 +52,8 @@ class StateRebuildTest {
       cluster.throwAt("load", "n1", "n2", "n3");
       cluster.nodes.members().forEach(cluster::restartMachine);
       cluster.nodes.members().forEach(id -> cluster.awaitPhase(id, StateStatus.Phase.STOPPED));
-      assertThat(cluster.on("n1").status().failure().orElseThrow()).contains("rebuildFrom");
+      assertThat(cluster.on("n1").status().failure().orElseThrow())
+          .contains("raftlog machine rebuild");
       cluster.throwAt("pill", "n1", "n2", "n3");
 
       get(cluster.on("n1").rebuildFrom(0));

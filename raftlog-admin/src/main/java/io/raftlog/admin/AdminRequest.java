@@ -110,6 +110,11 @@ final class AdminRequest {
         name + " must be a number from " + min + " to " + max + ", is " + required(name));
   }
 
+  long offset(String name) {
+    var unused = required(name);
+    return number(name, 0, Long.MAX_VALUE).orElseThrow();
+  }
+
   <T> T body(Class<T> type) throws IOException {
     byte[] bytes = readBody();
     try {

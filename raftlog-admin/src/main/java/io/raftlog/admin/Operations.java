@@ -60,14 +60,25 @@ final class Operations {
       case "POST /v1/members" -> request.answer(changes.start(request));
       case "GET /v1/members/change" ->
           request.answer(changes.poll(request.required("ticket"), request));
+      case "GET /v1/log" -> request.answer(current(request));
+      case "POST /v1/trim" -> request.answer(Repairs.trim(log(request), request));
+      case "GET /v1/retention", "POST /v1/retention" ->
+          request.answer(Repairs.retention(log(request), request));
+      case "POST /v1/subscriptions" -> request.answer(Repairs.subscription(log(request), request));
+      case "GET /v1/replay" -> request.answer(replay(request).count());
+      case "POST /v1/replay" -> request.answer(replay(request).step());
+      case "POST /v1/machine" -> request.answer(Repairs.machine(node, log(request), request));
       default ->
           throw new ProblemException(
-              Problem.Kind.NOT_FOUND, "no such operation: " + request.route());
+              Problem.Kind.NOT_FOUND, Protocol.NO_SUCH_OPERATION + request.route());
     }
   }
 
   private RaftLog log(AdminRequest request) {
-    String name = request.required("log");
+    return log(request.required("log"));
+  }
+
+  private RaftLog log(String name) {
     return node.findLog(name)
         .orElseThrow(
             () ->
@@ -90,6 +101,23 @@ final class Operations {
             .toList(),
         node.members().unconfigured().stream().map(NodeId::value).toList(),
         certificates());
+  }
+
+  private NodeView.Current current(AdminRequest request) throws IOException {
+    RaftLog log = log(request);
+    request.await(log.endOffset(Consistency.LINEARIZABLE));
+    Long offset = request.optional("sinceMillis").isPresent() ? firstOffset(log, request) : null;
+    return new NodeView.Current(
+        NodeView.Log.of(log, node.stateStatus(log.id()).orElse(null), node.isReady()), offset);
+  }
+
+  private Replay replay(AdminRequest request) {
+    RaftLog log = log(request);
+    if (node.findReplicated(log.id()).isPresent()) {
+      throw new IllegalStateException(
+          "log " + log.id() + " has a state machine, which would apply replayed records again");
+    }
+    return new Replay(log(request.required("letters")), log, request);
   }
 
   private List<NodeView.Certificate> certificates() {

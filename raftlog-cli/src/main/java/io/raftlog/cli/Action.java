@@ -26,6 +26,12 @@ abstract class Action implements Callable<Integer> {
     }
   }
 
+  /** Says what a command will do, and ends it there without {@code --yes}. */
+  static void announce(boolean yes, String consequence, Terminal terminal) {
+    confirm(yes, consequence + ". Nothing was changed");
+    terminal.note(consequence);
+  }
+
   @Override
   public final Integer call() throws IOException, InterruptedException {
     Terminal terminal = ((Main) Objects.requireNonNull(spec).root().userObject()).terminal;

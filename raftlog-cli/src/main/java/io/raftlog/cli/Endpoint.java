@@ -58,6 +58,10 @@ final class Endpoint {
     this.timeoutMillis = (int) timeout.toMillis();
   }
 
+  Endpoint withTimeout(Duration timeout) {
+    return new Endpoint(uri, token, tls, timeout);
+  }
+
   NodeView status(@Nullable String log) {
     return get(Query.of("status").with("log", log), NodeView.class);
   }
@@ -121,14 +125,20 @@ final class Endpoint {
     }
   }
 
-  private static InputStream answer(HttpURLConnection http) throws IOException {
+  private InputStream answer(HttpURLConnection http) throws IOException {
     int status = http.getResponseCode();
     if (http.getHeaderField(Protocol.VERSION_HEADER) == null) {
       http.disconnect();
       throw new IOException("not an admin endpoint of raftlog (HTTP status " + status + ")");
     }
     if (status != HttpURLConnection.HTTP_OK) {
-      throw Failure.of(parse(http.getErrorStream(), Problem.class));
+      Problem problem = parse(http.getErrorStream(), Problem.class);
+      throw problem.message().startsWith(Protocol.NO_SUCH_OPERATION)
+          ? new Failure(
+              Exit.UNAVAILABLE,
+              this
+                  + " runs an older version of raftlog, which lacks this command; update it, or ask another node")
+          : Failure.of(problem);
     }
     return http.getInputStream();
   }

@@ -80,7 +80,7 @@ final class LogsCommand extends Action {
             .toList());
   }
 
-  private static long positive(String option, long value) {
+  static long positive(String option, long value) {
     if (value == 0) {
       throw new Failure(Exit.USAGE, option + " must be more than 0");
     }
@@ -89,6 +89,12 @@ final class LogsCommand extends Action {
 
   private void create(Terminal terminal) throws IOException {
     expect("create LOG", operands);
+    if (minSize != null && Values.lacksUnit(minSize)) { // earlier versions took it, so no refusal
+      terminal.note(
+          "--min-size "
+              + minSize
+              + " has no unit, so it means bytes; `raftlog retention` changes it");
+    }
     NodeView.LogChange done =
         send(
             Endpoint.Query.of("logs/create")
@@ -99,7 +105,9 @@ final class LogsCommand extends Action {
                     minSize == null ? null : positive("--min-size", Values.bytes(minSize)))
                 .with(
                     "maxBytes",
-                    maxSize == null ? null : positive("--max-size", Values.bytes(maxSize))),
+                    maxSize == null
+                        ? null
+                        : positive("--max-size", Values.limit("--max-size", maxSize))),
             terminal);
     NodeView.Kept kept = done.retention();
     if (maxSize != null && kept == null) {
@@ -107,7 +115,7 @@ final class LogsCommand extends Action {
           Exit.FAILED,
           "log "
               + done.log()
-              + " exists now, but the node runs an older version and has ignored --max-size; update all nodes, then call changeRetention or create the log anew");
+              + " exists now, but the node runs an older version and has ignored --max-size; update all nodes, then set it with `raftlog retention`");
     }
     terminal.text(
         "Log "

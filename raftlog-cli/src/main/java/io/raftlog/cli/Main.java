@@ -29,6 +29,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
       TailCommand.class,
       AppendCommand.class,
       LogsCommand.class,
+      SubscriptionsCommand.class,
+      RetentionCommand.class,
+      TrimCommand.class,
+      MachineCommand.class,
       MembersCommand.class,
       TransferCommand.class,
       ExportCommand.class,
@@ -40,10 +44,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
     exitCodeList = {
       "0:done",
       "1:refused or failed",
-      "2:wrong arguments",
+      "2:wrong arguments, or --yes is missing; nothing was changed",
       "3:no node or no leader is available",
       "4:the change may or may not take effect",
-      "5:status or verify has found a problem",
+      "5:status, machine or verify has found a problem",
       "6:wrong token, or a read-only endpoint"
     })
 public final class Main {

@@ -74,6 +74,7 @@ final class StatusCommand extends Action {
         if (isLast || problems.isEmpty()) {
           List<String> all = new ArrayList<>(problems);
           survey.nodes().values().forEach(node -> findProblemsForAnUpdate(node, all));
+          all.addAll(Blockages.of(survey.nodes().values()));
           // A rolling update that corrects these waits after each node, and must get on.
           boolean healthy = (patience.isZero() ? all : problems).isEmpty();
           return new Report(healthy, all, List.copyOf(survey.nodes().values()));

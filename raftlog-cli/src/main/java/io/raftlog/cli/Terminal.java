@@ -98,7 +98,7 @@ final class Terminal {
     }
   }
 
-  private static String cell(@Nullable Object value) {
+  static String cell(@Nullable Object value) {
     if (value instanceof Boolean yes) {
       return yes ? "yes" : "no";
     }

@@ -87,6 +87,45 @@ final class Values {
     throw new Failure(Exit.USAGE, "'" + text + "' is not a size such as 500MB, 10GiB or 1.5G");
   }
 
+  /** Whether a size is a small number without a unit, such as a 50 that was meant as 50 GiB. */
+  static boolean lacksUnit(String size) {
+    return size.strip().matches("[0-9]+") && bytes(size) > 0 && bytes(size) < 1 << 20;
+  }
+
+  /** A size that decides what is deleted. */
+  static long limit(String option, String size) {
+    if (lacksUnit(size)) {
+      String number = size.strip();
+      throw new Failure(
+          Exit.USAGE,
+          option
+              + " "
+              + number
+              + " has no unit; write "
+              + number
+              + "GiB or "
+              + number
+              + "MiB, or "
+              + number
+              + "B if you mean bytes");
+    }
+    return bytes(size);
+  }
+
+  /** An operand that is an offset. */
+  static long offset(String text) {
+    try {
+      return natural(text);
+    } catch (TypeConversionException e) {
+      throw new Failure(Exit.USAGE, "the offset " + e.getMessage());
+    }
+  }
+
+  /** A name as one word of a command that a POSIX shell takes. */
+  static String word(String name) {
+    return name.matches("[\\w./:@-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
+  }
+
   static String time(long epochMillis) {
     return TIME.format(Instant.ofEpochMilli(epochMillis));
   }

@@ -2,6 +2,7 @@ package io.raftlog.micrometer;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
+import io.raftlog.ConsumerStatus;
 import io.raftlog.LogStatus;
 import io.raftlog.PeerStatus;
 import io.raftlog.RaftLog;
@@ -39,6 +40,7 @@ final class LogMeters implements LogObserver {
   private final KeyedGauges followerLags;
   private final KeyedGauges subscriptionLags;
   private final KeyedGauges subscriptionPositions;
+  private final KeyedGauges blockedSubscriptions;
   private final MachineMeters machine;
 
   /** The last term in which a leader was known; 0 before the first. */
@@ -79,6 +81,9 @@ final class LogMeters implements LogObserver {
             "raftlog.subscription.position",
             "First offset that is not done",
             "subscription");
+    blockedSubscriptions =
+        new KeyedGauges(
+            meters, "raftlog.subscription.blocked", "1 if a consumer cannot go on", "subscription");
     machine = new MachineMeters(state, meters.another());
     registerStatus();
     registerUsage(usage);
@@ -187,11 +192,14 @@ final class LogMeters implements LogObserver {
     if (status.isAlive()) { // a stopped replica keeps its last measurement
       status.disk().ifPresent(node::diskMeasured);
     }
-    show(status.peers(), log.subscriptions());
+    show(status.peers(), log.subscriptions(), log.consumers());
     machine.refresh();
   }
 
-  private void show(List<PeerStatus> peers, List<SubscriptionStatus> subscriptions) {
+  private void show(
+      List<PeerStatus> peers,
+      List<SubscriptionStatus> subscriptions,
+      List<ConsumerStatus> consumers) {
     Map<String, Long> connected = new HashMap<>();
     Map<String, Long> behind = new HashMap<>();
     for (PeerStatus peer : peers) {
@@ -208,11 +216,17 @@ final class LogMeters implements LogObserver {
     }
     subscriptionLags.show(lags);
     subscriptionPositions.show(positions);
+    Map<String, Long> blocked = new HashMap<>();
+    subscriptions.forEach(subscription -> blocked.put(subscription.name(), 0L));
+    consumers.stream()
+        .filter(consumer -> consumer.state() == ConsumerStatus.State.BLOCKED)
+        .forEach(consumer -> blocked.put(consumer.name(), 1L));
+    blockedSubscriptions.show(blocked);
   }
 
   @Override
   public void closed() {
-    show(List.of(), List.of());
+    show(List.of(), List.of(), List.of());
     machine.remove();
     meters.remove();
   }

@@ -123,6 +123,23 @@ class RaftLogMetricsTest {
   }
 
   @Test
+  void shouldShowABlockedConsumerUntilItsRecordIsSkipped() throws Exception {
+    RaftLog log = observed(1).log("orders");
+    log.append("p", 0, new byte[1]).get();
+    String gauge = "(?s).*raftlog_subscription_blocked\\{[^}]*} ";
+
+    log.consume(
+        "mails",
+        record -> {
+          throw new IllegalStateException("a bad record");
+        });
+    until(() -> registry.scrape().matches(gauge + "1.*"));
+    log.skip("mails", 0).get();
+
+    until(() -> registry.scrape().matches(gauge + "0.*"));
+  }
+
+  @Test
   void shouldAddAndRemoveTheMetersOfASubscription() throws Exception {
     RaftLog log = observed(1).log("orders");
     log.append("p", 0, new byte[1]).get();

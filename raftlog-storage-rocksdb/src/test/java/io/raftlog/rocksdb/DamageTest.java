@@ -89,7 +89,7 @@ class DamageTest {
 
     assertThatThrownBy(() -> log("n1").read(3).join())
         .hasCauseInstanceOf(CorruptedLogException.class)
-        .hasMessageContaining("trimBefore(4)");
+        .hasMessageContaining("--before 4`");
     log("n1").append("q", 0, new byte[1]).join();
 
     start("n3");

@@ -1,6 +1,7 @@
 package io.raftlog.admin.internal;
 
 import io.raftlog.CertificateStatus;
+import io.raftlog.ConsumerStatus;
 import io.raftlog.DiskSpace;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
@@ -48,6 +49,7 @@ public record NodeView(
    *
    * @param ready of the replica alone, as earlier versions of the command line expect
    * @param stateMachine null without one, and from an earlier version
+   * @param consumers of all nodes that this one hears; null from an earlier version
    */
   public record Log(
       String log,
@@ -67,7 +69,8 @@ public record NodeView(
       List<String> fullDisks,
       List<Peer> peers,
       List<SubscriptionStatus> subscriptions,
-      @Nullable Machine stateMachine) {
+      @Nullable Machine stateMachine,
+      @Nullable List<Consumer> consumers) {
     /** A learner's node is ready although its replicas do not vote. */
     public static Log of(RaftLog log, @Nullable StateStatus state, boolean isNodeReady) {
       LogStatus status = log.status();
@@ -89,11 +92,75 @@ public record NodeView(
           status.fullDisks().stream().map(NodeId::value).toList(),
           status.peers().stream().map(Peer::of).toList(),
           log.subscriptions(),
-          state == null ? null : Machine.of(state));
+          state == null ? null : Machine.of(state),
+          log.consumers().stream().map(Consumer::of).toList());
     }
   }
 
-  /** See {@link StateStatus}. */
+  /**
+   * A log after its node has caught up with the leader.
+   *
+   * @param offsetAtTime the first offset at or after the time that was asked for
+   */
+  public record Current(Log status, @Nullable Long offsetAtTime) {}
+
+  /** See {@link ConsumerStatus}. */
+  public record Consumer(
+      String name,
+      String node,
+      ConsumerStatus.State state,
+      List<Integer> slices,
+      long handled,
+      long failures,
+      long deadLetters,
+      @Nullable Long blockedOffset,
+      String problem) {
+    static Consumer of(ConsumerStatus status) {
+      return new Consumer(
+          status.name(),
+          status.node().value(),
+          status.state(),
+          status.slices(),
+          status.handled(),
+          status.failures(),
+          status.deadLetters(),
+          status.blockedOffset().isPresent() ? status.blockedOffset().getAsLong() : null,
+          status.problem());
+    }
+  }
+
+  /** The answer to a change: the new position, start of the log, or snapshot's offset, if any. */
+  public record Done(String log, @Nullable Long offset) {}
+
+  /** The dead letters from one offset to the next, exclusive. */
+  public record Replayed(long letters, long duplicates, long nextOffset) {}
+
+  /** A retention before and after a change. */
+  public record RetentionChange(Limits before, Limits after) {}
+
+  /**
+   * A {@link Retention} as options that can be changed one by one. An absent one is unlimited. In a
+   * request, {@link Long#MAX_VALUE} says that.
+   */
+  public record Limits(
+      @Nullable Long keepMillis, long minBytes, @Nullable Long heldBytes, @Nullable Long maxBytes) {
+    public static Limits of(Retention retention) {
+      boolean keepsAll = retention.minBytes() == Long.MAX_VALUE;
+      return new Limits(
+          keepsAll || retention.age().equals(Retention.FOREVER.age())
+              ? null
+              : retention.age().toMillis(),
+          keepsAll ? 0 : retention.minBytes(),
+          retention.heldBytes() == Long.MAX_VALUE ? null : retention.heldBytes(),
+          retention.hasMaxBytes() ? retention.maxBytes() : null);
+    }
+  }
+
+  /**
+   * See {@link StateStatus}.
+   *
+   * @param snapshotOffset null from an earlier version
+   */
   public record Machine(
       StateStatus.Phase phase,
       boolean ready,
@@ -102,7 +169,8 @@ public record NodeView(
       long delayMillis,
       @Nullable String failure,
       @Nullable String snapshotFailure,
-      @Nullable String difference) {
+      @Nullable String difference,
+      @Nullable Long snapshotOffset) {
     static Machine of(StateStatus status) {
       return new Machine(
           status.phase(),
@@ -112,7 +180,8 @@ public record NodeView(
           status.delay().toMillis(),
           status.failure().orElse(null),
           status.snapshotFailure().orElse(null),
-          status.difference().orElse(null));
+          status.difference().orElse(null),
+          status.snapshotOffset());
     }
   }
 

@@ -19,6 +19,9 @@ public final class Protocol {
   /** The most records of one append or read. */
   public static final int MAX_RECORDS = 1_000;
 
+  /** Begins the refusal of an unknown route, in every version. */
+  public static final String NO_SUCH_OPERATION = "no such operation: ";
+
   public static final long MAX_TIMEOUT_MILLIS = 60_000;
   public static final Gson JSON = new GsonBuilder().disableHtmlEscaping().create();
 
@@ -40,6 +43,11 @@ public final class Protocol {
               + " make one with `openssl rand -hex 32`");
     }
     return stripped;
+  }
+
+  /** Names the subscription, in a log of dead letters, that a replay has got to. */
+  public static String replayCursor(String log, String subscription) {
+    return "replay/" + log + "/" + subscription;
   }
 
   public static String readToken(Path file) throws IOException {

@@ -459,7 +459,9 @@ public final class NodeLog implements RaftLog, ProducerLog {
               + id
               + ": its state machine needs the records from offset "
               + limit
-              + " on; call Replicated.snapshot(), and trim before the offset that it returns");
+              + " on; run `raftlog machine snapshot "
+              + id
+              + "`, and trim before the offset that it prints");
     }
     return replica.trims().trimBefore(offset, System.nanoTime());
   }

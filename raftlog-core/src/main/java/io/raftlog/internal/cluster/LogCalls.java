@@ -176,7 +176,7 @@ public final class LogCalls {
     if (!wanted.equals(log.template())
         && !wanted.equals(LogTemplate.of(LogOptions.DEFAULT, founders))) {
       LOG.warn(
-          "node={} log={} exists with other options than createLog was given, and keeps its own. Only its retention can be changed, by changeRetention",
+          "node={} log={} exists with other options than createLog was given, and keeps its own. Only its retention can be changed, with `raftlog retention`",
           node.id(),
           log.name());
     }
@@ -186,7 +186,7 @@ public final class LogCalls {
     return client
         .awaitBeforeSubmit(
             local -> catalog.voters().filter(voters -> voters.planVersion() > outdatedVersion),
-            "the voters are changing or have no majority, see Members.status")
+            "the voters are changing or have no majority, see `raftlog members`")
         .thenCompose(
             voters ->
                 client
@@ -226,7 +226,7 @@ public final class LogCalls {
       throw new IllegalArgumentException(
           "log \""
               + name
-              + "\" is named in the builder, so it cannot be deleted; trimBefore frees its space");
+              + "\" is named in the builder, so it cannot be deleted; `raftlog trim` frees its space");
     }
     return client.call(
         () ->

@@ -149,7 +149,7 @@ final class Reconciler {
   private void open(CreatedLog log, DesiredState state) {
     if (isHidden(log)) {
       LOG.error(
-          "node={} log={} was also made by createLog on another node. This node keeps the builder's log; call deleteLog on a node whose builder does not name it, or take it out of all builders",
+          "node={} log={} was also made by createLog on another node. This node keeps the builder's log; run `raftlog logs delete` on a node whose builder does not name it, or take it out of all builders",
           node.id(),
           log.name());
       return;

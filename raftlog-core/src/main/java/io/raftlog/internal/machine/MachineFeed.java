@@ -37,7 +37,31 @@ final class MachineFeed<S extends StateMachine> {
   }
 
   /** Why the state was discarded. */
-  record Stop(long offset, Throwable cause, Step step) {}
+  record Stop(long offset, Throwable cause, Step step) {
+    String remedy(String logId) {
+      if (cause instanceof OutOfMemoryError) {
+        return "Start the process with more heap";
+      }
+      return "Start it again when the cause is corrected"
+          + switch (step) {
+            case COMMAND ->
+                ", or run `raftlog machine skip "
+                    + logId
+                    + " "
+                    + offset
+                    + "` if the command stops all nodes";
+            case LOAD ->
+                offset > 0
+                    ? ", or run `raftlog machine rebuild "
+                        + logId
+                        + " "
+                        + (offset - 1)
+                        + "` if the snapshot is bad"
+                    : "";
+            case OTHER -> "";
+          };
+    }
+  }
 
   /** A rebuild: the snapshot to load, and the log's end when it began. */
   private record Rebuilding(long fromOffset, long beganOffset) {}

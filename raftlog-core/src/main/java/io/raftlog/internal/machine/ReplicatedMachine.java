@@ -475,7 +475,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
               + ": "
               + withCauses(stop.cause())
               + ". "
-              + remedy(stop);
+              + stop.remedy(log.config.logId());
       Function<RaftLogException.Fate, StateMachineStoppedException> exception =
           fate ->
               new StateMachineStoppedException(
@@ -491,19 +491,6 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
       queries.failAll(stopped);
       writer.failCalls(stopped);
     }
-  }
-
-  private static String remedy(MachineFeed.Stop stop) {
-    if (stop.cause() instanceof OutOfMemoryError) {
-      return "Start the process with more heap";
-    }
-    return "Start it again when the cause is corrected"
-        + switch (stop.step()) {
-          case COMMAND -> ", or call Replicated.skip if the command stops all nodes";
-          case LOAD ->
-              stop.offset() > 0 ? ", or call Replicated.rebuildFrom if the snapshot is bad" : "";
-          case OTHER -> "";
-        };
   }
 
   private void publish() {

@@ -107,7 +107,7 @@ final class Restore<S extends StateMachine> {
               + start
               + (log.snapshotOffset() > from
                   ? " were trimmed"
-                  : " were trimmed before the log had a state machine; use a new log. If its machine was removed by mistake, call Replicated.rebuildFrom with the log's end"));
+                  : " were trimmed before the log had a state machine; use a new log. If its machine was removed by mistake, run `raftlog machine rebuild` with the log's end"));
     }
   }
 }

@@ -123,7 +123,7 @@ final class Skips {
         "all members have stopped, but an earlier release has applied the command at offset "
             + offset
             + ". A skip would take back answers, so start code that can apply it."
-            + " To drop it all the same, overrule any member with skip(offset, members)");
+            + " To drop it all the same, overrule any member with `raftlog machine skip --overrule`");
   }
 
   private IllegalStateException unconfirmed(long offset, Set<String> silent) {
@@ -133,7 +133,7 @@ final class Skips {
             + " have not confirmed that they have stopped at the command at offset "
             + offset
             + ", so nothing was skipped. They may be down or busy, or run no machine or an older raftlog."
-            + " Call again when they run, or overrule them with skip(offset, members): that takes back their answers since the command");
+            + " Call again when they run, or overrule them with `raftlog machine skip --overrule`: that takes back their answers since the command");
   }
 
   private IllegalStateException refusal(String text) {

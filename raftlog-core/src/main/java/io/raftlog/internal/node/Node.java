@@ -12,7 +12,6 @@ import io.raftlog.RaftLog;
 import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
-import io.raftlog.StateStatus;
 import io.raftlog.internal.backup.BackupTarget;
 import io.raftlog.internal.backup.LogExport;
 import io.raftlog.internal.client.subscription.PooledDeliveries;
@@ -263,12 +262,11 @@ public final class Node {
     return logs.replicated(logId, factory, options);
   }
 
-  /** See {@link io.raftlog.RaftLogNode#stateStatus}. */
-  public Optional<StateStatus> stateStatus(String logId) {
+  /** See {@link io.raftlog.RaftLogNode#findReplicated}. */
+  public Optional<Replicated<?>> findReplicated(String logId) {
     return Optional.ofNullable(logId.equals(Catalog.LOG_ID) ? null : logs.byLogId(logId))
         .flatMap(LocalLog::machine)
-        .flatMap(MachineThreads::machine)
-        .map(Replicated::status);
+        .flatMap(MachineThreads::machine);
   }
 
   /** See {@link io.raftlog.RaftLogNode#removeStateMachine}. */

@@ -306,7 +306,7 @@ final class EntryRepair {
           low = middle + 1;
         }
       }
-      return "trimBefore(" + Math.max(1, low) + ")";
+      return "`raftlog trim " + parts.config().logId() + " --before " + Math.max(1, low) + "`";
     } catch (Throwable e) {
       return ANY_TRIM;
     }

@@ -105,7 +105,7 @@ public final class DiskGauge {
     }
     LOG.warn(
         "node={} is short of disk space: level={} freeBytes={} totalBytes={} reserveBytes={}"
-            + " path={}. The reserve is not for new appends. Trim a log, shorten its retention,"
+            + " path={}. The reserve is not for new appends. Use `raftlog trim` or `raftlog retention`,"
             + " delete other files, or enlarge the disk",
         node,
         level,

@@ -172,7 +172,9 @@ final class GroupConsumer implements ConsumerFeed {
       warn(
           "waits for the dead letter log \""
               + missing
-              + "\", which this node does not have; create it");
+              + "\", which this node does not have; create it with `raftlog logs create "
+              + missing
+              + "`");
     }
     return missing == null;
   }

@@ -18,7 +18,7 @@ public final class MembersDifferException extends IllegalStateException {
             + formedWith
             + ", but this node is configured with "
             + configured
-            + "; configure the same members, and change them with RaftLogNode.members(). If that was"
+            + "; configure the same members, and change them with `raftlog members`. If that was"
             + " done while this node was down, start it once with the old list");
   }
 

@@ -143,7 +143,7 @@ public final class AppendAccumulator {
             + config.logId()
             + ": the disks of "
             + full
-            + " are full, and nothing was appended. Trim the log, shorten its retention, or"
+            + " are full, and nothing was appended. Use `raftlog trim` or `raftlog retention`, or"
             + " make room on these disks; then retry. No restart is needed");
   }
 

@@ -89,7 +89,7 @@ final class Operator {
   }
 
   private void repair(Host host) {
-    boolean maySkip = host.failure().contains("Replicated.skip");
+    boolean maySkip = host.failure().contains("raftlog machine skip");
     if (needsRebuild(host) && !maySkip) {
       rebuild(host);
     } else if (random.chance(0.3) || !maySkip) {

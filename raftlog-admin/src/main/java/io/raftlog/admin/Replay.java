@@ -1,0 +1,234 @@
+package io.raftlog.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftlog.AppendResult;
+import io.raftlog.Consistency;
+import io.raftlog.DeadLetter;
+import io.raftlog.Header;
+import io.raftlog.LogRecord;
+import io.raftlog.Message;
+import io.raftlog.RaftLog;
+import io.raftlog.StartAt;
+import io.raftlog.SubscribeOptions;
+import io.raftlog.Subscription;
+import io.raftlog.SubscriptionStatus;
+import io.raftlog.admin.internal.NodeView;
+import io.raftlog.admin.internal.Protocol;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends the dead letters of one subscription to their log again, each once. Owned by a request's
+ * thread.
+ *
+ * <p>No append is atomic across two logs. So the log of the letters has two subscriptions, and a
+ * window of letters takes five steps:
+ *
+ * <ol>
+ *   <li>Claim the window's end. If an earlier attempt has left one, that one holds.
+ *   <li>Claim the cursor, where the window begins.
+ *   <li>Append the window's letters, with a producer id that depends on its beginning.
+ *   <li>Commit the cursor at the end.
+ *   <li>Remove the end.
+ * </ol>
+ *
+ * <p>All attempts at a window, also concurrent ones, append the same records with the same
+ * sequences, so the log stores them once.
+ */
+final class Replay {
+  /** The offsets of a window. A request appends them one by one, within its timeout. */
+  private static final int WINDOW = 100;
+
+  private static final List<String> ADDED_HEADERS =
+      List.of(DeadLetter.LOG, DeadLetter.SUBSCRIPTION, DeadLetter.OFFSET, DeadLetter.EXCEPTION);
+
+  private final RaftLog letters;
+  private final RaftLog log;
+  private final AdminRequest request;
+  private final Source source;
+  private final String cursorName;
+  private final String endName;
+
+  /** Exclusive. A record that fails again becomes a letter beyond it, so a replay ends. */
+  private final long until;
+
+  private record Source(String log, String subscription) {
+    static Optional<Source> of(LogRecord letter) {
+      return DeadLetter.header(letter, DeadLetter.LOG)
+          .flatMap(
+              log ->
+                  DeadLetter.header(letter, DeadLetter.SUBSCRIPTION)
+                      .map(name -> new Source(log, name)));
+    }
+  }
+
+  Replay(RaftLog letters, RaftLog log, AdminRequest request) {
+    if (letters.id().equals(log.id())) {
+      throw new IllegalArgumentException("the dead letters of " + log.id() + " are in another log");
+    }
+    this.letters = letters;
+    this.log = log;
+    this.request = request;
+    source = new Source(log.id(), request.required("name"));
+    cursorName = Protocol.replayCursor(source.log(), source.subscription());
+    endName = "replay-end/" + source.log() + "/" + source.subscription();
+    until = request.offset("until");
+  }
+
+  /** Counts a page of the letters that wait, and changes nothing. */
+  NodeView.Replayed count() throws IOException {
+    long from = Math.max(position(), request.number("from", 0, Long.MAX_VALUE).orElse(0L));
+    long to = Math.min(until, from + Protocol.MAX_RECORDS);
+    Reader reader = new Reader(from, to);
+    long count = 0;
+    while (reader.next() != null) {
+      count++;
+    }
+    return new NodeView.Replayed(count, 0, Math.max(from, to));
+  }
+
+  /** Replays the next window. */
+  NodeView.Replayed step() throws IOException {
+    long position = position();
+    if (position >= until && positionOf(endName).isEmpty()) {
+      return new NodeView.Replayed(0, 0, position);
+    }
+    StartAt wanted = StartAt.offset(Math.min(until, position + WINDOW));
+    try (Subscription end =
+            request.await(letters.subscription(endName, wanted, SubscribeOptions.DEFAULT));
+        Subscription cursor = request.await(letters.subscription(cursorName))) {
+      NodeView.Replayed done =
+          append(Math.max(cursor.position(), letters.status().startOffset()), end.position());
+      request.awaitChange(cursor.commit(end.position()));
+      request.awaitChange(end.remove());
+      return done;
+    }
+  }
+
+  private long position() throws IOException {
+    if (until > request.await(letters.endOffset(Consistency.LINEARIZABLE))) {
+      throw new IllegalArgumentException("until is beyond the end of log " + letters.id());
+    }
+    return Math.max(positionOf(cursorName).orElse(0L), letters.status().startOffset());
+  }
+
+  private Optional<Long> positionOf(String name) {
+    return letters.subscriptions().stream()
+        .filter(status -> status.name().equals(name))
+        .map(SubscriptionStatus::position)
+        .findAny();
+  }
+
+  private NodeView.Replayed append(long from, long to) throws IOException {
+    // The formation tells a log of letters from a deleted one of the same name.
+    String window =
+        letters.status().formationId().orElseThrow()
+            + "/"
+            + letters.id()
+            + "/"
+            + from
+            + "/"
+            + cursorName;
+    String producer = "raftlog-replay-" + UUID.nameUUIDFromBytes(window.getBytes(UTF_8));
+    Reader reader = new Reader(from, to);
+    long count = 0;
+    long duplicates = 0;
+    for (Message record = reader.next(); record != null; record = reader.next()) {
+      AppendResult result = request.awaitChange(log.append(producer, count++, record));
+      if (result.outcome() == AppendResult.Outcome.DUPLICATE) {
+        duplicates++;
+      }
+    }
+    return new NodeView.Replayed(count, duplicates, Math.max(from, to));
+  }
+
+  /** Finds the source's letters from one offset to another, exclusive. */
+  private final class Reader {
+    private final Deque<LogRecord> page = new ArrayDeque<>();
+    private final long to;
+    private long nextOffset;
+
+    Reader(long from, long to) {
+      this.nextOffset = from;
+      this.to = to;
+    }
+
+    /** Returns the original record of the next letter. */
+    @Nullable Message next() throws IOException {
+      for (LogRecord record = peek(); record != null && record.offset() < to; record = peek()) {
+        page.removeFirst();
+        // An empty letter looks the same as the headers of a large one that is trimmed, or is in
+        // the previous window.
+        if (isOnlyHeaders(record)) {
+          continue;
+        }
+        LogRecord following = peek();
+        LogRecord described =
+            following != null && describes(following, record) ? following : record;
+        if (Source.of(described).equals(Optional.of(source))) {
+          return original(record, described.offset() == record.offset());
+        }
+      }
+      return null;
+    }
+
+    /** Looks one record beyond the range, which may have the headers of the last letter. */
+    private @Nullable LogRecord peek() throws IOException {
+      while (page.isEmpty() && nextOffset <= to && nextOffset < letters.status().endOffset()) {
+        var result = request.await(letters.read(nextOffset, WINDOW));
+        page.addAll(result.records());
+        nextOffset = result.nextOffset();
+      }
+      return page.peekFirst();
+    }
+  }
+
+  private static boolean isOnlyHeaders(LogRecord record) {
+    return !record.payload().hasRemaining()
+        && record.key() == null
+        && record.headers().stream().allMatch(header -> ADDED_HEADERS.contains(header.name()));
+  }
+
+  /** The copy may have such headers from an earlier move, but then they name another source. */
+  private static boolean describes(LogRecord following, LogRecord copy) {
+    return isOnlyHeaders(following)
+        && following.offset() == copy.offset() + 1
+        && following.producerId().equals(copy.producerId())
+        && !Source.of(following).equals(Source.of(copy));
+  }
+
+  private static Message original(LogRecord letter, boolean hasAddedHeaders) {
+    List<Header> headers = new ArrayList<>(letter.headers());
+    if (hasAddedHeaders) {
+      for (String name : ADDED_HEADERS) {
+        int last = headers.stream().map(Header::name).toList().lastIndexOf(name);
+        if (last >= 0) {
+          headers.remove(last);
+        }
+      }
+    }
+    Message message = Message.of(letter.payloadBytes());
+    ByteBuffer key = letter.key();
+    if (key != null) {
+      message = message.withKey(bytesOf(key));
+    }
+    for (Header header : headers) {
+      message = message.withHeader(header.name(), bytesOf(header.value()));
+    }
+    return message;
+  }
+
+  private static byte[] bytesOf(ByteBuffer buffer) {
+    byte[] bytes = new byte[buffer.remaining()];
+    buffer.get(bytes);
+    return bytes;
+  }
+}

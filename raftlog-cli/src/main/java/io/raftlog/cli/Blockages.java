@@ -1,0 +1,82 @@
+package io.raftlog.cli;
+
+import io.raftlog.ConsumerStatus;
+import io.raftlog.admin.internal.NodeView;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Describes blocked consumers, each with the command that frees it. */
+final class Blockages {
+  private Blockages() {}
+
+  /** Takes a consumer from its own node if that has answered: the others know it later. */
+  static List<String> of(Collection<NodeView> nodes) {
+    Set<String> asked = nodes.stream().map(NodeView::node).collect(Collectors.toSet());
+    return nodes.stream()
+        .flatMap(
+            node ->
+                node.logs().stream()
+                    .flatMap(
+                        log ->
+                            consumers(log).stream()
+                                .filter(
+                                    consumer ->
+                                        consumer.node().equals(node.node())
+                                            || !asked.contains(consumer.node()))
+                                .filter(consumer -> isBlocked(log, consumer))
+                                .map(consumer -> describe(log, consumer))))
+        .distinct()
+        .toList();
+  }
+
+  static List<NodeView.Consumer> consumers(NodeView.Log log) {
+    return Objects.requireNonNullElse(log.consumers(), List.of());
+  }
+
+  /** A report may be older than the skip that has moved the position past its record. */
+  private static boolean isBlocked(NodeView.Log log, NodeView.Consumer consumer) {
+    Long offset = consumer.blockedOffset();
+    return consumer.state() == ConsumerStatus.State.BLOCKED
+        && (offset == null
+            || isHung(consumer)
+            || log.subscriptions().stream()
+                .noneMatch(s -> s.name().equals(consumer.name()) && s.position() > offset));
+  }
+
+  private static boolean isHung(NodeView.Consumer consumer) {
+    return consumer.problem().startsWith("the handler has not returned");
+  }
+
+  private static String describe(NodeView.Log log, NodeView.Consumer consumer) {
+    Long offset = consumer.blockedOffset();
+    return "consumer "
+        + consumer.name()
+        + " of log "
+        + log.log()
+        + " is blocked on "
+        + consumer.node()
+        + (offset == null ? "" : " at offset " + offset)
+        + ": "
+        + consumer.problem()
+        + (offset == null ? "" : ". " + remedy(log, consumer, offset));
+  }
+
+  private static String remedy(NodeView.Log log, NodeView.Consumer consumer, long offset) {
+    if (isHung(consumer)) {
+      return "No command ends a call; take a thread dump of "
+          + consumer.node()
+          + ", and restart it";
+    }
+    String operands = Values.word(log.log()) + " " + Values.word(consumer.name());
+    return offset < log.startOffset()
+        ? "To go on at the oldest record: raftlog subscriptions seek " + operands + " start --yes"
+        : "Correct the cause, or drop the record: raftlog subscriptions skip "
+            + operands
+            + " "
+            + offset
+            + " --yes";
+  }
+}

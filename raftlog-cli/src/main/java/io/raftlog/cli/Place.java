@@ -1,0 +1,56 @@
+package io.raftlog.cli;
+
+import io.raftlog.admin.internal.NodeView;
+import java.time.Instant;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.TypeConversionException;
+
+/** An offset that an operator has named, and the log as it was then. */
+record Place(NodeView.Log log, long offset) {
+  static final String FORMS =
+      "start, end, an offset, an age such as 15m, or a time such as 2026-01-31T12:00Z";
+
+  static Place find(Cluster cluster, String log, String text) {
+    boolean isOffset = text.matches("[0-9]+");
+    boolean isTime = !isOffset && !text.equals("start") && !text.equals("end");
+    NodeView.Current current = ask(cluster, log, isTime ? time(text) : null);
+    NodeView.Log status = current.status();
+    long offset =
+        switch (text) {
+          case "start" -> status.startOffset();
+          case "end" -> status.endOffset();
+          default ->
+              isOffset
+                  ? Values.offset(text)
+                  : Math.max(status.startOffset(), Objects.requireNonNull(current.offsetAtTime()));
+        };
+    if (offset > status.endOffset()) {
+      throw new Failure(
+          Exit.FAILED,
+          "offset " + offset + " is beyond the end of " + log + ", " + status.endOffset());
+    }
+    return new Place(status, offset);
+  }
+
+  /** The log with all that was committed before this call. */
+  static NodeView.Log current(Cluster cluster, String log) {
+    return ask(cluster, log, null).status();
+  }
+
+  private static NodeView.Current ask(Cluster cluster, String log, @Nullable Instant time) {
+    Endpoint.Query query =
+        Endpoint.Query.of("log")
+            .with("log", log)
+            .with("sinceMillis", time == null ? null : Math.max(0, time.toEpochMilli()));
+    return cluster.any(node -> node.get(query, NodeView.Current.class));
+  }
+
+  private static Instant time(String text) {
+    try {
+      return Values.instant(text);
+    } catch (TypeConversionException e) {
+      throw new Failure(Exit.USAGE, "'" + text + "' is not " + FORMS);
+    }
+  }
+}

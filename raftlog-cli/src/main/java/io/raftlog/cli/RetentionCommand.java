@@ -1,0 +1,119 @@
+package io.raftlog.cli;
+
+import io.raftlog.admin.internal.NodeView;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
+
+@Command(
+    name = "retention",
+    description = {
+      "Show or change what a log keeps.",
+      "An option that you do not give keeps its value."
+    })
+final class RetentionCommand extends Action {
+  private static final String FOREVER = "forever";
+  private static final String UNLIMITED = "unlimited";
+
+  @Mixin final Connection connection = new Connection();
+
+  @Parameters(paramLabel = "LOG")
+  String log = "";
+
+  @Option(
+      names = "--keep-for",
+      paramLabel = "TIME",
+      description = "Keep records this long, such as 7d, 0s or " + FOREVER + ".")
+  @Nullable String age;
+
+  @Option(
+      names = "--min-size",
+      paramLabel = "SIZE",
+      description = "Keep at least this much, however old, such as 1GiB or 0.")
+  @Nullable String minSize;
+
+  @Option(
+      names = "--held-size",
+      paramLabel = "SIZE",
+      description =
+          "Keep up to this much more for subscriptions, such as 10GiB or " + UNLIMITED + ".")
+  @Nullable String heldSize;
+
+  @Option(
+      names = "--max-size",
+      paramLabel = "SIZE",
+      description = "Never keep more than this, such as 50GiB or " + UNLIMITED + ".")
+  @Nullable String maxSize;
+
+  @Option(names = "--yes", description = "Do it. Without this option, only show the change.")
+  boolean yes;
+
+  @Override
+  Exit run(Terminal terminal) throws IOException {
+    Endpoint.Query query =
+        Endpoint.Query.of("retention")
+            .with("log", log)
+            .with("keepMillis", age == null ? null : millis(age))
+            .with("minBytes", minSize == null ? null : Values.limit("--min-size", minSize))
+            .with("heldBytes", heldSize == null ? null : bound("--held-size", heldSize))
+            .with(
+                "maxBytes",
+                maxSize == null
+                    ? null
+                    : LogsCommand.positive("--max-size", bound("--max-size", maxSize)));
+    Cluster cluster = connection.open(terminal);
+    NodeView.RetentionChange plan =
+        cluster.any(node -> node.get(query, NodeView.RetentionChange.class));
+    String titles = "RETENTION KEEP-FOR MIN-SIZE HELD-SIZE MAX-SIZE";
+    if (Stream.of(age, minSize, heldSize, maxSize).allMatch(Objects::isNull)) {
+      terminal.data(plan.before());
+      terminal.table(titles, List.of(row("now", plan.before())));
+      return Exit.OK;
+    }
+    terminal.table(titles, List.of(row("now", plan.before()), row("new", plan.after())));
+    announce(
+        yes,
+        "this stores the new retention in "
+            + log
+            + ", where it overrides the service's options from now on. Every node deletes the records that it does not keep",
+        terminal);
+    terminal.data(
+        cluster.any(true, node -> node.post(query, NodeView.RetentionChange.class)).after());
+    terminal.text("The retention of " + log + " is changed.");
+    return Exit.OK;
+  }
+
+  private static long millis(String age) {
+    try {
+      return age.equals(FOREVER) ? Long.MAX_VALUE : Values.duration(age).toMillis();
+    } catch (TypeConversionException e) {
+      throw new Failure(Exit.USAGE, "--keep-for " + e.getMessage() + ", or " + FOREVER);
+    }
+  }
+
+  private static long bound(String option, String size) {
+    return size.equals(UNLIMITED) ? Long.MAX_VALUE : Values.limit(option, size);
+  }
+
+  private static List<String> row(String title, NodeView.Limits limits) {
+    Long millis = limits.keepMillis();
+    return List.of(
+        title,
+        millis == null ? FOREVER : Values.text(Duration.ofMillis(millis)),
+        Values.size(limits.minBytes()),
+        size(limits.heldBytes()),
+        size(limits.maxBytes()));
+  }
+
+  private static String size(@Nullable Long bytes) {
+    return bytes == null ? UNLIMITED : Values.size(bytes);
+  }
+}

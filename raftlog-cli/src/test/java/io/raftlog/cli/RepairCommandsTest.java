@@ -1,0 +1,385 @@
+package io.raftlog.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpServer;
+import io.raftlog.Consistency;
+import io.raftlog.ConsumeOptions;
+import io.raftlog.ConsumerFeed;
+import io.raftlog.ConsumerStatus;
+import io.raftlog.DeadLetter;
+import io.raftlog.LogOptions;
+import io.raftlog.LogRecord;
+import io.raftlog.Message;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
+import io.raftlog.Replicated;
+import io.raftlog.Retention;
+import io.raftlog.StartAt;
+import io.raftlog.StateMachine;
+import io.raftlog.StateStatus;
+import io.raftlog.SubscribeOptions;
+import io.raftlog.SubscriptionStatus;
+import io.raftlog.admin.AdminServer;
+import io.raftlog.admin.internal.Protocol;
+import io.raftlog.memory.MemoryNetwork;
+import io.raftlog.memory.MemoryStorage;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class RepairCommandsTest {
+  private static final int MAX_PAYLOAD = 1_000;
+  private static final LogOptions OPTIONS =
+      LogOptions.builder()
+          .electionTimeout(Duration.ofMillis(100))
+          .heartbeatInterval(Duration.ofMillis(10))
+          .maxPayloadBytes(MAX_PAYLOAD)
+          .build();
+  private static final String REPLAY = "subscriptions replay orders mails failed";
+
+  private final Shell shell = new Shell();
+  private final RaftLogNode node =
+      RaftLogNode.builder("n1")
+          .cluster("test")
+          .member("n1", "n1")
+          .transport(new MemoryNetwork().transport())
+          .storage(new MemoryStorage())
+          .log("orders", OPTIONS)
+          .log("failed", OPTIONS)
+          .start();
+  private final RaftLog log = node.log("orders");
+  private final RaftLog failed = node.log("failed");
+  private final AdminServer server = endpoint().start();
+  private final List<String> handled = new CopyOnWriteArrayList<>();
+
+  private AdminServer.Builder endpoint() {
+    return AdminServer.builder(node).address("127.0.0.1:0").token(Shell.TOKEN);
+  }
+
+  @BeforeEach
+  void start() {
+    shell.environment.put("RAFTLOG_NODES", "127.0.0.1:" + server.address().getPort());
+    until(node::isReady);
+  }
+
+  @AfterEach
+  void close() {
+    server.close();
+    node.close();
+  }
+
+  @Test
+  void shouldNameABlockedConsumerAndSkipOneRecord() {
+    shell.ok("append orders tea bad milk");
+    ConsumerFeed feed = consume(ConsumeOptions.DEFAULT);
+    until(() -> feed.status().state() == ConsumerStatus.State.BLOCKED && position() == 1);
+
+    assertThat(shell.fails(Exit.PROBLEM_FOUND, "status"))
+        .contains(
+            "consumer mails of log orders is blocked on n1 at offset 1", "IllegalStateException")
+        .contains("raftlog subscriptions skip orders mails 1 --yes")
+        .doesNotContainIgnoringCase("healthy");
+    assertThat(shell.ok("status --wait 1m")).contains("is blocked").doesNotContain("Healthy");
+    assertThat(shell.ok("subscriptions")).containsPattern("mails +1 +2 +n1 blocked");
+    assertThat(shell.fails(Exit.USAGE, "subscriptions skip orders mails 1"))
+        .contains("never handles", "--yes");
+    shell.fails(Exit.FAILED, "subscriptions skip orders mails 2 --yes");
+    assertThat(position()).isEqualTo(1);
+
+    shell.ok("subscriptions skip orders mails 1 --yes");
+
+    until(() -> position() == 3);
+    assertThat(handled).containsExactly("tea", "milk");
+    assertThat(shell.ok("status")).contains("Healthy");
+    assertThat(shell.fails(Exit.FAILED, "subscriptions skip orders mails 1 --yes"))
+        .contains("nothing was skipped");
+  }
+
+  @Test
+  void shouldSeekToEachKindOfPlace() {
+    shell.ok("append orders a b c");
+    log.subscription("mails").join().close();
+    assertThat(shell.fails(Exit.USAGE, "subscriptions seek orders mails end"))
+        .contains("never handles 3 records");
+    shell.fails(Exit.FAILED, "subscriptions seek orders mails 4 --yes");
+    shell.fails(Exit.USAGE, "subscriptions seek orders mails soon --yes");
+    shell.fails(Exit.FAILED, "subscriptions seek orders other end --yes");
+    assertThat(position()).isZero();
+
+    List<Long> positions = new ArrayList<>();
+    for (String place : List.of("end", "start", "2", "1h", "2999-01-01T00:00Z")) {
+      shell.ok("subscriptions seek orders mails --yes", place);
+      positions.add(position());
+    }
+
+    assertThat(positions).containsExactly(3L, 0L, 2L, 0L, 3L);
+  }
+
+  @Test
+  void shouldRemoveOnlyASubscriptionWithoutConsumers() {
+    ConsumerFeed feed = consume(ConsumeOptions.DEFAULT);
+    until(() -> feed.status().state() == ConsumerStatus.State.ACTIVE);
+    assertThat(shell.fails(Exit.FAILED, "subscriptions remove orders mails --yes"))
+        .contains("Stop them first");
+    feed.close();
+    feed.stopped().join();
+    shell.fails(Exit.USAGE, "subscriptions remove orders mails");
+    assertThat(log.subscriptions()).hasSize(1);
+
+    shell.ok("subscriptions remove orders mails --yes");
+
+    assertThat(log.subscriptions()).isEmpty();
+  }
+
+  @Test
+  void shouldTrimAndAdviseASeekToAConsumerThatIsLeftBehind() {
+    shell.ok("append orders a b c");
+    log.subscription("mails").join().close();
+    assertThat(shell.fails(Exit.USAGE, "trim orders --before 2"))
+        .contains("2 records", "offsets 0 to 1", "[mails]");
+    assertThat(log.status().startOffset()).isZero();
+
+    assertThat(shell.ok("trim orders --before 2 --yes")).contains("begins at offset 2");
+
+    ConsumerFeed feed = consume(ConsumeOptions.DEFAULT);
+    until(() -> feed.status().state() == ConsumerStatus.State.BLOCKED);
+    assertThat(shell.fails(Exit.PROBLEM_FOUND, "status"))
+        .contains("raftlog subscriptions seek orders mails start --yes");
+    shell.ok("subscriptions seek orders mails start --yes");
+    until(() -> handled.equals(List.of("c")));
+  }
+
+  @Test
+  void shouldChangeTheRetentionOptionByOption() {
+    assertThat(shell.ok("retention orders"))
+        .containsPattern("forever +0.0 B +unlimited +unlimited");
+    assertThat(shell.fails(Exit.USAGE, "retention orders --keep-for 7d"))
+        .containsPattern("new +7d");
+    assertThat(log.retention()).isEqualTo(Retention.FOREVER);
+
+    for (String option :
+        List.of("--max-size 50GiB", "--keep-for 7d", "--held-size 2GiB", "--min-size 1GiB")) {
+      shell.ok("retention orders --yes " + option);
+    }
+
+    assertThat(log.retention())
+        .isEqualTo(new Retention(Duration.ofDays(7), 1L << 30, 2L << 30, 50L << 30));
+    shell.ok(
+        "retention orders --yes --keep-for forever --min-size 0 --held-size unlimited --max-size unlimited");
+    assertThat(log.retention()).isEqualTo(Retention.FOREVER);
+  }
+
+  @Test
+  void shouldRefuseASmallSizeWithoutAUnit() {
+    for (String command :
+        List.of(
+            "logs create a --max-size",
+            "retention orders --yes --max-size",
+            "retention orders --yes --min-size")) {
+      assertThat(shell.fails(Exit.USAGE, command, 50)).contains("has no unit");
+    }
+    assertThat(shell.ok("retention orders --yes --max-size 50B")).contains("50.0 B");
+  }
+
+  @Test
+  void shouldReplayEachLetterOnceAlthoughItFailsAgain() {
+    String large = "bad" + "x".repeat(MAX_PAYLOAD - 3);
+    shell.ok("append orders bad --key k -H a=b");
+    shell.ok("append orders tea", large);
+    consume(ConsumeOptions.DEFAULT.withAttempts(1).withDeadLetters("failed"));
+    until(() -> position() == 3);
+    assertThat(records(failed, 0))
+        .hasSize(3); // the large one has its headers in a record of their own
+    assertThat(shell.fails(Exit.USAGE, REPLAY))
+        .contains("2 dead letters", "Every reader", "[mails]");
+    assertThat(failed.subscriptions()).noneMatch(each -> each.name().startsWith("replay"));
+
+    assertThat(shell.ok(REPLAY + " --yes")).contains("Replayed 2 dead letters");
+
+    until(() -> position() == 5);
+    assertThat(records(log, 3))
+        .map(record -> List.of(text(record), record.headers(), record.key() != null))
+        .containsExactly(
+            List.of("bad", records(log, 0).get(0).headers(), true),
+            List.of(large, List.of(), false));
+    assertThat(shell.fails(Exit.USAGE, REPLAY)).contains("2 dead letters");
+  }
+
+  @Test
+  void shouldReplayOnlyItsOwnLettersAndFindHeadersBeyondAWindow() {
+    List<Message> letters = new ArrayList<>();
+    IntStream.range(0, 99).forEach(i -> letters.add(letter("other", "no")));
+    letters.addAll(
+        List.of(
+            Message.of("large".getBytes(UTF_8)),
+            letter("mails", ""),
+            Message.of("foreign".getBytes(UTF_8)),
+            letter("mails", "small")));
+    failed.appendMessages("p", 0, letters).join();
+
+    shell.ok(REPLAY + " --yes");
+
+    assertThat(shell.ok(REPLAY)).contains("no dead letters");
+    assertThat(shell.ok(REPLAY + " --yes")).contains("Replayed 0");
+    assertThat(records(log, 0)).map(RepairCommandsTest::text).containsExactly("large", "small");
+    assertThat(failed.subscriptions())
+        .containsExactly(new SubscriptionStatus("replay/orders/mails", 103, 0));
+  }
+
+  @Test
+  void shouldContinueAReplayThatEndedBeforeItsCommit() {
+    failed.appendMessages("p", 0, List.of(letter("mails", "a"), letter("mails", "b"))).join();
+    shell.ok(REPLAY + " --yes");
+    failed.seek("replay/orders/mails", StartAt.earliest()).join();
+    failed
+        .subscription("replay-end/orders/mails", StartAt.offset(2), SubscribeOptions.DEFAULT)
+        .join()
+        .close();
+    failed.append("p", 2, letter("mails", "c")).join();
+
+    assertThat(shell.ok(REPLAY + " --yes")).contains("had appended 2");
+
+    assertThat(records(log, 0)).map(RepairCommandsTest::text).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void shouldSkipTheCommandOfAMachineAndWriteASnapshot() {
+    Replicated<Counter> machine = node.replicated("orders", Counter::new);
+    machine.submit("a".getBytes(UTF_8)).join();
+    shell.ok("append orders bad b");
+    until(() -> machine.status().phase() == StateStatus.Phase.STOPPED);
+    long offset = machine.status().nextOffset();
+    assertThat(shell.fails(Exit.PROBLEM_FOUND, "machine"))
+        .contains("stopped", "raftlog machine skip orders " + offset);
+    shell.fails(Exit.FAILED, "machine skip orders --yes", offset + 1);
+    shell.fails(Exit.USAGE, "machine skip orders", offset);
+
+    shell.ok("machine skip orders --yes", offset);
+
+    assertThat(machine.query(Consistency.LINEARIZABLE, state -> state.count).join()).isEqualTo(2);
+    assertThat(shell.fails(Exit.FAILED, "trim orders --before end --yes"))
+        .contains("raftlog machine snapshot orders");
+    assertThat(shell.ok("machine snapshot orders")).contains("before offset");
+    shell.fails(Exit.USAGE, "machine rebuild orders 0");
+    assertThat(shell.ok("machine rebuild orders 0 --yes")).contains("rebuilt");
+    assertThat(shell.fails(Exit.FAILED, REPLAY + " --yes")).contains("has a state machine");
+  }
+
+  @Test
+  void shouldOnlyPlanOnAReadOnlyEndpoint() {
+    shell.ok("append orders a");
+    log.subscription("mails").join().close();
+    failed.append("p", 0, letter("mails", "a")).join();
+    try (AdminServer readOnly = endpoint().readOnly(true).start()) {
+      shell.environment.put("RAFTLOG_NODES", "127.0.0.1:" + readOnly.address().getPort());
+      for (String command :
+          List.of(
+              "trim orders --before end",
+              "retention orders --keep-for 1d",
+              "subscriptions skip orders mails 0",
+              REPLAY)) {
+        assertThat(shell.fails(Exit.USAGE, command)).contains("Nothing was changed");
+        shell.fails(Exit.DENIED, command + " --yes");
+      }
+    }
+  }
+
+  @Test
+  void shouldNameAnOlderNodeAndTryTheNext() throws IOException {
+    HttpServer older = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    older.createContext(
+        "/",
+        exchange -> {
+          exchange.getResponseHeaders().set(Protocol.VERSION_HEADER, "1");
+          exchange.sendResponseHeaders(404, 0);
+          exchange
+              .getResponseBody()
+              .write(
+                  "{\"error\":\"NOT_FOUND\",\"message\":\"no such operation: GET /v1/retention\"}"
+                      .getBytes(UTF_8));
+          exchange.close();
+        });
+    older.start();
+    try {
+      String command = "retention orders --node 127.0.0.1:" + older.getAddress().getPort();
+      assertThat(shell.fails(Exit.UNAVAILABLE, command)).contains("runs an older version");
+      shell.ok(command + "," + shell.environment.get("RAFTLOG_NODES"));
+    } finally {
+      older.stop(0);
+    }
+  }
+
+  private ConsumerFeed consume(ConsumeOptions options) {
+    return log.consume("mails", options, record -> handled.add(checked(record)));
+  }
+
+  private static String checked(LogRecord record) {
+    if (text(record).startsWith("bad")) {
+      throw new IllegalStateException("a bad record");
+    }
+    return text(record);
+  }
+
+  private static String text(LogRecord record) {
+    return new String(record.payloadBytes(), UTF_8);
+  }
+
+  private static Message letter(String subscription, String payload) {
+    return Message.of(payload.getBytes(UTF_8))
+        .withHeader(DeadLetter.LOG, "orders".getBytes(UTF_8))
+        .withHeader(DeadLetter.SUBSCRIPTION, subscription.getBytes(UTF_8));
+  }
+
+  private static List<LogRecord> records(RaftLog log, long from) {
+    List<LogRecord> all = new ArrayList<>();
+    while (from + all.size() < log.status().endOffset()) {
+      all.addAll(log.read(from + all.size()).join().records());
+    }
+    return all;
+  }
+
+  private long position() {
+    return log.subscriptions().stream()
+        .mapToLong(SubscriptionStatus::position)
+        .findAny()
+        .orElse(-1);
+  }
+
+  private static void until(Callable<Boolean> condition) {
+    await().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofSeconds(30)).until(condition);
+  }
+
+  private static final class Counter implements StateMachine {
+    long count;
+
+    @Override
+    public byte[] apply(LogRecord record) {
+      byte[] answer = checked(record).getBytes(UTF_8);
+      count++;
+      return answer;
+    }
+
+    @Override
+    public void save(DataOutputStream out) throws IOException {
+      out.writeLong(count);
+    }
+
+    @Override
+    public void load(DataInputStream in) throws IOException {
+      count = in.readLong();
+    }
+  }
+}
