@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.MethodParameter;
@@ -33,6 +34,7 @@ final class ListenerArguments {
 
   private final List<Reader> readers = new ArrayList<>();
   private final boolean isBatch;
+  private int payloadIndex = -1;
 
   /** Throws {@link IllegalArgumentException} for parameters that no record can fill. */
   ListenerArguments(
@@ -43,6 +45,10 @@ final class ListenerArguments {
       PayloadConverter converter) {
     this.isBatch = isBatch;
     int payloads = 0;
+    boolean getsRecord =
+        Stream.of(method.getGenericParameterTypes())
+            .map(type -> GenericTypeResolver.resolveType(type, beanType))
+            .anyMatch(type -> (isBatch ? elementOf(type) : type).equals(LogRecord.class));
     for (MethodParameter parameter : new AnnotatedMethod(method).getMethodParameters()) {
       Type declared =
           GenericTypeResolver.resolveType(parameter.getGenericParameterType(), beanType);
@@ -57,8 +63,8 @@ final class ListenerArguments {
         readers.add(record -> record);
       } else {
         payloads++;
-        Payloads.checkReadable(type, converter);
-        readers.add(record -> Payloads.read(record, type, converter));
+        payloadIndex = readers.size();
+        readers.add(new PayloadReader(type, converter, getsRecord));
       }
     }
     Assert.isTrue(
@@ -107,22 +113,33 @@ final class ListenerArguments {
     return element instanceof WildcardType wildcard ? wildcard.getUpperBounds()[0] : element;
   }
 
-  /** Takes one record, unless the listener takes batches. */
-  Object[] of(List<LogRecord> records) throws UnconvertibleException {
+  /** Takes one record, unless the listener takes batches. Null if all are of other types. */
+  Object @Nullable [] of(List<LogRecord> records) throws UnconvertibleException {
     List<List<@Nullable Object>> rows = new ArrayList<>();
     for (LogRecord record : records) {
-      rows.add(read(record));
+      List<@Nullable Object> row = read(record);
+      if (row != null) {
+        rows.add(row);
+      }
+    }
+    if (rows.isEmpty()) {
+      return null;
     }
     return isBatch
         ? IntStream.range(0, readers.size()).mapToObj(index -> column(rows, index)).toArray()
         : rows.get(0).toArray();
   }
 
-  private List<@Nullable Object> read(LogRecord record) throws UnconvertibleException {
+  /** Reads the payload first: a record of another type may lack the key or a header. */
+  private @Nullable List<@Nullable Object> read(LogRecord record) throws UnconvertibleException {
     List<@Nullable Object> row = new ArrayList<>();
     try {
-      for (Reader reader : readers) {
-        row.add(reader.read(record));
+      Object payload = payloadIndex < 0 ? null : readers.get(payloadIndex).read(record);
+      if (payload == PayloadReader.OTHER_TYPE) {
+        return null;
+      }
+      for (int index = 0; index < readers.size(); index++) {
+        row.add(index == payloadIndex ? payload : readers.get(index).read(record));
       }
     } catch (IOException | RuntimeException e) {
       throw new UnconvertibleException(record.offset(), e);

@@ -28,7 +28,10 @@ final class ListenerCalls {
     thread.setContextClassLoader(classLoader);
     callers.put(thread, true);
     try {
-      listener.call(listener.arguments().of(records));
+      Object[] arguments = listener.arguments().of(records);
+      if (arguments != null) {
+        listener.call(arguments);
+      }
       handled.addAndGet(records.size());
     } catch (Exception | Error e) {
       failures.incrementAndGet();

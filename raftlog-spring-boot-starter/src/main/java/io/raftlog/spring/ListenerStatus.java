@@ -7,7 +7,7 @@ package io.raftlog.spring;
  * @param log the id of the log
  * @param subscription the subscription's name; empty without one
  * @param state what the listener does
- * @param handled the records that it has handled since the process started
+ * @param handled the records that it has handled or passed over since the process started
  * @param failures its failed attempts since then
  * @param deadLetters its dead letters since then
  * @param problem why it is retrying; empty in other states

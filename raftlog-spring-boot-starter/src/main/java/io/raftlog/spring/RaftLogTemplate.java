@@ -126,7 +126,8 @@ public final class RaftLogTemplate implements AutoCloseable {
   }
 
   /**
-   * Converts a value to a message, to which a key and headers can be added.
+   * Converts a value to a message, to which a key and headers can be added. An object of the
+   * application gets the header of {@link RaftLogType}.
    *
    * @param value a {@code String}, {@code byte[]}, {@code ByteBuffer}, {@link Message}, or an
    *     object for the {@link PayloadConverter}
@@ -137,7 +138,7 @@ public final class RaftLogTemplate implements AutoCloseable {
     Objects.requireNonNull(value, "value must not be null");
     return value instanceof Message message
         ? message
-        : Message.of(Payloads.write(value, converter));
+        : TypeNames.withTypeOf(value, Message.of(Payloads.write(value, converter)));
   }
 
   /** Waits for the appends in flight, at most for the timeout, and refuses later ones. */

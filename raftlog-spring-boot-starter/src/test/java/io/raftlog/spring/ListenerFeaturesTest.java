@@ -240,6 +240,37 @@ class ListenerFeaturesTest {
         });
   }
 
+  @RaftLogType
+  record Order(String item) {}
+
+  record Cancelled(String item) {}
+
+  @Test
+  void shouldLeaveOtherTypesOutOfABatch(TestCluster cluster) {
+    Object bean =
+        new Object() {
+          @RaftLogListener(log = "test", subscription = "s", batch = true)
+          void take(List<LogRecord> records, List<Order> orders) {
+            calls.add(orders);
+            records.forEach(record -> calls.add(record.offset()));
+          }
+        };
+    try (var context =
+        Contexts.start(
+            beans -> {
+              beans.getBeanFactory().registerSingleton("node", cluster.leader());
+              beans.getBeanFactory().registerSingleton("bean", bean);
+            })) {
+      RaftLogTemplate template = context.getBean(RaftLogTemplate.class);
+      cluster.await(template.appendAll("test", List.of(new Cancelled("a"), new Order("b"))));
+      cluster.await(template.append("test", new Cancelled("c")));
+
+      cluster.await(() -> context.getBean(RaftLogListeners.class).statuses().get(0).handled() == 3);
+    }
+
+    assertThat(calls).containsExactly(List.of(new Order("b")), 1L);
+  }
+
   private static void append(TestCluster cluster, String... texts) {
     cluster.await(
         cluster

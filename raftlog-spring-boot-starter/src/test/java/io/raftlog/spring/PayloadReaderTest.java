@@ -1,0 +1,147 @@
+package io.raftlog.spring;
+
+import static io.raftlog.spring.PayloadReader.OTHER_TYPE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftlog.LogRecord;
+import io.raftlog.Message;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import tools.jackson.databind.json.JsonMapper;
+
+@ParameterizedClass
+@ValueSource(ints = {2, 3})
+class PayloadReaderTest {
+  sealed interface Event {}
+
+  sealed interface Ending extends Event {}
+
+  record Order(String item, Boolean urgent) implements Event {}
+
+  record Cancelled(String reason) implements Ending {}
+
+  @RaftLogType(value = "paid", aliases = "Payment")
+  record Paid(String item) implements Ending {}
+
+  record Payment(String item) {}
+
+  record Item(@JsonAlias("item") String name) {}
+
+  record Urgency(Boolean urgent) {}
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+  @JsonSubTypes(@JsonSubTypes.Type(value = Circle.class, name = "circle"))
+  sealed interface Shape {}
+
+  record Circle(String size) implements Shape {}
+
+  sealed interface Ambiguous {}
+
+  record First(String item) implements Ambiguous {}
+
+  @RaftLogType("First")
+  record Second(String item) implements Ambiguous {}
+
+  private static final Order ORDER = new Order("tea", null);
+  private static final Cancelled CANCELLED = new Cancelled("late");
+
+  @Parameter int jackson;
+  private PayloadConverter converter;
+
+  /** As in Spring Boot, both mappers ignore unknown fields. */
+  @BeforeEach
+  void findConverter() {
+    DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
+    beans.registerSingleton(
+        "mapper",
+        jackson == 2
+            ? new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            : new JsonMapper());
+    converter = JsonConverters.find(beans);
+  }
+
+  @Test
+  void shouldNameOnlyTheApplicationsOwnClasses() {
+    assertThat(TypeNames.in(typed(ORDER))).isEqualTo("Order");
+    assertThat(TypeNames.in(typed(new Paid("tea")))).isEqualTo("paid");
+    assertThat(List.of("text", 1, new byte[1], List.of(ORDER), Map.of("a", ORDER)))
+        .allSatisfy(value -> assertThat(typed(value).headers()).isEmpty());
+  }
+
+  @Test
+  void shouldPassOverATypeWithoutACommonField() throws IOException {
+    assertThat(read(typed(CANCELLED), Order.class)).isSameAs(OTHER_TYPE);
+  }
+
+  @Test
+  void shouldReadOneClassAsAnother() throws IOException {
+    assertThat(read(typed(ORDER), Item.class)).isEqualTo(new Item("tea"));
+    assertThat(read(typed(ORDER), Urgency.class)).isEqualTo(new Urgency(null));
+    assertThat(read(typed(CANCELLED), Map.class)).isEqualTo(Map.of("reason", "late"));
+    assertThat(read(typed(CANCELLED), String.class)).isEqualTo("{\"reason\":\"late\"}");
+  }
+
+  @Test
+  void shouldGiveABlankPayloadWithoutAHeaderOrBesideTheRecord() throws IOException {
+    Order blank = new Order(null, null);
+    assertThat(read(untyped(CANCELLED), Order.class)).isEqualTo(blank);
+    assertThat(new PayloadReader(Order.class, converter, true).read(typed(CANCELLED)))
+        .isEqualTo(blank);
+  }
+
+  @Test
+  void shouldGiveANamedClassOnlyItsNames() throws IOException {
+    assertThat(read(typed(ORDER), Paid.class)).isSameAs(OTHER_TYPE);
+    assertThat(read(typed(new Payment("tea")), Paid.class)).isEqualTo(new Paid("tea"));
+    assertThat(read(untyped(ORDER), Paid.class)).isEqualTo(new Paid("tea"));
+  }
+
+  @Test
+  void shouldChooseAmongTheSubclassesOfASealedType() throws IOException {
+    for (Event event : List.of(ORDER, CANCELLED, new Paid("tea"))) {
+      assertThat(read(typed(event), Event.class)).isEqualTo(event);
+    }
+    assertThatThrownBy(() -> read(typed(ORDER), Ending.class))
+        .hasMessageContaining("has the type Order, but");
+    assertThatThrownBy(() -> read(untyped(ORDER), Event.class))
+        .hasMessageContaining("has no header raftlog-type");
+    assertThatThrownBy(() -> read(typed(ORDER), Ambiguous.class))
+        .hasMessageContaining("both named \"First\"");
+  }
+
+  @Test
+  void shouldLeaveASealedTypeToJacksonWhereThatKnowsIt() throws IOException {
+    assertThat(read(typed(new Circle("big")), Shape.class)).isEqualTo(new Circle("big"));
+    assertThat(read(untyped(new Circle("big")), Shape.class)).isEqualTo(new Circle("big"));
+  }
+
+  private @Nullable Object read(LogRecord record, Class<?> type) throws IOException {
+    return new PayloadReader(type, converter, false).read(record);
+  }
+
+  private LogRecord typed(Object value) {
+    return recordOf(TypeNames.withTypeOf(value, Message.of(Payloads.write(value, converter))));
+  }
+
+  private LogRecord untyped(Object value) {
+    return recordOf(Message.of(Payloads.write(value, converter)));
+  }
+
+  private static LogRecord recordOf(Message message) {
+    return new LogRecord(0, 0, "p", 0, null, message.headers(), message.payload());
+  }
+}
