@@ -4,8 +4,6 @@ import io.raftlog.LogRecord;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
-import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,8 +50,8 @@ final class PayloadReader implements ListenerArguments.Reader {
   /** The subclasses of a sealed type by their names; empty if the converter chooses among them. */
   private final Map<String, Class<?>> subclasses = new TreeMap<>();
 
-  /** The JSON of an object without any field set; null if no record is compared with it. */
-  private final byte @Nullable [] blank;
+  /** Null if no record is passed over for its fields. */
+  private final @Nullable BlankObject blank;
 
   private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
@@ -73,7 +71,7 @@ final class PayloadReader implements ListenerArguments.Reader {
     isDeclared = TypeNames.isDeclared(raw);
     boolean isAbstract = Modifier.isAbstract(raw.getModifiers());
     names = isAbstract && !isDeclared ? List.of() : TypeNames.of(raw);
-    blank = names.isEmpty() || isDeclared || getsRecord ? null : blankOf(type, converter);
+    blank = names.isEmpty() || isDeclared || getsRecord ? null : BlankObject.of(type, converter);
   }
 
   private static boolean isReadable(Type type, PayloadConverter converter) {
@@ -112,18 +110,6 @@ final class PayloadReader implements ListenerArguments.Reader {
     }
   }
 
-  private static byte @Nullable [] blankOf(Type type, PayloadConverter converter) {
-    try {
-      Object empty =
-          converter instanceof JsonConverters.Json
-              ? converter.read(new byte[] {'{', '}'}, type)
-              : null;
-      return empty == null ? null : converter.write(empty);
-    } catch (IOException | RuntimeException e) {
-      return null; // Then a record without the fields fails too.
-    }
-  }
-
   @Override
   public @Nullable Object read(LogRecord record) throws IOException {
     String name = names.isEmpty() && subclasses.isEmpty() ? null : TypeNames.in(record);
@@ -140,7 +126,7 @@ final class PayloadReader implements ListenerArguments.Reader {
       return OTHER_TYPE;
     }
     Object value = Payloads.read(record, type, converter);
-    boolean isForeign = value != null && sharesNoField(record, value);
+    boolean isForeign = value != null && blank != null && blank.isAllThatRemains(record, value);
     if (isFirst(name)) {
       LOG.warn(
           "a listener for {} {} a record of type {}; list the types that it takes in @RaftLogType on its class",
@@ -165,19 +151,6 @@ final class PayloadReader implements ListenerArguments.Reader {
           null);
     }
     return subclass;
-  }
-
-  /** Asks for both: a field may have its default value, or be read under an alias. */
-  private boolean sharesNoField(LogRecord record, Object value) {
-    try {
-      return blank != null
-          && Arrays.equals(converter.write(value), blank)
-          && converter.read(record.payloadBytes(), Map.class) instanceof Map<?, ?> written
-          && converter.read(blank, Map.class) instanceof Map<?, ?> known
-          && Collections.disjoint(written.keySet(), known.keySet());
-    } catch (IOException | RuntimeException e) {
-      return false; // The value is no JSON object.
-    }
   }
 
   private boolean isFirst(String name) {

@@ -43,6 +43,14 @@ class PayloadReaderTest {
 
   record Urgency(Boolean urgent) {}
 
+  static final class WithoutGetters {
+    @Nullable String name;
+
+    public void setItem(String item) {
+      name = item;
+    }
+  }
+
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
   @JsonSubTypes(@JsonSubTypes.Type(value = Circle.class, name = "circle"))
   sealed interface Shape {}
@@ -91,6 +99,9 @@ class PayloadReaderTest {
   void shouldReadOneClassAsAnother() throws IOException {
     assertThat(read(typed(ORDER), Item.class)).isEqualTo(new Item("tea"));
     assertThat(read(typed(ORDER), Urgency.class)).isEqualTo(new Urgency(null));
+    assertThat(read(typed(ORDER), WithoutGetters.class))
+        .isInstanceOfSatisfying(
+            WithoutGetters.class, view -> assertThat(view.name).isEqualTo("tea"));
     assertThat(read(typed(CANCELLED), Map.class)).isEqualTo(Map.of("reason", "late"));
     assertThat(read(typed(CANCELLED), String.class)).isEqualTo("{\"reason\":\"late\"}");
   }
