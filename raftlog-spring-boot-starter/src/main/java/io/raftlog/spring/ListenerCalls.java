@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Calls a listener's method, counts the outcomes, and knows the calls in progress. Any thread. */
 final class ListenerCalls {
   private final ListenerMethod listener;
+  private final Observations observations;
 
   private final @Nullable ClassLoader classLoader;
   private final Map<Thread, Boolean> callers = new ConcurrentHashMap<>();
@@ -17,8 +18,10 @@ final class ListenerCalls {
   private final AtomicLong failures = new AtomicLong();
   private volatile @Nullable UnconvertibleException lastUnconvertible;
 
-  ListenerCalls(ListenerMethod listener, @Nullable ClassLoader classLoader) {
+  ListenerCalls(
+      ListenerMethod listener, Observations observations, @Nullable ClassLoader classLoader) {
     this.listener = listener;
+    this.observations = observations;
     this.classLoader = classLoader;
   }
 
@@ -30,7 +33,7 @@ final class ListenerCalls {
     try {
       Object[] arguments = listener.arguments().of(records);
       if (arguments != null) {
-        listener.call(arguments);
+        observations.call(listener, records, arguments);
       }
       handled.addAndGet(records.size());
     } catch (Exception | Error e) {

@@ -23,6 +23,7 @@ import org.springframework.context.annotation.Role;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
 
 /**
  * Starts a node from {@link RaftLogProperties}, without waiting for the other members. At a
@@ -79,9 +80,21 @@ public final class RaftLogAutoConfiguration {
   }
 
   @Bean
+  @Lazy(false)
+  Observations raftLogObservations(ConfigurableListableBeanFactory beans) {
+    return ClassUtils.isPresent(
+            "io.micrometer.observation.ObservationRegistry", beans.getBeanClassLoader())
+        ? new MicrometerObservations(beans)
+        : Observations.NONE;
+  }
+
+  @Bean
   @ConditionalOnMissingBean
   RaftLogTemplate raftLogTemplate(
-      RaftLogNode node, PayloadConverter converter, RaftLogProperties properties) {
+      RaftLogNode node,
+      PayloadConverter converter,
+      RaftLogProperties properties,
+      Observations observations) {
     String producerId = Objects.requireNonNullElse(properties.producerId(), "spring/" + node.id());
     return StartFailure.ofProperties(
         () -> {
@@ -89,7 +102,8 @@ public final class RaftLogAutoConfiguration {
           Assert.isTrue(
               !producerId.contains("${"),
               "set the placeholder in raftlog.producer-id=" + producerId);
-          return new RaftLogTemplate(node, producerId, converter, properties.shutdownTimeout());
+          return new RaftLogTemplate(
+              node, producerId, converter, properties.shutdownTimeout(), observations);
         });
   }
 
@@ -100,8 +114,9 @@ public final class RaftLogAutoConfiguration {
       Environment environment,
       RaftLogNode node,
       PayloadConverter converter,
-      RaftLogProperties properties) {
-    return new RaftLogListeners(beans, environment, node, converter, properties);
+      RaftLogProperties properties,
+      Observations observations) {
+    return new RaftLogListeners(beans, environment, node, converter, properties, observations);
   }
 
   @Bean

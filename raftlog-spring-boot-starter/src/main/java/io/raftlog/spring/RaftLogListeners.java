@@ -40,6 +40,7 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
   private final RaftLogNode node;
   private final PayloadConverter converter;
   private final RaftLogProperties properties;
+  private final Observations observations;
   private final List<ListenerLoop> loops = new CopyOnWriteArrayList<>();
   private final Map<ListenerLoop, Thread> threads = new LinkedHashMap<>();
   private final ReentrantLock lock = new ReentrantLock();
@@ -50,12 +51,14 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
       Environment environment,
       RaftLogNode node,
       PayloadConverter converter,
-      RaftLogProperties properties) {
+      RaftLogProperties properties,
+      Observations observations) {
     this.beans = beans;
     this.environment = environment;
     this.node = node;
     this.converter = converter;
     this.properties = properties;
+    this.observations = observations;
   }
 
   /** {@return the state of each listener in this process} */
@@ -105,7 +108,7 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
                 && other.subscription().equals(listener.subscription());
         Assert.isTrue(!same || !listener.isDurable(), other.name() + " has the same subscription");
       }
-      ListenerCalls calls = new ListenerCalls(listener, beans.getBeanClassLoader());
+      ListenerCalls calls = new ListenerCalls(listener, observations, beans.getBeanClassLoader());
       ListenerLoop loop = new ListenerLoop(node, listener, calls, properties.listener());
       loops.add(loop);
       if (running) {

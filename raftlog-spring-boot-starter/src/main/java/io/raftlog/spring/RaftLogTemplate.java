@@ -32,6 +32,7 @@ public final class RaftLogTemplate implements AutoCloseable {
   private final String producerId;
   private final PayloadConverter converter;
   private final Duration closeTimeout;
+  private final Observations observations;
   private final Map<String, LazyProducer> producers = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
@@ -45,11 +46,21 @@ public final class RaftLogTemplate implements AutoCloseable {
    */
   public RaftLogTemplate(
       RaftLogNode node, String producerId, PayloadConverter converter, Duration closeTimeout) {
+    this(node, producerId, converter, closeTimeout, Observations.NONE);
+  }
+
+  RaftLogTemplate(
+      RaftLogNode node,
+      String producerId,
+      PayloadConverter converter,
+      Duration closeTimeout,
+      Observations observations) {
     Names.check("producer id", producerId);
     this.node = node;
     this.producerId = producerId;
     this.converter = converter;
     this.closeTimeout = closeTimeout;
+    this.observations = observations;
   }
 
   /**
@@ -112,7 +123,7 @@ public final class RaftLogTemplate implements AutoCloseable {
     if (closed) {
       producer.close();
     }
-    return producer.append(messages, timeout);
+    return observations.append(logId, messages, traced -> producer.append(traced, timeout));
   }
 
   private LazyProducer producerOf(RaftLog log) {

@@ -22,9 +22,10 @@ final class Application implements AutoCloseable {
     RaftLogProperties properties = properties(settings);
     RaftLogAutoConfiguration starter = new RaftLogAutoConfiguration();
     PayloadConverter converter = new Numbers();
-    template = starter.raftLogTemplate(node, converter, properties);
+    template = starter.raftLogTemplate(node, converter, properties, Observations.NONE);
     listeners =
-        starter.raftLogListeners(beans, new StandardEnvironment(), node, converter, properties);
+        starter.raftLogListeners(
+            beans, new StandardEnvironment(), node, converter, properties, Observations.NONE);
     listeners.afterSingletonsInstantiated();
     listeners.start();
   }

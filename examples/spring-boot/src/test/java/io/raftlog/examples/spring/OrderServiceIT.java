@@ -92,6 +92,8 @@ class OrderServiceIT {
               assertThat(service.get("/actuator/raftlog/unbilled").body())
                   .contains("\"endOffset\":1,");
               assertThat(service.get("/billed").body()).isEqualTo("20");
+              assertThat(service.get("/actuator/metrics/raftlog.listener").body())
+                  .contains("billing.count");
             });
   }
 

@@ -1,0 +1,105 @@
+package io.raftlog.spring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.ReceiverContext;
+import io.micrometer.observation.transport.SenderContext;
+import io.raftlog.AppendResult;
+import io.raftlog.LogRecord;
+import io.raftlog.Message;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+
+/** Times appends and listeners, and carries a trace between them in headers. Any thread. */
+final class MicrometerObservations implements Observations, SmartInitializingSingleton {
+  private final BeanFactory beans;
+  private volatile ObservationRegistry registry = ObservationRegistry.NOOP;
+
+  MicrometerObservations(BeanFactory beans) {
+    this.beans = beans;
+  }
+
+  /** Not earlier: the registry depends on meter binders, which may depend on the template. */
+  @Override
+  public void afterSingletonsInstantiated() {
+    registry =
+        beans
+            .getBeanProvider(ObservationRegistry.class)
+            .getIfUnique(() -> ObservationRegistry.NOOP);
+  }
+
+  @Override
+  public CompletableFuture<AppendResult> append(
+      String logId,
+      List<Message> messages,
+      Function<List<Message>, CompletableFuture<AppendResult>> send) {
+    if (registry.isNoop()) {
+      return send.apply(messages);
+    }
+    Map<String, String> headers = new LinkedHashMap<>();
+    SenderContext<Map<String, String>> context =
+        new SenderContext<>((carrier, name, value) -> headers.put(name, value));
+    context.setCarrier(headers);
+    Observation observation =
+        Observation.createNotStarted("raftlog.template", () -> context, registry)
+            .contextualName(logId + " send")
+            .lowCardinalityKeyValue("log", logId)
+            .start();
+    CompletableFuture<AppendResult> result =
+        send.apply(messages.stream().map(message -> withHeaders(message, headers)).toList());
+    var unused =
+        result.whenComplete(
+            (appended, failure) -> {
+              if (failure != null) {
+                observation.error(failure);
+              }
+              observation.stop();
+            });
+    return result;
+  }
+
+  private static Message withHeaders(Message message, Map<String, String> headers) {
+    if (message.headers().size() + headers.size() > Message.MAX_HEADERS) {
+      return message;
+    }
+    Message traced = message;
+    for (Map.Entry<String, String> header : headers.entrySet()) {
+      traced = traced.withHeader(header.getKey(), header.getValue().getBytes(UTF_8));
+    }
+    return traced;
+  }
+
+  @Override
+  public void call(ListenerMethod listener, List<LogRecord> records, Object[] arguments)
+      throws Exception {
+    if (registry.isNoop()) {
+      listener.call(arguments);
+      return;
+    }
+    ReceiverContext<List<LogRecord>> context =
+        new ReceiverContext<>(MicrometerObservations::header);
+    context.setCarrier(records);
+    Observation.CheckedRunnable<Exception> call = () -> listener.call(arguments);
+    Observation.createNotStarted("raftlog.listener", () -> context, registry)
+        .contextualName(listener.log() + " process")
+        .lowCardinalityKeyValue("log", listener.log())
+        .lowCardinalityKeyValue("listener", listener.name())
+        .highCardinalityKeyValue("offset", Long.toString(records.get(0).offset()))
+        .observeChecked(call);
+  }
+
+  /** A span has one parent, so a batch of several records begins a trace of its own. */
+  private static @Nullable String header(List<LogRecord> records, String name) {
+    ByteBuffer value = records.size() == 1 ? Payloads.header(records.get(0), name) : null;
+    return value == null ? null : UTF_8.decode(value).toString();
+  }
+}

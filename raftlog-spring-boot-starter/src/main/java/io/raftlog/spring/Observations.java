@@ -1,0 +1,30 @@
+package io.raftlog.spring;
+
+import io.raftlog.AppendResult;
+import io.raftlog.LogRecord;
+import io.raftlog.Message;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Wraps appends and calls of listeners. Names no class of Micrometer, which is optional. Any
+ * thread.
+ */
+interface Observations {
+  Observations NONE = new Observations() {};
+
+  /** Sends the messages, perhaps with more headers. */
+  default CompletableFuture<AppendResult> append(
+      String logId,
+      List<Message> messages,
+      Function<List<Message>, CompletableFuture<AppendResult>> send) {
+    return send.apply(messages);
+  }
+
+  /** Calls a listener with the arguments that the records have become. */
+  default void call(ListenerMethod listener, List<LogRecord> records, Object[] arguments)
+      throws Exception {
+    listener.call(arguments);
+  }
+}

@@ -1,0 +1,98 @@
+package io.raftlog.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationHandler;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.ReceiverContext;
+import io.micrometer.observation.transport.SenderContext;
+import io.raftlog.junit.RaftLogCluster;
+import io.raftlog.junit.TestCluster;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+
+@RaftLogCluster(nodes = 1)
+class MicrometerObservationsTest {
+  /** Propagates the name of the sender's parent, as a tracer does with its id. */
+  private static final class Tracer implements ObservationHandler<Observation.Context> {
+    @Override
+    public boolean supportsContext(Observation.Context context) {
+      return true;
+    }
+
+    @Override
+    public void onStart(Observation.Context context) {
+      if (context instanceof SenderContext<?> sender) {
+        inject(sender);
+      } else if (context instanceof ReceiverContext<?> receiver) {
+        extract(receiver);
+      }
+    }
+
+    private static <C> void inject(SenderContext<C> sender) {
+      sender
+          .getSetter()
+          .set(
+              sender.getCarrier(),
+              "trace",
+              sender.getParentObservation().getContextView().getName());
+    }
+
+    private static <C> void extract(ReceiverContext<C> receiver) {
+      receiver.put("trace", receiver.getGetter().get(receiver.getCarrier(), "trace"));
+    }
+  }
+
+  private final ObservationRegistry registry = ObservationRegistry.create();
+  private final MeterRegistry meters = new SimpleMeterRegistry();
+  private final List<Object> traces = new CopyOnWriteArrayList<>();
+
+  final class FailsOnce {
+    @RaftLogListener(log = "test", subscription = "s")
+    void take(String text) {
+      traces.add(registry.getCurrentObservation().getContext().get("trace"));
+      if (traces.size() == 1) {
+        throw new IllegalStateException();
+      }
+    }
+  }
+
+  @Test
+  void shouldCarryATraceToEachAttemptAndTimeIt(TestCluster cluster) {
+    registry
+        .observationConfig()
+        .observationHandler(new Tracer())
+        .observationHandler(new DefaultMeterObservationHandler(meters));
+    try (var context =
+        Contexts.start(
+            beans -> {
+              beans.getBeanFactory().registerSingleton("node", cluster.leader());
+              beans.getBeanFactory().registerSingleton("registry", registry);
+              beans.getBeanFactory().registerSingleton("bean", new FailsOnce());
+            },
+            "listener.backoff=1ms")) {
+      RaftLogTemplate template = context.getBean(RaftLogTemplate.class);
+
+      Observation.createNotStarted("request", registry)
+          .observe(() -> cluster.await(template.append("test", "a")));
+
+      cluster.await(
+          () ->
+              count("raftlog.template", "log", "test") == 1
+                  && count("raftlog.listener", "error", "none") == 1);
+    }
+    assertThat(traces).containsExactly("request", "request");
+    assertThat(count("raftlog.listener", "listener", "bean.take", "error", "IllegalStateException"))
+        .isOne();
+  }
+
+  private long count(String name, String... tags) {
+    return meters.find(name).tags(tags).timers().stream().mapToLong(Timer::count).sum();
+  }
+}
