@@ -45,6 +45,11 @@ public final class RaftLogAutoConfiguration {
   }
 
   @Bean
+  static MachineBeans raftLogMachineBeans(Environment environment) {
+    return new MachineBeans(environment);
+  }
+
+  @Bean
   BundleCertificates raftLogBundleCertificates(ApplicationContext context) {
     return new BundleCertificates(context, context);
   }

@@ -2,6 +2,7 @@ package io.raftlog.spring;
 
 import java.io.UncheckedIOException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
 
 /**
@@ -13,7 +14,7 @@ final class StartFailure extends IllegalStateException {
 
   final String action;
 
-  StartFailure(String message, String action, Throwable cause) {
+  StartFailure(String message, String action, @Nullable Throwable cause) {
     super(message, cause);
     this.action = action;
   }

@@ -1,0 +1,102 @@
+package io.raftlog.spring;
+
+import io.raftlog.RaftLogNode;
+import io.raftlog.Replicated;
+import io.raftlog.StateMachine;
+import io.raftlog.StateOptions;
+import io.raftlog.TypedReplicated;
+import io.raftlog.TypedStateMachine;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.NamedBeanHolder;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
+
+/** Registers the running machine of each class with {@link RaftLogStateMachine} as a bean. */
+final class MachineBeans implements BeanFactoryPostProcessor {
+  private final Environment environment;
+
+  MachineBeans(Environment environment) {
+    this.environment = environment;
+  }
+
+  @Override
+  public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+    for (String name : beans.getBeanDefinitionNames()) {
+      if (beans.getBeanDefinition(name) instanceof AnnotatedBeanDefinition state
+          && state.getFactoryMethodMetadata() == null
+          && state.getMetadata().isAnnotated(RaftLogStateMachine.class.getName())) {
+        Class<?> type =
+            ClassUtils.resolveClassName(
+                state.getMetadata().getClassName(), beans.getBeanClassLoader());
+        check(StateMachine.class.isAssignableFrom(type), name, "it must implement StateMachine");
+        check(state.isPrototype(), name, "it must be a prototype: the node needs empty states");
+        state.setAutowireCandidate(false); // An injected instance would stay empty for ever.
+        ((BeanDefinitionRegistry) beans)
+            .registerBeanDefinition(name + ".replicated", definition(beans, name, type));
+      }
+    }
+  }
+
+  private BeanDefinition definition(
+      ConfigurableListableBeanFactory beans, String name, Class<?> type) {
+    RootBeanDefinition definition = new RootBeanDefinition();
+    ResolvableType state = ResolvableType.forClass(type);
+    ResolvableType typed = state.as(TypedStateMachine.class);
+    definition.setTargetType(
+        TypedStateMachine.class.isAssignableFrom(type)
+            ? ResolvableType.forClassWithGenerics(
+                TypedReplicated.class, state, typed.getGeneric(0), typed.getGeneric(1))
+            : ResolvableType.forClassWithGenerics(Replicated.class, state));
+    definition.setInstanceSupplier(() -> start(beans, name, type));
+    definition.setLazyInit(false); // Readiness and timers need the machine, also without a caller.
+    return definition;
+  }
+
+  private Object start(ConfigurableListableBeanFactory beans, String name, Class<?> type) {
+    RaftLogStateMachine annotation =
+        Objects.requireNonNull(
+            AnnotatedElementUtils.findMergedAnnotation(type, RaftLogStateMachine.class));
+    String log = environment.resolveRequiredPlaceholders(annotation.log());
+    NamedBeanHolder<RaftLogNode> holder = beans.resolveNamedBean(RaftLogNode.class);
+    RaftLogNode node = holder.getBeanInstance();
+    check(
+        node.findLog(log).isPresent(),
+        name,
+        "add its log \"" + log + "\" to raftlog.logs; this node has " + node.logs());
+    StateOptions options =
+        annotation.options().isEmpty()
+            ? StateOptions.DEFAULT
+            : beans.getBean(annotation.options(), StateOptions.class);
+    // Creates the state's dependencies here, where a missing one fails the start. The machine is
+    // then closed before them, and before the node.
+    Object empty = beans.getBean(name);
+    beans.registerDependentBean(name, name + ".replicated");
+    beans.registerDependentBean(holder.getBeanName(), name + ".replicated");
+    return empty instanceof TypedStateMachine
+        ? startTyped(node, log, () -> beans.getBean(name), options)
+        : node.replicated(log, () -> beans.getBean(name, StateMachine.class), options);
+  }
+
+  @SuppressWarnings("unchecked") // The bean's definition has the real type arguments.
+  private static Object startTyped(
+      RaftLogNode node, String log, Supplier<Object> states, StateOptions options) {
+    return node.replicatedTyped(
+        log, () -> (TypedStateMachine<Object, Object>) states.get(), options);
+  }
+
+  private static void check(boolean holds, String name, String rule) {
+    if (!holds) {
+      throw new StartFailure(
+          "@RaftLogStateMachine " + name + ": " + rule, "Correct the state machine.", null);
+    }
+  }
+}
