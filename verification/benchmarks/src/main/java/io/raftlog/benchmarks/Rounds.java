@@ -62,20 +62,7 @@ final class Rounds {
           case APPEND -> runAppends(round);
           case FAILOVER -> runFailovers(round);
           case FOOTPRINT -> runFootprints(round);
-          case READ,
-              RESTART,
-              IDLE,
-              MANY_LOGS,
-              SLOW_FOLLOWER,
-              CATCH_UP,
-              ADD_NODE,
-              MIXED,
-              SUSTAINED,
-              RETENTION,
-              STATE,
-              METRICS,
-              KERNELS ->
-              runScenario(workload, round);
+          default -> runScenario(workload, round);
         }
       }
     }

@@ -3,6 +3,7 @@ package io.raftlog.benchmarks;
 import io.raftlog.benchmarks.kernels.KernelScenario;
 import io.raftlog.benchmarks.scenario.AddNodeScenario;
 import io.raftlog.benchmarks.scenario.CatchUpScenario;
+import io.raftlog.benchmarks.scenario.ConsumeScenario;
 import io.raftlog.benchmarks.scenario.IdleScenario;
 import io.raftlog.benchmarks.scenario.ManyLogsScenario;
 import io.raftlog.benchmarks.scenario.MetricsScenario;
@@ -58,6 +59,8 @@ enum Workload {
 
   /** A state machine beside plain appends, its snapshot, and its start. */
   STATE,
+  /** Consumers: speed, slices, a handover, and idle groups. */
+  CONSUME,
   /** Appends with and without metrics. */
   METRICS,
 
@@ -78,6 +81,7 @@ enum Workload {
       case MIXED -> Optional.of(new MixedScenario());
       case SUSTAINED -> Optional.of(new SustainedScenario());
       case STATE -> Optional.of(new StateScenario());
+      case CONSUME -> Optional.of(new ConsumeScenario());
       case RETENTION -> Optional.of(new RetentionScenario());
       case METRICS -> Optional.of(new MetricsScenario());
       case KERNELS -> Optional.of(new KernelScenario());

@@ -34,6 +34,7 @@ final class ScenarioSection {
     titles.put("add-node", "Adding a node under load");
     titles.put("retention", "A log with a retention");
     titles.put("state", "A state machine");
+    titles.put("consume", "Consumers");
     titles.put("mixed", "Appends beside readers");
     titles.put("sustained", "Load for minutes");
     titles.put("metrics", "The cost of metrics");
