@@ -205,7 +205,7 @@ final class GroupConsumer implements ConsumerFeed {
       }
     }
     work.advance(slices.values());
-    slices.values().removeIf(work::tryRelease);
+    slices.values().removeIf(slice -> work.tryRelease(slice, isEnding));
     granted.stream().filter(index -> !slices.containsKey(index) && mayClaim()).forEach(this::claim);
     reads.fetch();
     publish();

@@ -1,7 +1,7 @@
 package io.raftlog.internal.client.consume;
 
-import io.raftlog.Failure;
 import io.raftlog.ConsumerStatus;
+import io.raftlog.Failure;
 import io.raftlog.LogRecord;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.OnTrimmed;
@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -31,6 +32,9 @@ import org.slf4j.LoggerFactory;
 final class SliceWork {
   private static final Logger LOG = LoggerFactory.getLogger(SliceWork.class);
 
+  /** The least time between two commits of a busy slice: each takes an fsync on every node. */
+  private static final long COMMIT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
   private final ConsumeCall call;
   private final Executor serial;
   private final LongSupplier leaseEnd;
@@ -39,6 +43,7 @@ final class SliceWork {
   private final AtomicLong failures = new AtomicLong();
   private final AtomicLong letters = new AtomicLong();
   private int deliveries;
+  private boolean areCommitsPaused;
 
   /** Takes a listener for failed calls of the log, each of which retires its slice. */
   SliceWork(
@@ -81,6 +86,14 @@ final class SliceWork {
                     ? CompletableFuture.completedFuture(claim.next())
                     : deadLetters.settle(
                         claim.next(), offset -> commit(slice, claim.inForce(), offset)));
+    var unused =
+        position.whenCompleteAsync(
+            (at, thrown) -> {
+              if (slice.isRetired && deadLetters != null) {
+                deadLetters.close(); // the slice may have been let go before they were opened
+              }
+            },
+            serial);
     await(
         slice,
         position,
@@ -143,6 +156,7 @@ final class SliceWork {
    */
   void advance(Collection<Slice> slices) {
     List<Slice> waiting = new ArrayList<>();
+    boolean hasCommitted = false;
     for (Slice slice : slices) {
       slice.isPaused = slice.isPaused && call.nowNanos() - slice.resumeNanos < 0;
       if (slice.work == Slice.Work.NONE && slice.generation != 0 && !slice.isRetired) {
@@ -152,20 +166,27 @@ final class SliceWork {
           waiting.add(slice);
         }
       }
-      commitIfDue(slice);
+      hasCommitted |=
+          (slice.isRetired || (slice.isCommitDue && !areCommitsPaused)) && tryCommit(slice);
+    }
+    if (hasCommitted && !areCommitsPaused) {
+      areCommitsPaused = true;
+      call.ports()
+          .threads()
+          .executeLater(() -> serial.execute(() -> areCommitsPaused = false), COMMIT_PAUSE_NANOS);
     }
     waiting.sort(Comparator.comparingLong(slice -> slice.position));
     waiting.stream().limit(call.options().threads() - deliveries).forEach(this::deliver);
   }
 
-  private void commitIfDue(Slice slice) {
-    if (slice.isCommitting || !(slice.isCommitDue || slice.isRetired)) {
-      return;
+  private boolean tryCommit(Slice slice) {
+    if (slice.isCommitting) {
+      return false;
     }
     slice.isCommitDue = false; // first: a delivery sets it after the position
     long position = slice.position;
     if (position <= slice.committed || slice.isFenced(call.replica())) {
-      return;
+      return false;
     }
     slice.isCommitting = true;
     var unused =
@@ -181,6 +202,7 @@ final class SliceWork {
                   }
                 },
                 serial);
+    return true;
   }
 
   private void deliver(Slice slice) {
@@ -306,9 +328,13 @@ final class SliceWork {
     }
   }
 
-  /** Lets a retired slice go when nothing of it is under way, and returns whether it did. */
-  boolean tryRelease(Slice slice) {
-    if (!slice.isRetired || slice.work != Slice.Work.NONE || slice.isCommitting) {
+  /**
+   * Lets a retired slice go when nothing of it is under way, and returns whether it did. A consumer
+   * that ends does not wait for a claim: that has nothing to commit, and may lack a majority.
+   */
+  boolean tryRelease(Slice slice, boolean isEnding) {
+    boolean isIdle = slice.work == Slice.Work.NONE || (isEnding && slice.work == Slice.Work.CLAIM);
+    if (!slice.isRetired || !isIdle || slice.isCommitting) {
       return false;
     }
     slice.restartAt(slice.position);
