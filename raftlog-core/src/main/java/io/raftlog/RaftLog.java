@@ -380,8 +380,7 @@ public interface RaftLog {
   /**
    * Lists the consumers of this log on all instances that this node hears. Does not block.
    *
-   * @return their statuses, ordered by name and node. Those of other nodes are up to a quarter of a
-   *     lease old
+   * @return their statuses, ordered by name and node. Those of other nodes are up to a second old
    */
   default List<ConsumerStatus> consumers() {
     return List.of();

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * may call; rounds run on the timer's thread, which owns the state.
  *
  * <p>Every node hears every report, so a new leader knows the owners and their leases at once. A
- * node on which no consumer is known has no rounds.
+ * node on which no consumer is known has no ticks.
  */
 public final class Consumers {
   /**
@@ -47,7 +47,13 @@ public final class Consumers {
   static final int MAX_CONSUMERS = 1_000;
 
   /** How soon a new leader, an ended lease and a seek are noticed. */
-  static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** A lease is renewed five times, so that it survives the loss of a report. */
+  private static final int RENEWALS = 5;
+
+  /** Renewals also carry the statuses, which must not be older. */
+  private static final long LONGEST_RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** A subscription on a log that this node leads in a term. */
   private record Group(String logId, long term, String name) {}
@@ -64,13 +70,23 @@ public final class Consumers {
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private volatile @Nullable RaftLogException closing;
   private Map<Group, SlicePlan> plans = Map.of();
-  private boolean isRoundPlanned;
+
+  /** The logs with consumers in the last round, each with its {@link #leadingTerm} then. */
+  private Map<String, Long> terms = Map.of();
+
+  private long renewedNanos;
+
+  /** When a renewal or the end of a lease needs the next round. */
+  private long roundNanos;
+
+  private boolean isTickPlanned;
 
   public Consumers(ConsumerPorts ports) {
     this.ports = ports;
     this.threads = ports.threads();
-    this.peers = new Peers(ports);
+    this.peers = new Peers(ports, this::wakeUp);
     this.startNanos = threads.nowNanos();
+    this.renewedNanos = startNanos;
   }
 
   /** See {@link io.raftlog.RaftLog#consume}. */
@@ -92,6 +108,7 @@ public final class Consumers {
     if (cause != null) {
       consumer.fail(cause);
     }
+    consumer.tick(replica.status());
     wakeUp();
     return consumer;
   }
@@ -122,7 +139,6 @@ public final class Consumers {
           if (peers.receive(from, report, threads.nowNanos())) {
             grant(report.grants(), report.echo().stampNanos());
           }
-          wakeUp();
         },
         0);
   }
@@ -147,6 +163,41 @@ public final class Consumers {
     }
   }
 
+  /** Looks for what no event tells. Most ticks find nothing, and must be cheap. */
+  private void tick() {
+    isTickPlanned = false;
+    if (closed.isDone()) {
+      return;
+    }
+    Map<Replica, LogStatus> statuses = new HashMap<>();
+    own.values()
+        .forEach(each -> each.tick(statuses.computeIfAbsent(each.replica(), Replica::status)));
+    if (threads.nowNanos() - roundNanos >= 0
+        || terms.entrySet().stream().anyMatch(log -> leadingTerm(log.getKey()) != log.getValue())) {
+      round();
+    } else {
+      planTick();
+    }
+  }
+
+  private void planTick() {
+    if (!isTickPlanned && !terms.isEmpty()) {
+      isTickPlanned = true;
+      threads.executeLater(this::tick, TICK_NANOS);
+    }
+  }
+
+  /** The term in which this node leads a log and knows its positions; 0 if it does not. */
+  private long leadingTerm(String logId) {
+    return ports
+        .replica(logId)
+        .map(Replica::status)
+        .filter(status -> status.role() == LogStatus.Role.LEADER && status.caughtUp())
+        .map(LogStatus::term)
+        .orElse(0L);
+  }
+
+  /** Plans the slices of the logs that this node leads, and reports to the peers. */
   private void round() {
     if (closed.isDone()) {
       return;
@@ -161,6 +212,7 @@ public final class Consumers {
     Map<NodeId, List<Report.Grant>> grants = new HashMap<>();
     Map<Group, SlicePlan> nextPlans = new HashMap<>();
     Set<NodeId> concerned = new TreeSet<>();
+    terms = byLog.keySet().stream().collect(Collectors.toMap(logId -> logId, this::leadingTerm));
     byLog.forEach(
         (logId, ofLog) ->
             ports
@@ -172,27 +224,25 @@ public final class Consumers {
                     }));
     plans = nextPlans;
 
-    long leaseNanos =
-        members.stream().mapToLong(member -> member.presence().leaseNanos()).min().orElse(0);
-    peers.report(concerned, entries, grants, leaseNanos, now);
+    long intervalNanos =
+        members.stream()
+            .mapToLong(member -> member.presence().leaseNanos() / RENEWALS)
+            .reduce(LONGEST_RENEWAL_NANOS, Math::min);
+    boolean isRenewal = now - renewedNanos >= intervalNanos;
+    renewedNanos = isRenewal ? now : renewedNanos;
+    roundNanos = peers.nextLeaseEnd(now, renewedNanos + intervalNanos);
+    peers.report(concerned, entries, grants, isRenewal, now);
     grant(grants.getOrDefault(ports.self(), List.of()), now);
     if (closing != null && entries.isEmpty()) {
       closed.complete(null);
-    } else if (!members.isEmpty() && !isRoundPlanned) {
-      isRoundPlanned = true;
-      threads.executeLater(
-          () -> {
-            isRoundPlanned = false;
-            round();
-          },
-          ROUND_NANOS);
+    } else {
+      planTick();
     }
   }
 
   private List<Report.Entry> ownEntries() {
     List<Report.Entry> entries = new ArrayList<>();
     for (GroupConsumer consumer : List.copyOf(own.values())) {
-      consumer.tick();
       ConsumerStatus status = consumer.status();
       if (status.state() == ConsumerStatus.State.STOPPED) {
         own.remove(consumer.id());
@@ -217,15 +267,15 @@ public final class Consumers {
       List<Member> ofLog,
       Map<Group, SlicePlan> nextPlans,
       Map<NodeId, List<Report.Grant>> grants) {
-    LogStatus status = replica.status();
-    if (status.role() != LogStatus.Role.LEADER || !status.caughtUp()) {
+    long term = terms.getOrDefault(replica.config().logId(), 0L);
+    if (term == 0) {
       return;
     }
     boolean hasHeardAll = peers.hasHeard(replica.members().peers());
     groupBy(ofLog, Presence::name)
         .forEach(
             (name, members) -> {
-              Group group = new Group(replica.config().logId(), status.term(), name);
+              Group group = new Group(replica.config().logId(), term, name);
               SlicePlan plan = plans.getOrDefault(group, new SlicePlan());
               nextPlans.put(group, plan);
               List<Presence> live = members.stream().map(Member::presence).toList();
@@ -240,7 +290,7 @@ public final class Consumers {
                     .computeIfAbsent(member.node(), node -> new ArrayList<>())
                     .add(
                         new Report.Grant(
-                            member.presence().id(), status.term(), shares.of(member.presence())));
+                            member.presence().id(), term, shares.of(member.presence())));
               }
             });
   }

@@ -43,7 +43,6 @@ final class Delivery {
               records.size(), from + (offset < singlyUntil ? 1 : call.handling().maxRecords()));
       List<LogRecord> batch =
           to - from == 1 ? List.of(records.get(from)) : List.copyOf(records.subList(from, to));
-      slice.calledNanos = now;
       try {
         call.handling().handler().handle(batch);
       } catch (Throwable e) {

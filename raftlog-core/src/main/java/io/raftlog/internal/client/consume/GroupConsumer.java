@@ -9,6 +9,7 @@ import io.raftlog.ProducerFencedException;
 import io.raftlog.ReadOptions;
 import io.raftlog.SubscriptionFencedException;
 import io.raftlog.TooManySubscriptionsException;
+import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.port.LogDroppedException;
 import io.raftlog.internal.support.Futures;
 import io.raftlog.internal.support.RateLimit;
@@ -87,6 +88,10 @@ final class GroupConsumer implements ConsumerFeed {
     return id;
   }
 
+  Replica replica() {
+    return call.replica();
+  }
+
   Presence presence() {
     return presence;
   }
@@ -145,21 +150,45 @@ final class GroupConsumer implements ConsumerFeed {
   }
 
   /** Notices what no event tells: the end of the lease, a seek, and the log's failure. */
-  void tick() {
-    serial.execute(
+  void tick(LogStatus log) {
+    tasks.execute(
         () -> {
-          LogStatus log = call.replica().status();
-          if (!log.isAlive() && !isEnding) {
-            Throwable cause =
-                Futures.failureOf(
-                    call.replica().reader().readEnd(ReadOptions.DEFAULT, call.nowNanos()));
-            Optional.ofNullable(cause).map(Futures::cause).ifPresent(this::fail);
-          }
-          isWilling = (log.caughtUp() || !slices.isEmpty()) && hasDeadLetterLog();
-          if (lazyCommits.isDue(call.nowNanos())) {
-            slices.values().forEach(slice -> slice.isCommitDue = true);
+          if (!isAtRest(log)) {
+            run(() -> look(log));
           }
         });
+  }
+
+  /**
+   * Whether each granted slice is owned and waits for a record, so that a step would do nothing.
+   */
+  private boolean isAtRest(LogStatus log) {
+    if (!log.caughtUp()
+        || !log.isAlive()
+        || !isWilling
+        || !problem.isEmpty()
+        || !hasDeadLetterLog()) {
+      return false;
+    }
+    for (Slice slice : slices.values()) {
+      if (!slice.isAtRest(call.replica())) {
+        return false;
+      }
+    }
+    return granted().equals(presence.held()) && granted().cardinality() == slices.size();
+  }
+
+  private void look(LogStatus log) {
+    if (!log.isAlive() && !isEnding) {
+      Throwable cause =
+          Futures.failureOf(call.replica().reader().readEnd(ReadOptions.DEFAULT, call.nowNanos()));
+      Optional.ofNullable(cause).map(Futures::cause).ifPresent(this::fail);
+    }
+    isWilling = (log.caughtUp() || !slices.isEmpty()) && hasDeadLetterLog();
+    if (lazyCommits.isDue(call.nowNanos())) {
+      slices.values().forEach(slice -> slice.isCommitDue = true);
+    }
+    slices.values().forEach(slice -> slice.watch(call.nowNanos()));
   }
 
   private boolean hasDeadLetterLog() {
@@ -332,6 +361,6 @@ final class GroupConsumer implements ConsumerFeed {
   }
 
   private boolean isHung(Slice slice) {
-    return slice.work == Slice.Work.DELIVERY && call.nowNanos() - slice.calledNanos >= HUNG_NANOS;
+    return slice.work == Slice.Work.DELIVERY && call.nowNanos() - slice.movedNanos >= HUNG_NANOS;
   }
 }

@@ -2,6 +2,7 @@ package io.raftlog.internal.client.consume;
 
 import io.raftlog.ConsumerStatus;
 import io.raftlog.NodeId;
+import io.raftlog.internal.support.Nanos;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,16 +11,12 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges reports with the other nodes, and keeps the last one of each. Owned by the timer's
  * thread; any thread may ask for {@link #statuses}.
  */
 final class Peers {
-  /** A lease is renewed four times, so that it survives the loss of a report. */
-  private static final int RENEWALS = 4;
-
   private record Heard(Report report, long nanos) {
     Stream<Report.Entry> live(long nowNanos) {
       return report.consumers().stream()
@@ -27,9 +24,10 @@ final class Peers {
     }
   }
 
-  private record Sent(List<Presence> presences, List<Report.Grant> grants, long nanos) {}
+  private record Sent(List<Presence> presences, List<Report.Grant> grants) {}
 
   private final ConsumerPorts ports;
+  private final Runnable onNews;
   private final long session;
   private final Map<NodeId, Heard> heard = new ConcurrentSkipListMap<>();
   private final Map<NodeId, Sent> sent = new HashMap<>();
@@ -37,7 +35,9 @@ final class Peers {
   /** Peers that have not heard this node, or have just started. They get a report at once. */
   private final Set<NodeId> unanswered = new TreeSet<>();
 
-  Peers(ConsumerPorts ports) {
+  /** Takes a listener for reports that are more than a renewal. */
+  Peers(ConsumerPorts ports, Runnable onNews) {
+    this.onNews = onNews;
     this.ports = ports;
     this.session = ports.nonce();
   }
@@ -54,7 +54,27 @@ final class Peers {
     if (!isKnown || !knowsUs) {
       unanswered.add(from);
     }
+    if (last == null
+        || !isKnown
+        || !knowsUs
+        || !presences(last.live(nowNanos)).equals(presences(report.consumers().stream()))) {
+      onNews.run();
+    }
     return knowsUs;
+  }
+
+  private static List<Presence> presences(Stream<Report.Entry> entries) {
+    return entries.map(Report.Entry::presence).toList();
+  }
+
+  /** When the next lease of another node's consumer ends, unless a time is earlier. */
+  long nextLeaseEnd(long nowNanos, long latestNanos) {
+    return heard.values().stream()
+        .flatMapToLong(
+            last ->
+                last.live(nowNanos)
+                    .mapToLong(entry -> last.nanos() + entry.presence().leaseNanos()))
+        .reduce(latestNanos, Nanos::earlier);
   }
 
   boolean hasHeard(List<NodeId> peers) {
@@ -76,24 +96,23 @@ final class Peers {
   }
 
   /**
-   * Reports to each peer for which something has changed, or a renewal is due.
+   * Reports to each peer for which something has changed, or to all for a renewal.
    *
    * @param concerned the peers of the logs that have consumers
-   * @param leaseNanos the shortest lease
    */
   void report(
       Set<NodeId> concerned,
       List<Report.Entry> own,
       Map<NodeId, List<Report.Grant>> grants,
-      long leaseNanos,
+      boolean isRenewal,
       long nowNanos) {
-    List<Presence> presences = own.stream().map(Report.Entry::presence).toList();
+    List<Presence> presences = presences(own.stream());
     Set<NodeId> all = new TreeSet<>(concerned);
     all.addAll(unanswered);
     all.addAll(sent.keySet()); // they learn that the last consumer is gone
     for (NodeId peer : all) {
-      Sent next = new Sent(presences, grants.getOrDefault(peer, List.of()), nowNanos);
-      if (unanswered.remove(peer) || isDue(sent.get(peer), next, leaseNanos)) {
+      Sent next = new Sent(presences, grants.getOrDefault(peer, List.of()));
+      if (unanswered.remove(peer) || isRenewal || !next.equals(sent.get(peer))) {
         Heard last = heard.get(peer);
         Report.Echo echo =
             last == null
@@ -104,12 +123,5 @@ final class Peers {
       }
     }
     sent.keySet().retainAll(concerned);
-  }
-
-  private static boolean isDue(@Nullable Sent last, Sent next, long leaseNanos) {
-    return last == null
-        || next.nanos() - last.nanos() >= leaseNanos / RENEWALS
-        || !last.grants().equals(next.grants())
-        || !last.presences().equals(next.presences());
   }
 }

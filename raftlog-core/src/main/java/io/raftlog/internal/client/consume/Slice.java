@@ -58,8 +58,10 @@ final class Slice {
   /** No further record is handled. */
   volatile boolean isRetired;
 
-  /** When the present call of the handler began. */
-  volatile long calledNanos;
+  /** When the present delivery began, or was last seen at another position. */
+  long movedNanos;
+
+  private long watchedPosition;
 
   /** Records before it were in a batch that failed, and are handled one by one. */
   long singlyUntil;
@@ -111,6 +113,17 @@ final class Slice {
 
   boolean isBlocked() {
     return !isRetired && failedOffset >= position;
+  }
+
+  void watch(long nowNanos) {
+    if (position != watchedPosition) {
+      watchedPosition = position;
+      movedNanos = nowNanos;
+    }
+  }
+
+  boolean isAtRest(Replica replica) {
+    return work == Work.NONE && takesRecords() && position == committed && !isFenced(replica);
   }
 
   boolean takesRecords() {

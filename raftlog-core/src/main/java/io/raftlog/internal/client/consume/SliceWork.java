@@ -208,7 +208,7 @@ final class SliceWork {
   private void deliver(Slice slice) {
     Delivery delivery = new Delivery(call, slice);
     slice.work = Slice.Work.DELIVERY;
-    slice.calledNanos = call.nowNanos();
+    slice.movedNanos = call.nowNanos();
     deliveries++;
     call.ports()
         .threads()
@@ -323,7 +323,7 @@ final class SliceWork {
     slice.isPaused = true;
     slice.resumeNanos = call.nowNanos() + nanos;
     // A tick ends a longer pause. A task for it would keep the timer of a closed node alive.
-    if (nanos < Consumers.ROUND_NANOS) {
+    if (nanos < Consumers.TICK_NANOS) {
       call.ports().threads().executeLater(() -> serial.execute(() -> {}), nanos);
     }
   }
