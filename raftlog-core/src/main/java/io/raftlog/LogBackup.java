@@ -14,7 +14,8 @@ import java.util.Objects;
  * Describes a file that holds one log: records with their offsets and timestamps, producers,
  * positions of subscriptions, the start offset and the stored retention. The static methods write,
  * check and import such a file. They block the calling thread, log their progress, and fail with an
- * {@link IOException} when the thread is interrupted.
+ * {@link IOException} when the thread is interrupted. {@link ClusterBackup} does the same for all
+ * logs.
  *
  * @param logId the log's name
  * @param startOffset the first retained record

@@ -28,8 +28,12 @@ final class Names {
 
   /** Checks names that reach a storage without a builder. */
   static void check(String cluster, String logId) {
+    check(cluster, List.of(logId));
+  }
+
+  static void check(String cluster, List<String> logIds) {
     List<String> found = new ArrayList<>();
-    findBad(cluster, List.of(logId), found);
+    findBad(cluster, logIds, found);
     if (!found.isEmpty()) {
       throw new IllegalArgumentException(String.join("; ", found));
     }

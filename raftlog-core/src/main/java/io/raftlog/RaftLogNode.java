@@ -7,6 +7,7 @@ import io.raftlog.spi.NodeObserver;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.Transport;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -256,6 +257,10 @@ public final class RaftLogNode implements AutoCloseable {
    */
   public Feed observe(NodeObserver observer) {
     return node.observe(Objects.requireNonNull(observer, "observer must not be null"));
+  }
+
+  ClusterBackup backup(OutputStream out) throws IOException {
+    return node.backup(out);
   }
 
   LogBackup export(String logId, BackupTarget file) throws IOException {

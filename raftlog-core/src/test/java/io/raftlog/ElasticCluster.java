@@ -61,6 +61,18 @@ final class ElasticCluster implements AutoCloseable {
     start(id);
   }
 
+  /** Starts a node on a storage that was prepared for it. */
+  RaftLogNode startOn(MemoryStorage prepared, String id, String... members) {
+    storages.put(id, prepared.reopened());
+    configured.put(id, Set.of(members));
+    return start(id);
+  }
+
+  /** The storage of a stopped node, for one use. */
+  MemoryStorage storage(String id) {
+    return storages.get(id).reopened();
+  }
+
   RaftLogNode start(String id) {
     RaftLogNode.Builder builder =
         RaftLogNode.builder(id)

@@ -94,7 +94,7 @@ final class Gate implements HttpHandler {
       throw new ProblemException(
           Problem.Kind.FORBIDDEN, "the admin endpoint of node " + node + " is read-only");
     }
-    boolean isExport = request.route().endsWith("/export");
+    boolean isExport = request.route().endsWith("/export") || request.route().endsWith("/backup");
     if (request.isChange() || isExport) {
       LOG.info("node={} admin request {} from={}", node, request, caller);
     }

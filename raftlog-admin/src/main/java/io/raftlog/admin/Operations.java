@@ -53,6 +53,7 @@ final class Operations {
       case "POST /v1/records" -> append(request);
       case "POST /v1/transfer" -> request.answer(transfer(request));
       case "GET /v1/export" -> export(request);
+      case "GET /v1/backup" -> Backups.send(node, request);
       case "POST /v1/logs/create" -> request.answer(create(request));
       case "POST /v1/logs/delete" -> request.answer(delete(request));
       case "GET /v1/members" ->

@@ -90,7 +90,7 @@ final class ExportCommand extends Action {
   }
 
   /** Writes all that is read from a node, so that an export is checked on its way. */
-  private static final class Copying extends InputStream {
+  static final class Copying extends InputStream {
     private final InputStream in;
     private final OutputStream out;
 

@@ -5,7 +5,7 @@ import io.raftlog.rocksdb.RocksDbStorage;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -15,28 +15,14 @@ final class ImportCommand extends Action {
   @Parameters(paramLabel = "FILE")
   Path file = Path.of("");
 
-  @Option(
-      names = "--dir",
-      required = true,
-      paramLabel = "DIRECTORY",
-      description = "The member's data directory, in its final place.")
-  Path directory = Path.of("");
-
-  @Option(
-      names = "--cluster",
-      required = true,
-      paramLabel = "NAME",
-      description = "The new cluster.")
-  String cluster = "";
-
-  @Option(names = "--id", required = true, paramLabel = "ID", description = "The member's node id.")
-  String id = "";
+  @Mixin final NewMember member = new NewMember();
 
   @Override
   Exit run(Terminal terminal) throws IOException {
-    LogBackup backup = LogBackup.importInto(RocksDbStorage.at(directory), cluster, id, file);
+    LogBackup backup =
+        LogBackup.importInto(RocksDbStorage.at(member.directory), member.cluster, member.id, file);
     StoredLogs.Summary.of(backup).print(terminal);
-    terminal.text("Imported for node " + id + " of cluster " + cluster + ".");
+    terminal.text("Imported for node " + member.id + " of cluster " + member.cluster + ".");
     terminal.text(
         "Import the same file for every member. Then start them all with log(\""
             + backup.logId()

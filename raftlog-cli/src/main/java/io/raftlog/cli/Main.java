@@ -35,6 +35,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
       MachineCommand.class,
       MembersCommand.class,
       TransferCommand.class,
+      BackupCommand.class,
+      RestoreCommand.class,
       ExportCommand.class,
       ImportCommand.class,
       DumpCommand.class,

@@ -1,7 +1,9 @@
 package io.raftlog.cli;
 
+import io.raftlog.ClusterBackup;
 import io.raftlog.LogBackup;
 import io.raftlog.NodeStartException;
+import io.raftlog.internal.backup.ClusterArchive;
 import io.raftlog.spi.StorageException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -15,9 +17,9 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "verify",
-    description = "Check a stopped node's directory, or an export. Changes nothing.")
+    description = "Check a stopped node's directory, a backup or an export. Changes nothing.")
 final class VerifyCommand extends Action {
-  @Parameters(paramLabel = "PATH", description = "A data directory or an exported file.")
+  @Parameters(paramLabel = "PATH", description = "A data directory, a backup or an exported file.")
   Path path = Path.of("");
 
   private final List<StoredLogs.Summary> intact = new ArrayList<>();
@@ -30,7 +32,7 @@ final class VerifyCommand extends Action {
     if (Files.isDirectory(path)) {
       verifyDirectory(terminal);
     } else {
-      verifyFile();
+      verifyFile(terminal);
     }
     terminal.data(new Report(problems.isEmpty(), problems, intact));
     if (!intact.isEmpty()) {
@@ -44,9 +46,15 @@ final class VerifyCommand extends Action {
     return Exit.OK;
   }
 
-  private void verifyFile() throws FileSystemException {
+  private void verifyFile(Terminal terminal) throws FileSystemException {
     try {
-      intact.add(StoredLogs.Summary.of(LogBackup.verify(path)));
+      if (ClusterArchive.isArchive(path)) {
+        ClusterBackup backup = ClusterBackup.verify(path);
+        backup.logs().forEach(log -> intact.add(StoredLogs.Summary.of(log.contents())));
+        backup.omissions().forEach(omission -> terminal.note("LEFT OUT: " + omission));
+      } else {
+        intact.add(StoredLogs.Summary.of(LogBackup.verify(path)));
+      }
     } catch (FileSystemException e) {
       throw e; // missing or forbidden, not damaged
     } catch (IOException e) {

@@ -12,13 +12,13 @@ import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
 /** Writes a file under a temporary name, and renames it when it is durable. Owned by one thread. */
-final class BackupFile implements Closeable {
+public final class BackupFile implements Closeable {
   private final Path file;
   private final Path directory;
   private final Path partial;
   private final FileChannel channel;
 
-  BackupFile(Path file) throws IOException {
+  public BackupFile(Path file) throws IOException {
     if (Files.exists(file)) {
       throw new FileAlreadyExistsException(
           file.toString(), null, "an export replaces no file; choose another name");
@@ -29,17 +29,31 @@ final class BackupFile implements Closeable {
     channel = FileChannel.open(partial, StandardOpenOption.WRITE);
   }
 
+  /** Writes a whole file. */
+  public interface Content<T> {
+    T writeTo(OutputStream out) throws IOException;
+  }
+
+  /** Writes and publishes a file. */
+  public static <T> T write(Path path, Content<T> content) throws IOException {
+    try (BackupFile file = new BackupFile(path)) {
+      T result = content.writeTo(file.stream());
+      file.publish();
+      return result;
+    }
+  }
+
   /** The temporary name. */
-  Path partial() {
+  public Path partial() {
     return partial;
   }
 
-  OutputStream stream() {
+  public OutputStream stream() {
     return Channels.newOutputStream(channel);
   }
 
   /** Makes the file durable under its final name. */
-  void publish() throws IOException {
+  public void publish() throws IOException {
     channel.force(true);
     channel.close();
     Files.move(partial, file);

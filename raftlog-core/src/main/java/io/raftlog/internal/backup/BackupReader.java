@@ -36,7 +36,9 @@ final class BackupReader {
             new DigestInputStream(
                 new BufferedInputStream(bytes, BackupWriter.BUFFER_BYTES), digest));
     if (in.readLong() != BackupWriter.MAGIC) {
-      throw new IOException(file + " is not an exported log; use a file written by LogBackup");
+      throw new IOException(
+          file
+              + " is not an exported log; use a file written by LogBackup, or `raftlog restore` for a backup of a cluster");
     }
     int version = in.readUnsignedByte();
     if (version != BackupWriter.VERSION) {

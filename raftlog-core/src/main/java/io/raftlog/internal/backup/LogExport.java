@@ -34,7 +34,7 @@ public final class LogExport {
   private static final int READ_BYTES = 1 << 20;
   private static final long POLL_MILLIS = 100;
 
-  private interface Entries {
+  interface Entries {
     List<LogEntry> from(long index) throws IOException;
   }
 
@@ -45,15 +45,34 @@ public final class LogExport {
       ExportHolds holds, BooleanSupplier isRunning, String logId, BackupTarget file)
       throws IOException {
     try (HeldLog log = hold(holds, isRunning, logId)) {
+      return ofHeld(log, holds, isRunning, logId, () -> {}, file);
+    }
+  }
+
+  /** {@code onRead} runs before each read. */
+  static LogBackup ofHeld(
+      HeldLog log,
+      ExportHolds holds,
+      BooleanSupplier isRunning,
+      String logId,
+      Runnable onRead,
+      BackupTarget file)
+      throws IOException {
+    try {
       BackupHeader header =
           new BackupHeader(logId, log.lastIndex(), log.lastIndex(), log.checkpoint());
-      return write(header, index -> readOrRepair(log, index, holds, isRunning, logId), file);
+      Entries entries =
+          index -> {
+            onRead.run();
+            return readOrRepair(log, index, holds, isRunning, logId);
+          };
+      return write(header, entries, file);
     } catch (StorageException | MalformedEntryException e) {
       throw failure(logId, e.getMessage() + "; export again, or on another node", e);
     }
   }
 
-  private static HeldLog hold(ExportHolds holds, BooleanSupplier isRunning, String logId)
+  static HeldLog hold(ExportHolds holds, BooleanSupplier isRunning, String logId)
       throws IOException {
     CompletableFuture<HeldLog> hold = holds.hold();
     try {
@@ -77,7 +96,7 @@ public final class LogExport {
     }
   }
 
-  private static <T> T await(CompletableFuture<T> answer, BooleanSupplier isRunning, String logId)
+  static <T> T await(CompletableFuture<T> answer, BooleanSupplier isRunning, String logId)
       throws IOException {
     while (isRunning.getAsBoolean()) {
       try {
@@ -130,7 +149,7 @@ public final class LogExport {
     }
   }
 
-  private static LogBackup write(BackupHeader header, Entries entries, BackupTarget file)
+  static LogBackup write(BackupHeader header, Entries entries, BackupTarget file)
       throws IOException {
     LogBackup backup =
         file.write(
@@ -152,11 +171,15 @@ public final class LogExport {
     return scan.summary(writer.writeChecksum());
   }
 
-  private static IOException failure(String logId, String problem, @Nullable Throwable cause) {
+  static IOException failure(String logId, String problem, @Nullable Throwable cause) {
     return new IOException("log " + logId + " was not exported: " + problem, cause);
   }
 
-  private static IOException unreadable(String logId, RuntimeException e) {
-    return failure(logId, e.getMessage() + "; use another node's storage", e);
+  static IOException unreadable(String logId, RuntimeException e) {
+    return failure(
+        logId,
+        e.getMessage()
+            + "; use another node's storage, or keep what is intact with `raftlog backup --dir --salvage`",
+        e);
   }
 }

@@ -8,6 +8,7 @@ import io.raftlog.internal.format.entry.EntryLayout;
 import io.raftlog.internal.replica.log.Checkpoint;
 import io.raftlog.internal.replica.log.ImportState;
 import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.log.ReplicatedTables;
 import io.raftlog.internal.replica.log.ShiftedStorage;
 import io.raftlog.internal.support.WriteWaiter;
 import io.raftlog.spi.LogStorage;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,21 +37,18 @@ public final class LogImport {
   /** The entries of one write. One write is in progress while the next is read. */
   private static final int WRITE_BYTES = 4 << 20;
 
-  private final WriteWaiter waiter = new WriteWaiter("import the file again");
   private final BackupReader reader;
   private final BackupScan scan;
   private final LogStorage storage;
+  private final WriteWaiter waiter;
   private long writeId;
 
-  private LogImport(NodeStorage node, BackupReader reader) {
+  /** The storage is vacant, and reports to the waiter. */
+  LogImport(BackupReader reader, LogStorage storage, WriteWaiter waiter) {
     this.reader = reader;
     this.scan = reader.scan;
-    String logId = scan.header.logId();
-    if (!StoredCatalog.storageId(node, logId).equals(logId)) {
-      throw new IllegalStateException(
-          "the storage already has the created log " + logId + "; import into an empty directory");
-    }
-    this.storage = node.openLog(logId, waiter);
+    this.storage = storage;
+    this.waiter = waiter;
   }
 
   /** See {@link LogBackup#verify}. */
@@ -62,7 +61,7 @@ public final class LogImport {
     return BackupReader.read("verification", name, bytes, LogImport::readAll);
   }
 
-  private static LogBackup readAll(BackupReader reader) throws IOException {
+  static LogBackup readAll(BackupReader reader) throws IOException {
     while (reader.scan.hasNext()) {
       reader.readEntry();
     }
@@ -73,9 +72,9 @@ public final class LogImport {
   public static LogBackup into(NodeStorage storage, Path file) throws IOException {
     LogBackup backup;
     try {
-      backup = BackupReader.read("import", file, reader -> new LogImport(storage, reader).run());
+      backup = BackupReader.read("import", file, reader -> into(storage, reader));
     } catch (StorageException e) {
-      throw new IOException("the storage failed: " + e.getMessage() + "; check the disk", e);
+      throw failure(e);
     }
     LOG.warn(
         "log={} file={} imported: any records of the old cluster from offset {} on are missing, as are"
@@ -90,13 +89,39 @@ public final class LogImport {
     return backup;
   }
 
-  private LogBackup run() throws IOException {
+  static IOException failure(StorageException e) {
+    return new IOException("the storage failed: " + e.getMessage() + "; check the disk", e);
+  }
+
+  private static LogBackup into(NodeStorage node, BackupReader reader) throws IOException {
+    String logId = reader.scan.header.logId();
+    if (!StoredCatalog.storageId(node, logId).equals(logId)) {
+      throw new IllegalStateException(
+          "the storage already has the created log " + logId + "; import into an empty directory");
+    }
+    WriteWaiter waiter = new WriteWaiter("import the file again");
+    LogStorage storage = node.openLog(logId, waiter);
     if (!ImportState.isVacant(storage.storedState())) {
       throw new IllegalStateException(
           "the storage already has log "
-              + scan.header.logId()
+              + logId
               + ", and nothing was changed; start the node to use that log, or import into an empty directory");
     }
+    return new LogImport(reader, storage, waiter).run(0, tables -> {});
+  }
+
+  /** The first 64 bits of a checksum. */
+  static long origin(String checksum) {
+    return HexFormat.fromHexDigitsToLong(checksum, 0, 16);
+  }
+
+  /**
+   * Stores the file.
+   *
+   * @param ofBackup the origin of the cluster's backup that has the file, or 0
+   * @param adjust changes the tables, in the same way for every member
+   */
+  LogBackup run(long ofBackup, Consumer<ReplicatedTables> adjust) throws IOException {
     storage.write(new StorageWrite(++writeId, ImportState.incomplete(), 1, List.of(), null, 0));
     if (scan.nextIndex() == 1) {
       reader.readEntry(); // becomes the base: see LogReplay
@@ -110,7 +135,8 @@ public final class LogImport {
     }
     LogBackup backup = reader.finish();
     Checkpoint end = scan.replay.finish();
-    long origin = HexFormat.fromHexDigitsToLong(backup.checksum(), 0, 16);
+    adjust.accept(end.tables());
+    long origin = origin(backup.checksum()) ^ ofBackup;
     ByteBuffer hardState = ImportState.complete(end, backup.lastTerm(), origin);
     waiter.awaitDurable(writeId);
     shifted.write(new StorageWrite(++writeId, hardState, 0, List.of(), end.encode(), 0));

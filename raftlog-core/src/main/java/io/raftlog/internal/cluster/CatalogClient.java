@@ -100,7 +100,12 @@ final class CatalogClient {
     public Optional<DesiredState> apply(DesiredState local) {
       if (catalog.isOpen() || local.roster().isAgreed()) {
         return Optional.of(local)
-            .filter(state -> catalog.isOpen() && state.roster().isAgreed() && !state.isRemoved());
+            .filter(
+                state ->
+                    catalog.isOpen()
+                        && state.roster().isAgreed()
+                        && !state.catalog().awaitsRestore()
+                        && !state.isRemoved());
       }
       List<NodeId> older = catalog.olderMembers();
       // A follower knows only the lowest version of all members, so the leader decides.

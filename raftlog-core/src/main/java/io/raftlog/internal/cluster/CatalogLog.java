@@ -118,7 +118,9 @@ final class CatalogLog {
   boolean isDue(DesiredState local) {
     return machine == null
         && !local.isRemoved()
-        && (local.roster().isAgreed() || node.builderLogs().isEmpty() || planned().isPresent());
+        && (local.roster().isAgreed()
+            || ((node.builderLogs().isEmpty() || planned().isPresent())
+                && RestoredLogs.areFormed(node, local)));
   }
 
   /** Opens the log, and returns whether it did; {@link #startMachine} must follow. Blocks. */

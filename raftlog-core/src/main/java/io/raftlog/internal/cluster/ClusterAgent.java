@@ -40,6 +40,7 @@ public final class ClusterAgent {
   private final KnownCluster known;
   private final Readiness readiness;
   private final ChangeDriver driver;
+  private final RestoredLogs restored;
   private final Waits waits;
   private final CatalogClient client;
   private final StatusPolls polls;
@@ -76,6 +77,7 @@ public final class ClusterAgent {
     known = new KnownCluster(node, gossip, wanted);
     readiness = new Readiness(node, known.wasEmpty);
     driver = new ChangeDriver(node, catalog, gossip);
+    restored = new RestoredLogs(node, catalog);
     waits = new Waits(node.callbacks(), wakeAgent);
     client = new CatalogClient(node, catalog, reconciler, waits);
     polls = new StatusPolls(node, gossip, addresses, catalog, driver, () -> wanted, waits);
@@ -104,8 +106,8 @@ public final class ClusterAgent {
     } else if (node.logs().replica(Catalog.LOG_ID).isPresent()) {
       catalog.startMachine();
     }
-    if (node.isAloneOnANetwork()) {
-      wakeAgent.run(); // to end the listening
+    if (node.isAloneOnANetwork() || wanted.catalog().awaitsRestore()) {
+      wakeAgent.run(); // to end the listening, or to complete the restore
     }
   }
 
@@ -131,11 +133,12 @@ public final class ClusterAgent {
       memberNanos = now;
       addresses.follow(next);
       driver.work(local, now);
+      restored.work(local, now);
     } else if (now - memberNanos >= Gossip.INTERVAL_NANOS) {
       addresses.leave();
     }
     boolean hasCalls = waits.work();
-    Optional<List<NodeId>> founding = client.takeWanted();
+    Optional<List<NodeId>> founding = client.takeWanted().or(() -> restored.wantedFounding(local));
     founding.ifPresent(catalog::proposeFounding);
     Note.Kind kind = founding.isPresent() ? Note.Kind.WANTS_CATALOG : noteKind(local);
     gossip.work(kind, founding.orElse(List.of()), next.roster(), now);
@@ -143,6 +146,7 @@ public final class ClusterAgent {
       return CALL_NANOS;
     }
     if (next.roster().phase() != Roster.Phase.SETTLED
+        || next.catalog().awaitsRestore()
         || !next.departing().isEmpty()
         || known.listeningNanos(now) > 0
         || (catalog.isOpen() && !next.roster().isAgreed())) {
@@ -206,6 +210,7 @@ public final class ClusterAgent {
   /** See {@link io.raftlog.RaftLogNode#isReady}, which also asks the state machines. */
   public boolean isReady() {
     return isAlive()
+        && !reconciler.applied().catalog().awaitsRestore()
         && catalog.hasCaughtUp(reconciler.applied())
         && readiness.holds(wanted.roster());
   }

@@ -73,7 +73,8 @@ final class KnownCluster {
 
   void learn(CatalogState state, long nowNanos) {
     learn(state.roster(), nowNanos);
-    if (state.revision() > catalog.revision()) {
+    // A catalog that is still without the restored logs would have them deleted.
+    if (state.revision() > catalog.revision() && (state.isRestored() || !catalog.awaitsRestore())) {
       catalog = state.withNewer(roster());
     }
   }

@@ -149,6 +149,14 @@ public final class LogCalls {
     if (state.log(name).isPresent()) {
       return Optional.of(state);
     }
+    if (reconciler.hasUnusedImport(name)) {
+      throw new IllegalStateException(
+          "log "
+              + name
+              + " was not created, since that would hide the records that were imported for node "
+              + node.id()
+              + ". Name the log in the builder of every member; createLog then finds it");
+    }
     boolean hadIt = reconciler.hasConfiguredData(name);
     for (NodeId peer : state.roster().ids(member -> !member.id().equals(node.id()))) {
       Note note = gossip.from(peer).orElse(null);
@@ -218,6 +226,24 @@ public final class LogCalls {
     return replica.members().committed() != null && replica.status().leader().isPresent()
         ? node.logs().log(name)
         : Optional.empty();
+  }
+
+  /** Completes when this node has opened all logs that were created until now. Founds nothing. */
+  public CompletableFuture<?> catchUp() {
+    if (!catalog.isDue(reconciler.applied()) && !catalog.isOpen()) {
+      return CompletableFuture.completedFuture(true);
+    }
+    return client.call(
+        () ->
+            catalog
+                .latest()
+                .thenCompose(
+                    state ->
+                        client.awaitBeforeSubmit(
+                            local ->
+                                Optional.of(local)
+                                    .filter(own -> own.catalog().revision() >= state.revision()),
+                            "it is still opening logs")));
   }
 
   /** See {@link io.raftlog.RaftLogNode#deleteLog}. */

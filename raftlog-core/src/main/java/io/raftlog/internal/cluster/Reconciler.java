@@ -6,8 +6,14 @@ import io.raftlog.internal.cluster.catalog.CreatedLog;
 import io.raftlog.internal.cluster.catalog.Roster;
 import io.raftlog.internal.cluster.catalog.StoredCatalog;
 import io.raftlog.internal.core.state.MemberPlan;
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.replica.log.ImportState;
+import io.raftlog.internal.replica.log.ShiftedStorage;
 import io.raftlog.internal.replica.port.ReplicaConfig;
+import io.raftlog.internal.support.WriteWaiter;
+import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
+import io.raftlog.spi.StorageException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +34,7 @@ final class Reconciler {
   private final ClusterContext node;
   private final StoredCatalog stored;
   private final Set<String> storedAtStart;
+  private final Set<String> unusedImports;
   private final FirstElections elections;
   private volatile DesiredState applied;
 
@@ -47,7 +54,12 @@ final class Reconciler {
                         CatalogState.configured(node.configured()), List.of(), false));
     boolean mayForm =
         DesiredState.mayForm(copy.state().roster(), node.self(), node.isAloneOnANetwork());
-    DesiredState found = new DesiredState(copy.state(), List.of(), copy.isRemoved(), mayForm);
+    // A restore does not know the members.
+    CatalogState state =
+        copy.state().roster().isAgreed()
+            ? copy.state()
+            : copy.state().with(Roster.configured(node.configured()));
+    DesiredState found = new DesiredState(state, List.of(), copy.isRemoved(), mayForm);
     this.applied = found;
     copy.deleted().forEach(node.logs()::delete);
     node.builderLogs()
@@ -65,6 +77,24 @@ final class Reconciler {
       }
       open(log, found);
     }
+    this.unusedImports =
+        unnamedLogs().stream()
+            .filter(id -> isUnusedImport(storage, id))
+            .collect(Collectors.toSet());
+  }
+
+  private static boolean isUnusedImport(NodeStorage storage, String logId) {
+    try {
+      LogStorage log = new ShiftedStorage(storage.openLog(logId, new WriteWaiter("restart")));
+      return ImportState.isUnused(log.storedState());
+    } catch (NodeStartException | StorageException | MalformedEntryException e) {
+      return false; // a log that no builder names must not fail the start
+    }
+  }
+
+  /** Whether a log was imported for this node, and no builder has ever run it. */
+  boolean hasUnusedImport(String name) {
+    return unusedImports.contains(name);
   }
 
   /** Whether this node's storage has a log of that name from a builder, or from an import. */
@@ -113,7 +143,7 @@ final class Reconciler {
     }
     for (CreatedLog log : onlyIn(next, applied)) {
       open(log, next);
-      if (!isHidden(log)) {
+      if (!isHidden(log) && !log.isRestored()) {
         elections.add(log.name(), log.template().founders());
       }
     }
@@ -123,15 +153,18 @@ final class Reconciler {
     applied = next;
   }
 
+  private List<String> unnamedLogs() {
+    return storedAtStart.stream()
+        .filter(
+            id ->
+                !id.startsWith(ReplicaConfig.RESERVED_PREFIX)
+                    && !node.builderLogs().containsKey(id))
+        .sorted()
+        .toList();
+  }
+
   private void warnOfUnnamedLogs() {
-    List<String> unnamed =
-        storedAtStart.stream()
-            .filter(
-                id ->
-                    !id.startsWith(ReplicaConfig.RESERVED_PREFIX)
-                        && !node.builderLogs().containsKey(id))
-            .sorted()
-            .toList();
+    List<String> unnamed = unnamedLogs();
     if (!unnamed.isEmpty()) {
       LOG.warn(
           "node={} stores the logs {}, which its builder does not name, so they stay on the old members. If they are needed, cancel the change and name them again, or export them",
@@ -167,6 +200,10 @@ final class Reconciler {
             log.storageId(),
             log.template().options(),
             state.plan(),
-            replica -> replica.members().found(formation, log.template().founders()));
+            replica -> {
+              if (!log.isRestored()) {
+                replica.members().found(formation, log.template().founders());
+              }
+            });
   }
 }

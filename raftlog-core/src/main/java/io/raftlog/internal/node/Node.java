@@ -1,6 +1,7 @@
 package io.raftlog.internal.node;
 
 import io.raftlog.CertificateStatus;
+import io.raftlog.ClusterBackup;
 import io.raftlog.Feed;
 import io.raftlog.LogBackup;
 import io.raftlog.LogOptions;
@@ -14,6 +15,7 @@ import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
 import io.raftlog.internal.backup.BackupTarget;
 import io.raftlog.internal.backup.LogExport;
+import io.raftlog.internal.backup.RunningBackup;
 import io.raftlog.internal.client.subscription.PooledDeliveries;
 import io.raftlog.internal.client.subscription.Subscriptions;
 import io.raftlog.internal.cluster.ClusterAgent;
@@ -34,6 +36,7 @@ import io.raftlog.spi.NodeObserver;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -249,11 +252,34 @@ public final class Node {
   public LogBackup export(String logId, BackupTarget file) throws IOException {
     NonBlockingThread.checkMayWait();
     Replica replica = logs.require(logId).replica;
-    return LogExport.ofRunning(
-        replica.trims().holds(),
-        () -> !closed.get() && replica.status().failure().isEmpty(),
-        logId,
-        file);
+    return LogExport.ofRunning(replica.trims().holds(), () -> isRunning(replica), logId, file);
+  }
+
+  private boolean isRunning(Replica replica) {
+    return !closed.get() && replica.status().failure().isEmpty();
+  }
+
+  /** Exports all logs on the calling thread; see {@link ClusterBackup#export}. */
+  public ClusterBackup backup(OutputStream out) throws IOException {
+    NonBlockingThread.checkMayWait();
+    return RunningBackup.write(
+        config.clusterId(),
+        cluster().logs()::catchUp,
+        () ->
+            logs.all().stream()
+                .filter(log -> log.replica.config().isOfUser())
+                .map(this::source)
+                .toList(),
+        out);
+  }
+
+  private RunningBackup.Source source(LocalLog log) {
+    return new RunningBackup.Source(
+        log.api,
+        log.options,
+        !config.logs().containsKey(log.api.id()),
+        log.replica.trims().holds(),
+        () -> isRunning(log.replica));
   }
 
   /** Starts a state machine on a log. */

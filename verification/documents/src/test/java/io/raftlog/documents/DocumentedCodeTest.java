@@ -2,6 +2,7 @@ package io.raftlog.documents;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.ClusterBackup;
 import io.raftlog.Codec;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.Failure;
@@ -84,6 +85,7 @@ class DocumentedCodeTest {
   /** Of these, what one begins with and what makes another one of one. */
   private static final List<Class<?>> VALUES =
       List.of(
+          ClusterBackup.class,
           LogBackup.class,
           ReadOptions.class,
           SubscribeOptions.class,

@@ -72,17 +72,40 @@ public final class Catalog implements StateMachine {
       case CANCEL -> with(roster.cancel());
       case MOVE -> with(roster.move(new NodeId(in.readUTF()), in.readUTF()));
       case IDENTIFY -> with(roster.identify(new NodeId(in.readUTF()), Fields.readUuid(in)));
+      case RESTORE -> restore(CatalogState.read(in).logs());
     };
+  }
+
+  /** Takes effect once, so that a late command does not bring a deleted log back. */
+  private CatalogState restore(List<CreatedLog> logs) {
+    if (state.isRestored()) {
+      return state;
+    }
+    if (!state.roster().isAgreed()) {
+      throw new Refusal(Decision.Kind.OUTDATED, "the catalog has no members yet");
+    }
+    for (CreatedLog log : logs) {
+      if (state.log(log.name()).isPresent()) {
+        throw new Refusal(
+            Decision.Kind.CONFLICT, "a member without the backup has created log " + log.name());
+      }
+    }
+    return new CatalogState(
+        state.revision() + 1,
+        state.roster(),
+        Stream.concat(logs.stream(), state.logs().stream()).toList(),
+        true);
   }
 
   private CatalogState with(Roster roster) {
     return roster.revision() > state.revision()
-        ? new CatalogState(roster.revision(), roster, state.logs())
+        ? new CatalogState(roster.revision(), roster, state.logs(), state.isRestored())
         : state;
   }
 
   private CatalogState with(Stream<CreatedLog> logs) {
-    return new CatalogState(state.revision() + 1, state.roster(), logs.toList());
+    return new CatalogState(
+        state.revision() + 1, state.roster(), logs.toList(), state.isRestored());
   }
 
   /**

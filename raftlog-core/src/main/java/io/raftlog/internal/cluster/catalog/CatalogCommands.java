@@ -4,6 +4,7 @@ import io.raftlog.NodeId;
 import io.raftlog.internal.format.entry.Fields;
 import io.raftlog.internal.format.entry.Member;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 
 /** Encodes the commands that {@link Catalog} applies. Each may be repeated. */
@@ -17,7 +18,9 @@ public final class CatalogCommands {
     ADVANCE,
     CANCEL,
     MOVE,
-    IDENTIFY
+    IDENTIFY,
+    /** Feature level 7, which each member has proved by reading its restored storage. */
+    RESTORE
   }
 
   private CatalogCommands() {}
@@ -39,6 +42,11 @@ public final class CatalogCommands {
           out.writeUTF(name);
           template.write(out);
         });
+  }
+
+  /** Adds the logs that a restore has stored on each node. */
+  public static byte[] restore(CatalogState restored) {
+    return of(Kind.RESTORE, restored.with(Roster.configured(Map.of()))::write);
   }
 
   public static byte[] delete(String name) {

@@ -5,6 +5,7 @@ import io.raftlog.internal.format.entry.Fields;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,9 +17,38 @@ import java.util.Optional;
  *
  * @param revision grows with each change. A node may know a roster that is newer
  * @param logs oldest first
+ * @param isRestored whether the cluster's first logs came from a backup
  */
-public record CatalogState(long revision, Roster roster, List<CreatedLog> logs) {
+public record CatalogState(
+    long revision, Roster roster, List<CreatedLog> logs, boolean isRestored) {
   private static final int VERSION = 1;
+
+  /**
+   * The same layout. Below feature level 7 a node would begin restored logs anew, so it refuses.
+   */
+  private static final int RESTORED_VERSION = 2;
+
+  /** The state of a cluster that was not restored. */
+  public CatalogState(long revision, Roster roster, List<CreatedLog> logs) {
+    this(revision, roster, logs, false);
+  }
+
+  /** What a restore stores on each node. The logs get the numbers -1, -2 and so on. */
+  public static CatalogState restored(Map<String, LogTemplate> templates) {
+    List<CreatedLog> logs = new ArrayList<>();
+    templates.forEach(
+        (name, template) -> logs.add(new CreatedLog(name, -1L - logs.size(), template)));
+    return new CatalogState(0, Roster.configured(Map.of()), List.copyOf(logs), true);
+  }
+
+  /** Whether these are the logs of a restore, which the catalog is not known to have yet. */
+  public boolean awaitsRestore() {
+    return revision == 0 && !logs.isEmpty();
+  }
+
+  public CatalogState with(Roster other) {
+    return new CatalogState(revision, other, logs, isRestored);
+  }
 
   /** The state of a node that knows only its configured members. */
   public static CatalogState configured(Map<NodeId, String> addresses) {
@@ -31,11 +61,11 @@ public record CatalogState(long revision, Roster roster, List<CreatedLog> logs) 
 
   /** This state with another roster, if that is newer. */
   public CatalogState withNewer(Roster other) {
-    return other.revision() > roster.revision() ? new CatalogState(revision, other, logs) : this;
+    return other.revision() > roster.revision() ? with(other) : this;
   }
 
   public void write(DataOutputStream out) throws IOException {
-    out.writeByte(VERSION);
+    out.writeByte(isRestored ? RESTORED_VERSION : VERSION);
     out.writeLong(revision);
     roster.write(out);
     Map<LogTemplate, Integer> templates = new LinkedHashMap<>();
@@ -53,9 +83,9 @@ public record CatalogState(long revision, Roster roster, List<CreatedLog> logs) 
 
   public static CatalogState read(DataInputStream in) throws IOException {
     int version = in.readByte();
-    if (version != VERSION) {
+    if (version != VERSION && version != RESTORED_VERSION) {
       throw new IOException(
-          "catalog format version " + version + ", this version reads " + VERSION);
+          "catalog format version " + version + ", this version reads up to " + RESTORED_VERSION);
     }
     long revision = in.readLong();
     Roster roster = Roster.read(in);
@@ -65,7 +95,7 @@ public record CatalogState(long revision, Roster roster, List<CreatedLog> logs) 
         roster,
         Fields.readList(
             in,
-            from ->
-                new CreatedLog(from.readUTF(), from.readLong(), templates.get(from.readInt()))));
+            from -> new CreatedLog(from.readUTF(), from.readLong(), templates.get(from.readInt()))),
+        version == RESTORED_VERSION);
   }
 }

@@ -7,7 +7,8 @@ import java.util.UUID;
 /**
  * A log that was created at run time.
  *
- * @param number the catalog's revision that created it; a later log of the same name has another
+ * @param number the catalog's revision that created it; a later log of the same name has another.
+ *     Negative for a log from a backup
  */
 public record CreatedLog(String name, long number, LogTemplate template) {
   private static final int MAX_ID_LENGTH = 64;
@@ -16,6 +17,11 @@ public record CreatedLog(String name, long number, LogTemplate template) {
   public String storageId() {
     String id = ReplicaConfig.RESERVED_PREFIX + number + "." + name;
     return id.substring(0, Math.min(id.length(), MAX_ID_LENGTH));
+  }
+
+  /** Whether the log came from a backup. It has no founders, and is formed by a first election. */
+  public boolean isRestored() {
+    return number < 0;
   }
 
   /** The log's formation id, from that of the catalog. */

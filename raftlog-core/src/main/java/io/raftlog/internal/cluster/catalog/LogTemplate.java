@@ -1,8 +1,10 @@
 package io.raftlog.internal.cluster.catalog;
 
 import io.raftlog.LogOptions;
+import io.raftlog.NodeId;
 import io.raftlog.internal.format.entry.Fields;
 import io.raftlog.internal.format.entry.LogSettings;
+import io.raftlog.internal.format.entry.Member;
 import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.format.entry.RetentionCodec;
 import java.io.DataInputStream;
@@ -51,6 +53,12 @@ public record LogTemplate(List<Long> values, Membership founders) {
         values, new Membership(present.voters(), List.of(), settings, present.planVersion()));
   }
 
+  /** The template of a log in a backup. Its founders only carry the settings. */
+  public static LogTemplate ofBackup(LogOptions options) {
+    List<Member> none = List.of(new Member(new NodeId("none"), RosterMember.UNKNOWN));
+    return of(options, new Membership(none, List.of(), new LogSettings(1, 1)));
+  }
+
   public LogOptions options() {
     Iterator<Long> value = values.iterator();
     return LogOptions.builder()
@@ -74,7 +82,7 @@ public record LogTemplate(List<Long> values, Membership founders) {
     return value == found ? replacement : value;
   }
 
-  void write(DataOutputStream out) throws IOException {
+  public void write(DataOutputStream out) throws IOException {
     Fields.writeList(values, (value, to) -> to.writeLong(value), out);
     byte[] encoded = new byte[founders.encodedBytes()];
     founders.encode(ByteBuffer.wrap(encoded));
@@ -82,7 +90,7 @@ public record LogTemplate(List<Long> values, Membership founders) {
     out.write(encoded);
   }
 
-  static LogTemplate read(DataInputStream in) throws IOException {
+  public static LogTemplate read(DataInputStream in) throws IOException {
     return new LogTemplate(
         Fields.readList(in, DataInputStream::readLong),
         Membership.decode(ByteBuffer.wrap(in.readNBytes(in.readUnsignedShort()))));

@@ -1,5 +1,6 @@
 package io.raftlog.internal.cluster.catalog;
 
+import io.raftlog.NodeStartException;
 import io.raftlog.internal.format.entry.Fields;
 import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.replica.log.Checkpoint;
@@ -12,6 +13,7 @@ import io.raftlog.spi.StorageException;
 import io.raftlog.spi.StorageWrite;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -51,9 +53,7 @@ public final class StoredCatalog {
    */
   public Optional<Copy> read() {
     try {
-      if (storage.logIds().map(ids -> ids.contains(STORAGE_ID)).orElse(true)) {
-        open();
-      }
+      openIfStored();
       return Optional.ofNullable(found).map(StoredCatalog::decode);
     } catch (MalformedEntryException | StorageException e) {
       throw Recovery.startFailure(STORAGE_ID, e);
@@ -69,6 +69,12 @@ public final class StoredCatalog {
         .orElse(logId);
   }
 
+  private void openIfStored() {
+    if (storage.logIds().map(ids -> ids.contains(STORAGE_ID)).orElse(true)) {
+      open();
+    }
+  }
+
   private LogStorage open() {
     if (log == null) {
       log = storage.openLog(STORAGE_ID, waiter);
@@ -79,6 +85,12 @@ public final class StoredCatalog {
 
   /** Decodes the checkpoint of {@link #STORAGE_ID}. */
   public static Copy decode(ByteBuffer stored) {
+    if (stored.equals(restoring())) {
+      throw new NodeStartException(
+          NodeStartException.Reason.OTHER,
+          "the restore of this storage was interrupted; run `raftlog restore` again",
+          null);
+    }
     return Fields.decode(
         stored,
         in -> {
@@ -102,6 +114,25 @@ public final class StoredCatalog {
                   out.writeBoolean(copy.isRemoved());
                 }));
     bytes.putInt(0, Checkpoint.crc(bytes));
+    write(bytes);
+  }
+
+  /** Whether the storage has no copy, or only the mark of a restore. Before the first write. */
+  public boolean isVacant() {
+    openIfStored();
+    return found == null || found.equals(restoring());
+  }
+
+  /** Keeps a node from starting on this storage until the next {@link #write}. Blocks. */
+  public void beginRestore() throws IOException {
+    write(restoring());
+  }
+
+  private static ByteBuffer restoring() {
+    return StandardCharsets.US_ASCII.encode("incomplete restore");
+  }
+
+  private void write(ByteBuffer bytes) throws IOException {
     open().write(new StorageWrite(++writeId, null, 0, List.of(), bytes, 0));
     waiter.awaitDurable(writeId);
   }

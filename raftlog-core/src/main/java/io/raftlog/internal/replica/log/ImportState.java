@@ -43,6 +43,26 @@ public final class ImportState {
         && (hardState == null || !HardStateCodec.decode(hardState).hardState().isFormed());
   }
 
+  /** Whether the log is an import, whole or not, that has never been formed. */
+  public static boolean isUnused(StoredState stored) {
+    return incomplete().equals(stored.hardState())
+        || (!hardState(stored).isFormed()
+            && !hardState(stored).formation().equals(HardState.EMPTY.formation()));
+  }
+
+  /** Whether the log is a whole import of this origin, and has never been formed. */
+  public static boolean isUnused(StoredState stored, long origin) {
+    return hardState(stored).formation().equals(HardState.imported(0, origin).formation());
+  }
+
+  /** The hard state; an empty one if there is none, or an import is incomplete. */
+  public static HardState hardState(StoredState stored) {
+    ByteBuffer bytes = stored.hardState();
+    return bytes == null || incomplete().equals(bytes)
+        ? HardState.EMPTY
+        : HardStateCodec.decode(bytes).hardState();
+  }
+
   /** The last entry that the storage knows to be committed. */
   public static long commitIndex(StoredState stored) {
     ByteBuffer hardState = stored.hardState();

@@ -244,6 +244,20 @@ public final class PositionTable {
     }
   }
 
+  /** Lowers a position. Only for a table that no replica uses yet. */
+  public void limit(SubscriptionId subscription, long position) {
+    subscriptions.computeIfPresent(
+        subscription,
+        (id, known) ->
+            new Subscribed(
+                known.generation(), known.nonce(), Math.min(known.position(), position)));
+  }
+
+  /** Removes a subscription. Only for a table that no replica uses yet. */
+  public void drop(SubscriptionId subscription) {
+    subscriptions.remove(subscription);
+  }
+
   /** The position of a subscription, or -1 if there is none. */
   public long positionOf(SubscriptionId subscription) {
     Subscribed known = subscriptions.get(subscription);

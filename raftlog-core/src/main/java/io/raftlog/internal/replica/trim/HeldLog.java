@@ -22,6 +22,7 @@ public final class HeldLog implements AutoCloseable {
   private final List<LogEntry> unwritten;
 
   private volatile long passedIndex;
+  private volatile boolean isRenewed;
   private long seenIndex = -1;
   private long seenNanos;
 
@@ -52,10 +53,16 @@ public final class HeldLog implements AutoCloseable {
         .toList();
   }
 
+  /** Notes that the reader is busy with another log, and has not stalled. */
+  public void renew() {
+    isRenewed = true;
+  }
+
   /** The last entry that may be deleted; {@link Long#MAX_VALUE} once the hold has ended. */
   long deletableIndex(long nowNanos) {
     long passed = passedIndex;
-    if (passed != seenIndex) {
+    if (passed != seenIndex || isRenewed) {
+      isRenewed = false;
       seenIndex = passed;
       seenNanos = nowNanos;
     }

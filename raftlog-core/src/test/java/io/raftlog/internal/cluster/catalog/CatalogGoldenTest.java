@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,9 @@ class CatalogGoldenTest {
       new RosterMember(N1, "one:7001", INCARNATION_1, VOTER, VOTER);
   private static final RosterMember MEMBER_2 =
       new RosterMember(N2, "two:7002", RosterMember.UNKNOWN, VOTER, VOTER);
+
+  private static final CatalogState RESTORED =
+      CatalogState.restored(Map.of("orders", LogTemplate.ofBackup(OPTIONS)));
 
   private final List<CatalogState> states = new ArrayList<>();
   private final Catalog catalog = new Catalog(states::add);
@@ -63,7 +67,32 @@ class CatalogGoldenTest {
       case CANCEL -> CatalogCommands.cancel();
       case MOVE -> CatalogCommands.move(N2, "new:7002");
       case IDENTIFY -> CatalogCommands.identify(new Member(N2, INCARNATION_2));
+      case RESTORE -> CatalogCommands.restore(RESTORED);
     };
+  }
+
+  @Test
+  void shouldApplyTheGoldenRestoreOnlyOnce() {
+    apply(Kind.FOUND);
+
+    CatalogState state = apply(Kind.RESTORE);
+
+    assertThat(state.logs()).isEqualTo(RESTORED.logs());
+    assertThat(state.logs().get(0).storageId()).isEqualTo("_raftlog.-1.orders");
+    GoldenBytes.assertGolden("catalog/state_restored", Fields.encode(state::write), WHEN_CHANGED);
+    assertThat(Fields.decode(golden("catalog/state_restored"), CatalogState::read))
+        .isEqualTo(state);
+    apply(Kind.DELETE);
+    assertThat(apply(Kind.RESTORE).logs()).isEmpty();
+  }
+
+  @Test
+  void shouldNotRestoreOverACreatedLog() {
+    apply(Kind.FOUND);
+    apply(Kind.CREATE);
+
+    assertThat(catalog.decide(golden(file("command", Kind.RESTORE))).kind())
+        .isEqualTo(Decision.Kind.CONFLICT);
   }
 
   @Test

@@ -1,0 +1,37 @@
+package io.raftlog.admin;
+
+import io.raftlog.ClusterBackup;
+import io.raftlog.Consistency;
+import io.raftlog.RaftLogNode;
+import io.raftlog.admin.internal.Problem;
+import io.raftlog.admin.internal.ProblemException;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers a request with a backup of the cluster. Runs on the request's thread. */
+final class Backups {
+  private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+
+  private Backups() {}
+
+  static void send(RaftLogNode node, AdminRequest request) throws IOException {
+    // The backup waits for leaders too, but without the request's deadline.
+    request.await(
+        CompletableFuture.allOf(
+            node.logs().stream()
+                .flatMap(name -> node.findLog(name).stream())
+                .map(log -> log.endOffset(Consistency.LINEARIZABLE))
+                .toArray(CompletableFuture<?>[]::new)));
+    try {
+      ClusterBackup.exportTo(node, request.stream());
+    } catch (IOException e) {
+      if (request.isAnswered()) {
+        LOG.warn("node={} admin backup ended early: {}", node.id(), e.toString());
+        throw e;
+      }
+      throw new ProblemException(Problem.Kind.UNAVAILABLE, String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.raftlog.cli;
+
+import io.raftlog.ClusterBackup;
+import io.raftlog.internal.backup.BackupFile;
+import io.raftlog.internal.backup.StoppedBackup;
+import io.raftlog.rocksdb.StoppedDirectory;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "backup",
+    description = "Copy all logs to one file, from a running cluster or from stopped nodes.")
+final class BackupCommand extends Action {
+
+  @Mixin final Connection connection = new Connection();
+
+  @Parameters(paramLabel = "FILE", description = "On this machine; must not exist.")
+  Path file = Path.of("");
+
+  @Option(
+      names = "--dir",
+      paramLabel = "DIRECTORY",
+      description =
+          "Read a stopped node's directory, with its uncommitted records. Give it for each survivor:"
+              + " every log is taken from its newest copy.")
+  List<Path> directories = new ArrayList<>();
+
+  @Option(
+      names = "--salvage",
+      description =
+          "With --dir: end each log before its first damaged entry. The later records are lost.")
+  boolean salvage;
+
+  @Override
+  Exit run(Terminal terminal) throws IOException {
+    if (directories.isEmpty() ? salvage : !connection.nodes.isEmpty()) {
+      throw new Failure(
+          Exit.USAGE, "--salvage needs --dir, and --dir cannot be combined with --node");
+    }
+    if (file.toString().equals("-")) {
+      throw new Failure(Exit.USAGE, "a backup needs a file, since it is read again for its check");
+    }
+    ClusterBackup backup;
+    try (BackupFile target = new BackupFile(file)) {
+      target.partial().toFile().deleteOnExit(); // also after Ctrl-C
+      backup =
+          directories.isEmpty()
+              ? download(terminal, target)
+              : fromDirectories(List.of(), target.stream());
+      target.publish();
+    }
+    BackupSummary.of(backup).print(terminal);
+    terminal.text("Wrote " + file + ", " + Values.size(Files.size(file)) + ".");
+    return Exit.OK;
+  }
+
+  private ClusterBackup download(Terminal terminal, BackupFile target) throws IOException {
+    Cluster cluster = connection.open(terminal);
+    try (InputStream in = cluster.any(node -> node.download(Endpoint.Query.of("backup")))) {
+      new ExportCommand.Copying(in, target.stream()).transferTo(OutputStream.nullOutputStream());
+    }
+    return ClusterBackup.verify(target.partial());
+  }
+
+  /** Opens the directories that follow those that are open, and then writes. */
+  private ClusterBackup fromDirectories(List<StoppedDirectory> open, OutputStream out)
+      throws IOException {
+    if (open.size() < directories.size()) {
+      try (StoppedDirectory next = StoppedDirectory.open(directories.get(open.size()))) {
+        List<StoppedDirectory> more = new ArrayList<>(open);
+        more.add(next);
+        return fromDirectories(more, out);
+      }
+    }
+    List<String> clusters = open.stream().map(StoppedDirectory::clusterId).distinct().toList();
+    if (clusters.size() > 1) {
+      throw new Failure(Exit.FAILED, "the directories belong to different clusters: " + clusters);
+    }
+    List<StoppedBackup.Source> sources =
+        open.stream().map(each -> new StoppedBackup.Source(each.logIds(), each::log)).toList();
+    return StoppedBackup.write(clusters.get(0), sources, salvage, out);
+  }
+}

@@ -1,0 +1,30 @@
+package io.raftlog.cli;
+
+import io.raftlog.ClusterBackup;
+import io.raftlog.rocksdb.RocksDbStorage;
+import java.io.IOException;
+import java.nio.file.Path;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "restore",
+    description = "Store a backup for one member of a new cluster, before its first start.")
+final class RestoreCommand extends Action {
+
+  @Parameters(paramLabel = "FILE")
+  Path file = Path.of("");
+
+  @Mixin final NewMember member = new NewMember();
+
+  @Override
+  Exit run(Terminal terminal) throws IOException {
+    ClusterBackup backup =
+        ClusterBackup.restore(RocksDbStorage.at(member.directory), member.cluster, member.id, file);
+    BackupSummary.of(backup).print(terminal);
+    terminal.text("Restored for node " + member.id + " of cluster " + member.cluster + ".");
+    terminal.text("Restore the same file for every member. Then start them all.");
+    return Exit.OK;
+  }
+}

@@ -1,0 +1,56 @@
+package io.raftlog.internal.backup;
+
+import io.raftlog.ClusterBackup;
+import io.raftlog.LogBackup;
+import io.raftlog.LogOptions;
+import io.raftlog.internal.cluster.catalog.LogTemplate;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the file that {@link ClusterArchive} reads. Owned by one thread. */
+final class ArchiveWriter {
+  /** Exports one log. */
+  interface Export {
+    LogBackup to(BackupTarget target) throws IOException;
+  }
+
+  private final ZipOutputStream zip;
+  private final List<Manifest.Log> logs = new ArrayList<>();
+  private final List<LogBackup> contents = new ArrayList<>();
+
+  /** Never closes the stream. */
+  ArchiveWriter(OutputStream out) {
+    zip = new ZipOutputStream(new BufferedOutputStream(out, BackupWriter.BUFFER_BYTES));
+    zip.setLevel(Deflater.NO_COMPRESSION); // the processor belongs to the service
+  }
+
+  void add(String name, boolean created, @Nullable LogOptions options, Export export)
+      throws IOException {
+    zip.putNextEntry(new ZipEntry(name + ClusterArchive.LOG_SUFFIX));
+    LogBackup backup = export.to(BackupTarget.of(zip));
+    contents.add(backup);
+    logs.add(
+        new Manifest.Log(
+            name,
+            backup.checksum(),
+            created,
+            options == null ? null : LogTemplate.ofBackup(options)));
+  }
+
+  /** Writes the manifest, without which the bytes are no backup. */
+  ClusterBackup finish(String clusterId, List<String> omissions) throws IOException {
+    Manifest manifest = new Manifest(clusterId, logs, omissions);
+    zip.putNextEntry(new ZipEntry(ClusterArchive.MANIFEST));
+    zip.write(manifest.encode());
+    zip.finish();
+    zip.flush();
+    return manifest.describe(contents);
+  }
+}

@@ -1,0 +1,112 @@
+package io.raftlog.internal.backup;
+
+import io.raftlog.ClusterBackup;
+import io.raftlog.LogBackup;
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import java.io.Closeable;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
+
+/**
+ * Reads a cluster's backup: a ZIP file with one file of {@link BackupWriter} for each log, and last
+ * the {@link Manifest}, which has their checksums. Owned by one thread.
+ */
+public final class ClusterArchive implements Closeable {
+  static final String MANIFEST = "manifest";
+  static final String LOG_SUFFIX = ".backup";
+
+  /** Several times the size with the most logs that a cluster can have. */
+  private static final int MAX_MANIFEST_BYTES = 16 << 20;
+
+  final Manifest manifest;
+  private final Path file;
+  private final ZipFile zip;
+
+  /** Opens a file, and checks only its manifest. */
+  public ClusterArchive(Path file) throws IOException {
+    this.file = file;
+    if (!isArchive(file)) {
+      throw new IOException(
+          file + " is not a backup of a cluster; the export of one log is for `raftlog import`");
+    }
+    try {
+      zip = new ZipFile(file.toFile());
+    } catch (ZipException | EOFException e) {
+      throw damaged(e);
+    }
+    try {
+      manifest = readManifest();
+    } catch (IOException | RuntimeException e) {
+      zip.close();
+      throw e;
+    }
+  }
+
+  /** Whether a file begins as a ZIP file does. */
+  public static boolean isArchive(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return Arrays.equals(in.readNBytes(2), new byte[] {'P', 'K'});
+    }
+  }
+
+  private Manifest readManifest() throws IOException {
+    try (InputStream in = open(MANIFEST)) {
+      return Manifest.decode(in.readNBytes(MAX_MANIFEST_BYTES));
+    } catch (ZipException | EOFException | MalformedEntryException e) {
+      throw damaged(e);
+    }
+  }
+
+  /** See {@link ClusterBackup#verify}. */
+  public ClusterBackup verify() throws IOException {
+    List<LogBackup> contents = new ArrayList<>();
+    for (Manifest.Log log : manifest.logs()) {
+      contents.add(read("verification", log, LogImport::readAll));
+    }
+    return manifest.describe(contents);
+  }
+
+  LogBackup read(String activity, Manifest.Log log, BackupReader.Pass pass) throws IOException {
+    String name = log.name() + LOG_SUFFIX;
+    try (InputStream in = open(name)) {
+      LogBackup found = BackupReader.read(activity, file + "/" + name, in, pass);
+      if (!found.checksum().equals(log.checksum())) {
+        throw new ZipException(name + " is not the file that the manifest lists");
+      }
+      return found;
+    } catch (ZipException e) {
+      throw damaged(e);
+    }
+  }
+
+  private InputStream open(String name) throws IOException {
+    ZipEntry entry = zip.getEntry(name);
+    if (entry == null) {
+      throw new ZipException("it lacks " + name);
+    }
+    return zip.getInputStream(entry);
+  }
+
+  private IOException damaged(Exception e) {
+    return new IOException(
+        file
+            + " is cut off or damaged: "
+            + e.getMessage()
+            + "; copy it again, or use another backup",
+        e);
+  }
+
+  @Override
+  public void close() throws IOException {
+    zip.close();
+  }
+}

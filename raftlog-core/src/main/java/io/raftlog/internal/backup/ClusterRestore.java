@@ -1,0 +1,152 @@
+package io.raftlog.internal.backup;
+
+import io.raftlog.ClusterBackup;
+import io.raftlog.internal.cluster.catalog.CatalogState;
+import io.raftlog.internal.cluster.catalog.CreatedLog;
+import io.raftlog.internal.cluster.catalog.LogTemplate;
+import io.raftlog.internal.cluster.catalog.StoredCatalog;
+import io.raftlog.internal.replica.log.ImportState;
+import io.raftlog.internal.replica.log.ReplicatedTables;
+import io.raftlog.internal.replica.log.ShiftedStorage;
+import io.raftlog.internal.replica.tables.PositionTable;
+import io.raftlog.internal.support.WriteWaiter;
+import io.raftlog.spi.LogStorage;
+import io.raftlog.spi.NodeStorage;
+import io.raftlog.spi.StorageException;
+import io.raftlog.spi.StoredState;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores a cluster's backup for one node. Owned by one thread.
+ *
+ * <ol>
+ *   <li>Check that the storage has nothing but an earlier restore of this backup.
+ *   <li>Put a mark in the place of the node's copy of the catalog. No node starts with that.
+ *   <li>Import each log that is missing, a created one under its storage id.
+ *   <li>Replace the mark by the list of the created logs.
+ * </ol>
+ */
+public final class ClusterRestore {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterRestore.class);
+
+  /** The subscription that marks the last dead letter of a consumer as unsettled. */
+  private static final Pattern LETTER_HOLD = Pattern.compile("(?s)dead-letters(-[0-9]+)?/[^/]+/.+");
+
+  private record Opened(LogStorage log, WriteWaiter waiter, StoredState stored) {}
+
+  private final NodeStorage storage;
+  private final ClusterArchive archive;
+  private final CatalogState catalog;
+  private final Map<String, Opened> opened = new HashMap<>();
+
+  /** Part of each log's formation id, so that members with different backups form no log. */
+  private final long origin;
+
+  private ClusterRestore(NodeStorage storage, ClusterArchive archive) {
+    this.storage = storage;
+    this.archive = archive;
+    this.origin = LogImport.origin(archive.manifest.checksum());
+    Map<String, LogTemplate> created = new LinkedHashMap<>();
+    archive.manifest.logs().stream()
+        .filter(Manifest.Log::created)
+        .forEach(log -> created.put(log.name(), Objects.requireNonNull(log.options())));
+    this.catalog = CatalogState.restored(created);
+  }
+
+  /** See {@link ClusterBackup#restore}. The storage is open, and the archive is verified. */
+  public static void into(NodeStorage storage, ClusterArchive archive) throws IOException {
+    try {
+      new ClusterRestore(storage, archive).run();
+    } catch (StorageException e) {
+      throw LogImport.failure(e);
+    }
+    archive
+        .manifest
+        .omissions()
+        .forEach(omission -> LOG.warn("the backup is not whole: {}", omission));
+  }
+
+  private void run() throws IOException {
+    Map<String, Manifest.Log> logs = new LinkedHashMap<>();
+    for (Manifest.Log log : archive.manifest.logs()) {
+      logs.put(catalog.log(log.name()).map(CreatedLog::storageId).orElse(log.name()), log);
+    }
+    Map<String, Manifest.Log> missing = missing(logs);
+    StoredCatalog stored = new StoredCatalog(storage);
+    StoredCatalog.Copy copy = new StoredCatalog.Copy(catalog, List.of(), false);
+    if (!stored.isVacant()) {
+      if (!missing.isEmpty() || stored.read().filter(copy::equals).isEmpty()) {
+        throw inUse("the catalog of a cluster");
+      }
+      return;
+    }
+    stored.beginRestore();
+    for (Map.Entry<String, Manifest.Log> log : missing.entrySet()) {
+      Opened target = open(log.getKey());
+      archive.read(
+          "restore",
+          log.getValue(),
+          reader ->
+              new LogImport(reader, target.log(), target.waiter())
+                  .run(origin, ClusterRestore::dropLetterHolds));
+    }
+    stored.write(copy);
+  }
+
+  /**
+   * Takes and returns logs by their storage ids. Creates none, if the storage can list its logs.
+   */
+  private Map<String, Manifest.Log> missing(Map<String, Manifest.Log> logs) {
+    Map<String, Manifest.Log> missing = new LinkedHashMap<>(logs);
+    for (String id : storage.logIds().orElse(logs.keySet())) {
+      if (id.equals(StoredCatalog.STORAGE_ID)) {
+        continue;
+      }
+      Manifest.Log log = logs.get(id);
+      StoredState stored = open(id).stored();
+      if (log != null && ImportState.isUnused(stored, LogImport.origin(log.checksum()) ^ origin)) {
+        missing.remove(id);
+      } else if (!ImportState.isVacant(stored) || (log == null && ImportState.isUnused(stored))) {
+        throw inUse("log " + (log == null ? id : log.name()));
+      }
+    }
+    return missing;
+  }
+
+  private Opened open(String storageId) {
+    return opened.computeIfAbsent(
+        storageId,
+        id -> {
+          WriteWaiter waiter = new WriteWaiter("restore again");
+          LogStorage log = storage.openLog(id, waiter);
+          return new Opened(log, waiter, new ShiftedStorage(log).storedState());
+        });
+  }
+
+  private static IllegalStateException inUse(String what) {
+    return new IllegalStateException(
+        "the storage already has "
+            + what
+            + ", and nothing was changed; start the node to use that, or restore into an empty directory");
+  }
+
+  /**
+   * The failure otherwise: (1) the source is cut at its end, offset 7; (2) record 7 is appended and
+   * fails; (3) the letters' log is cut with that letter unsettled; (4) after the restore, a new
+   * record gets offset 7, and the consumer passes it to settle the letter.
+   */
+  private static void dropLetterHolds(ReplicatedTables tables) {
+    PositionTable positions = tables.positions();
+    positions.ids().stream()
+        .filter(id -> LETTER_HOLD.matcher(id.toString()).matches())
+        .forEach(positions::drop);
+  }
+}

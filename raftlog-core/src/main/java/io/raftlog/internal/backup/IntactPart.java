@@ -1,0 +1,81 @@
+package io.raftlog.internal.backup;
+
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.replica.log.Checkpoint;
+import io.raftlog.internal.replica.log.Rewind;
+import io.raftlog.spi.StorageException;
+import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entries of a stored log before the first one that cannot be read.
+ *
+ * @param header describes them as a whole log
+ * @param omission what is left out, in words for an operator; null if nothing is
+ */
+record IntactPart(BackupHeader header, @Nullable String omission) {
+
+  /** Reads the log. Throws {@link StorageException} if its first entry cannot be read. */
+  static IntactPart of(LogCopies log) throws InterruptedIOException {
+    BackupHeader whole = log.header();
+    Checkpoint stored =
+        whole.checkpoint().hasRemaining()
+            ? Checkpoint.decode(whole.checkpoint())
+            : Checkpoint.empty();
+    Rewind rewind = new Rewind(stored);
+    try {
+      while (rewind.last().index() < whole.lastIndex()) {
+        if (Thread.currentThread().isInterrupted()) {
+          throw new InterruptedIOException(
+              "the export of log " + whole.logId() + " was interrupted");
+        }
+        log.read(rewind.last().index() + 1, whole.lastIndex()).forEach(rewind::add);
+      }
+    } catch (StorageException | MalformedEntryException e) {
+      if (rewind.last().index() == stored.marks().base().index()) {
+        throw e;
+      }
+      return endingAt(rewind, stored, log, String.valueOf(e.getMessage()));
+    }
+    return whole.lastIndex() < stored.appliedIndex()
+        ? endingAt(rewind, stored, log, "the node had not caught up")
+        : new IntactPart(whole, null);
+  }
+
+  private static IntactPart endingAt(Rewind rewind, Checkpoint stored, LogCopies log, String why) {
+    BackupHeader whole = log.header();
+    long lastIndex = rewind.last().index();
+    String omission =
+        "log "
+            + whole.logId()
+            + ": the records from offset "
+            + rewind.last().endOffset()
+            + upToEnd(log, stored)
+            + " are left out, with the changes of positions among them ("
+            + why
+            + ")";
+    ByteBuffer checkpoint = whole.checkpoint();
+    if (lastIndex < stored.appliedIndex() && stored.marks().base().index() == 0) {
+      checkpoint = ByteBuffer.allocate(0); // the tables follow from the entries
+    } else if (lastIndex < stored.appliedIndex()) {
+      checkpoint = rewind.checkpoint().encode();
+      omission +=
+          ". The log forgets its producers, and positions may be later than they were there";
+      omission += rewind.losesState() ? ". Its state machine has no snapshot left" : "";
+    }
+    long commitIndex = Math.min(whole.commitIndex(), lastIndex);
+    return new IntactPart(
+        new BackupHeader(whole.logId(), commitIndex, lastIndex, checkpoint), omission);
+  }
+
+  private static String upToEnd(LogCopies log, Checkpoint stored) {
+    long lastIndex = log.header().lastIndex();
+    try {
+      long end = log.read(lastIndex, lastIndex).get(0).header().endOffset();
+      return " to the end at " + Math.max(end, stored.endOffset());
+    } catch (StorageException | MalformedEntryException e) {
+      return " on";
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package io.raftlog.internal.backup;
+
+import io.raftlog.ClusterBackup;
+import io.raftlog.LogBackup;
+import io.raftlog.internal.cluster.catalog.LogTemplate;
+import io.raftlog.internal.format.entry.Fields;
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists the logs of a cluster's backup.
+ *
+ * <p>Format version 1, in {@link Fields}: "RAFTLOGM", u8 version, the cluster id, the logs, the
+ * omissions, and the SHA-256 of all that. A log has its name, its file's checksum as text, u8
+ * whether it was created, u8 whether options follow, and those as a {@link LogTemplate}.
+ */
+record Manifest(String clusterId, List<Log> logs, List<String> omissions) {
+  private static final long MAGIC = 0x524146544C4F474DL;
+  private static final int VERSION = 1;
+
+  /** One log. A created one has options. */
+  record Log(String name, String checksum, boolean created, @Nullable LogTemplate options) {
+    private void write(DataOutputStream out) throws IOException {
+      out.writeUTF(name);
+      out.writeUTF(checksum);
+      out.writeBoolean(created);
+      out.writeBoolean(options != null);
+      if (options != null) {
+        options.write(out);
+      }
+    }
+
+    private static Log read(DataInputStream in) throws IOException {
+      return new Log(
+          in.readUTF(),
+          in.readUTF(),
+          in.readBoolean(),
+          in.readBoolean() ? LogTemplate.read(in) : null);
+    }
+
+    private ClusterBackup.Log describe(LogBackup contents) {
+      return new ClusterBackup.Log(
+          contents, created, Optional.ofNullable(options).map(LogTemplate::options));
+    }
+  }
+
+  byte[] encode() {
+    byte[] fields = fields();
+    return Fields.encode(
+        out -> {
+          out.write(fields);
+          out.write(BackupWriter.newDigest().digest(fields));
+        });
+  }
+
+  private byte[] fields() {
+    return Fields.encode(
+        out -> {
+          out.writeLong(MAGIC);
+          out.writeByte(VERSION);
+          out.writeUTF(clusterId);
+          Fields.writeList(logs, Log::write, out);
+          Fields.writeList(omissions, (text, to) -> to.writeUTF(text), out);
+        });
+  }
+
+  /** Throws {@link MalformedEntryException} unless the bytes are exactly a manifest. */
+  static Manifest decode(byte[] bytes) {
+    Manifest manifest = Fields.decode(ByteBuffer.wrap(bytes), Manifest::read);
+    if (!Arrays.equals(manifest.encode(), bytes)) {
+      throw new MalformedEntryException("the manifest does not end with its checksum");
+    }
+    return manifest;
+  }
+
+  private static Manifest read(DataInputStream in) throws IOException {
+    if (in.readLong() != MAGIC) {
+      throw new MalformedEntryException("the manifest is not one of raftlog");
+    }
+    int version = in.readUnsignedByte();
+    if (version != VERSION) {
+      throw new MalformedEntryException(
+          "the manifest has the unknown format version "
+              + version
+              + ", perhaps of a newer raftlog");
+    }
+    return new Manifest(
+        in.readUTF(), Fields.readList(in, Log::read), Fields.readList(in, from -> from.readUTF()));
+  }
+
+  String checksum() {
+    return HexFormat.of().formatHex(BackupWriter.newDigest().digest(fields()));
+  }
+
+  /** The contents are in the order of {@link #logs}. */
+  ClusterBackup describe(List<LogBackup> contents) {
+    return new ClusterBackup(
+        clusterId,
+        IntStream.range(0, logs.size())
+            .mapToObj(i -> logs.get(i).describe(contents.get(i)))
+            .toList(),
+        omissions,
+        checksum());
+  }
+}

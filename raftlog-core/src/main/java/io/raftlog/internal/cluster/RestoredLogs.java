@@ -1,0 +1,74 @@
+package io.raftlog.internal.cluster;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.cluster.catalog.CatalogCommands;
+import io.raftlog.internal.cluster.catalog.Decision;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings the created logs of a backup into the new cluster's catalog. The agent's thread.
+ *
+ * <ol>
+ *   <li>The restore stores the logs on every node, and lists them in the node's copy of the
+ *       catalog.
+ *   <li>The members form each log by a first election. That proves that all have the same backup.
+ *   <li>They found the catalog, see {@link CatalogLog}.
+ *   <li>Every member submits its list, and the catalog takes the first. Until then the node is not
+ *       ready, its calls to the catalog wait, and it takes no list of logs from the catalog.
+ * </ol>
+ */
+final class RestoredLogs {
+  private static final Logger LOG = LoggerFactory.getLogger(RestoredLogs.class);
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final ClusterContext node;
+  private final CatalogLog catalog;
+  private CompletableFuture<?> submitted = CompletableFuture.completedFuture(true);
+  private long dueNanos;
+
+  RestoredLogs(ClusterContext node, CatalogLog catalog) {
+    this.node = node;
+    this.catalog = catalog;
+    this.dueNanos = node.nowNanos();
+  }
+
+  /** False until step 2 is done. True for a node that was not restored. Any thread. */
+  static boolean areFormed(ClusterContext node, DesiredState local) {
+    return !local.catalog().awaitsRestore()
+        || local.catalog().logs().stream()
+            .flatMap(log -> node.logs().replica(log.name()).stream())
+            .allMatch(replica -> replica.members().committed() != null);
+  }
+
+  /** Present during step 3; see {@link CatalogClient#takeWanted}. */
+  Optional<List<NodeId>> wantedFounding(DesiredState local) {
+    return local.catalog().awaitsRestore() && !catalog.isOpen() && areFormed(node, local)
+        ? Optional.of(List.of())
+        : Optional.empty();
+  }
+
+  void work(DesiredState local, long nowNanos) {
+    if (local.catalog().awaitsRestore()
+        && local.roster().isAgreed()
+        && catalog.isOpen()
+        && submitted.isDone()
+        && nowNanos - dueNanos >= 0) {
+      dueNanos = nowNanos + RETRY_NANOS;
+      submitted = catalog.submit(CatalogCommands.restore(local.catalog())).thenAccept(this::check);
+    }
+  }
+
+  private void check(Decision decision) {
+    if (decision.kind() == Decision.Kind.CONFLICT) {
+      LOG.error(
+          "node={} cannot complete the restore: {}. Delete that log there, or empty all directories and restore each",
+          node.id(),
+          decision.why());
+    }
+  }
+}

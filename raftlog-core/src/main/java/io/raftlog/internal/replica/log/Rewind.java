@@ -1,0 +1,87 @@
+package io.raftlog.internal.replica.log;
+
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.format.entry.RunCursor;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.format.entry.TrimState;
+import io.raftlog.internal.replica.tables.PositionTable;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Derives a checkpoint for an earlier entry of a trimmed log, whose later entries are lost. The
+ * tables of that time cannot be computed, so the result has no producers, and no position beyond
+ * its end. Owned by one thread.
+ */
+public final class Rewind {
+  private final Checkpoint later;
+
+  /** The last commit of each subscription among the added entries. */
+  private final Map<SubscriptionId, Long> commits = new HashMap<>();
+
+  private Mark last;
+  private long timestamp;
+  private long startOffset;
+
+  /** Begins at the checkpoint's base. */
+  public Rewind(Checkpoint later) {
+    this.later = later;
+    this.last = later.marks().base();
+    this.startOffset = last.endOffset();
+  }
+
+  /** Takes the next entry. */
+  public void add(LogEntry entry) {
+    if (entry.checkBody().holdsRecords()) {
+      for (RunCursor run = entry.runs(); run.nextRun(); ) {
+        if (run.isControl()
+            && run.control() instanceof ControlRun.Position moved
+            && later.tables().positions().get(moved.subscription()) != null) {
+          commits.put(moved.subscription(), moved.position());
+        }
+      }
+    } else if (entry.header().kind() == EntryKind.TRIM) {
+      startOffset = Math.max(startOffset, entry.trim().startOffset());
+    }
+    timestamp = entry.header().timestamp();
+    last = last.after(entry.header());
+  }
+
+  /** The last entry that was added; at first the base. */
+  public Mark last() {
+    return last;
+  }
+
+  /** Whether a state machine would need trimmed commands, since its snapshots are all later. */
+  public boolean losesState() {
+    return later.tables().positions().hasMachine()
+        && commits.getOrDefault(SubscriptionId.SNAPSHOT, 0L) < startOffset;
+  }
+
+  /** The checkpoint at {@link #last}. */
+  public Checkpoint checkpoint() {
+    PositionTable positions = later.tables().positions().copy();
+    for (SubscriptionId id : positions.ids()) {
+      boolean isOfMachine = id.equals(SubscriptionId.SNAPSHOT) || id.equals(SubscriptionId.APPLIED);
+      if (positions.positionOf(id) != Long.MAX_VALUE) {
+        positions.limit(id, commits.getOrDefault(id, isOfMachine ? 0 : last.endOffset()));
+      }
+    }
+    ReplicatedTables tables =
+        new ReplicatedTables(Checkpoint.empty().tables().producers(), positions);
+    TrimState trim = later.tables().trim();
+    tables.setTrim(new TrimState(startOffset, trim.revision(), trim.retention()));
+    SparseIndex marks = new SparseIndex();
+    marks.trimTo(later.marks().base(), later.marks().baseTerm());
+    return new Checkpoint(
+        last.index(),
+        last.endOffset(),
+        timestamp,
+        last.logTimeNanos(),
+        null,
+        tables,
+        marks,
+        TimeSteps.NONE);
+  }
+}

@@ -1,0 +1,269 @@
+package io.raftlog;
+
+import static io.raftlog.ElasticCluster.soon;
+import static io.raftlog.ElasticCluster.thrown;
+import static io.raftlog.TestCluster.LOG;
+import static io.raftlog.TestCluster.bytes;
+import static io.raftlog.TestCluster.get;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlog.memory.MemoryStorage;
+import io.raftlog.spi.NodeStorage;
+import io.raftlog.spi.StorageException;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ClusterBackupTest {
+  private static final String[] IDS = {"a", "b", "c"};
+
+  private final ElasticCluster old = new ElasticCluster();
+  private final ElasticCluster fresh = new ElasticCluster();
+  private Path file;
+
+  @BeforeEach
+  void fill(@TempDir Path folder) {
+    file = folder.resolve("backup");
+    old.form("n1");
+    get(old.log("n1").append("p", 0, bytes("order")));
+    get(old.create("n1", "topic").append("p", 0, bytes("news")));
+  }
+
+  @AfterEach
+  void close() {
+    old.close();
+    fresh.close();
+  }
+
+  private MemoryStorage restored(String id, Path backup) throws IOException {
+    MemoryStorage storage = new MemoryStorage();
+    ClusterBackup.restore(storage, "test", id, backup);
+    return storage;
+  }
+
+  private void startRestored(String... ids) throws IOException {
+    for (String id : ids) {
+      fresh.startOn(restored(id, file), id, IDS);
+    }
+  }
+
+  private List<String> texts(String id, String log) {
+    soon(() -> fresh.node(id).findLog(log).filter(found -> found.status().caughtUp()).isPresent());
+    return get(
+            fresh
+                .node(id)
+                .log(log)
+                .read(0, ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE)))
+        .records()
+        .stream()
+        .map(record -> new String(record.payloadBytes(), UTF_8))
+        .toList();
+  }
+
+  @Test
+  void shouldGiveRestoredLogsToAnEmptiedNodeAndToANewOne() throws IOException {
+    ClusterBackup.export(old.node("n1"), file);
+    startRestored(IDS);
+    fresh.awaitReady();
+
+    fresh.stop("c");
+    fresh.startEmpty("c", IDS);
+    fresh.add("d", "a");
+
+    assertThat(texts("c", "topic")).containsExactly("news");
+    assertThat(texts("d", "topic")).containsExactly("news");
+  }
+
+  @Test
+  void shouldNotBringADeletedLogBackByALateRestore() throws IOException {
+    ClusterBackup.export(old.node("n1"), file);
+    startRestored(IDS);
+    fresh.awaitReady();
+    fresh.stop("c");
+    get(fresh.node("a").deleteLog("topic"));
+    get(fresh.create("a", "topic").append("p", 0, bytes("later")));
+
+    startRestored("c");
+
+    fresh.awaitReady();
+    assertThat(texts("c", "topic")).containsExactly("later");
+  }
+
+  @Test
+  void shouldWaitForAMemberThatWasNotRestored() throws IOException {
+    ClusterBackup.export(old.node("n1"), file);
+    fresh.logs = List.of("added"); // which all three can form
+    startRestored("a", "b");
+    var created = fresh.startEmpty("c", IDS).createLog("topic");
+    soon(() -> fresh.node("a").log("added").status().isReady());
+    assertThat(fresh.node("a").isReady()).isFalse();
+    fresh.stop("c");
+    assertThat(thrown(created)).isInstanceOf(RaftLogException.class);
+
+    startRestored("c");
+
+    fresh.awaitReady();
+    assertThat(texts("c", "topic")).containsExactly("news");
+  }
+
+  @Test
+  void shouldRestoreForBuildersWithoutLogs() throws IOException {
+    ClusterBackup.export(old.node("n1"), file);
+    fresh.logs = List.of();
+    startRestored(IDS);
+
+    assertThat(fresh.create("a", "topic").status().endOffset()).isEqualTo(1);
+    get(fresh.node("b").deleteLog("topic"));
+  }
+
+  @Test
+  void shouldBackUpARestoredClusterAgain() throws IOException {
+    ClusterBackup.export(old.node("n1"), file);
+    fresh.startOn(restored("a", file), "a", "a");
+    get(fresh.create("a", "more").append("p", 0, bytes("more")));
+    fresh.stop("a");
+    Path again = file.resolveSibling("again");
+
+    ClusterBackup.exportStopped(fresh.storage("a"), "test", "a", again);
+
+    fresh.startOn(restored("b", again), "b", "b");
+    assertThat(texts("b", "topic")).containsExactly("news");
+    assertThat(texts("b", "more")).containsExactly("more");
+  }
+
+  @Test
+  void shouldRefuseToStartAfterAnInterruptedRestoreAndCompleteIt() throws IOException {
+    ClusterBackup.export(old.node("n1"), file);
+    MemoryStorage storage = new MemoryStorage();
+    NodeStorage failing =
+        (NodeStorage)
+            Proxy.newProxyInstance(
+                NodeStorage.class.getClassLoader(),
+                new Class<?>[] {NodeStorage.class},
+                (proxy, method, arguments) -> {
+                  if (method.getName().equals("openLog")
+                      && arguments[0].toString().endsWith("topic")) {
+                    throw new StorageException("the disk is gone", null);
+                  }
+                  return method.invoke(storage, arguments);
+                });
+    assertThatThrownBy(() -> ClusterBackup.restore(failing, "test", "a", file))
+        .hasMessageContaining("the disk is gone");
+    assertThatThrownBy(() -> fresh.startOn(storage, "a", "a"))
+        .isInstanceOf(NodeStartException.class)
+        .hasMessageContaining("restore of this storage was interrupted");
+
+    ClusterBackup.restore(storage.reopened(), "test", "a", file);
+    ClusterBackup.restore(storage.reopened(), "test", "a", file);
+
+    fresh.startOn(storage, "a", "a");
+    assertThat(texts("a", LOG)).containsExactly("order");
+    assertThat(texts("a", "topic")).containsExactly("news");
+  }
+
+  @Test
+  void shouldRefuseAStorageInUseOrWithAnotherBackup() throws IOException {
+    ClusterBackup.export(old.node("n1"), file);
+    MemoryStorage storage = restored("a", file);
+    old.create("n1", "more");
+    Path later = file.resolveSibling("later");
+    ClusterBackup.export(old.node("n1"), later);
+    assertThatThrownBy(() -> ClusterBackup.restore(storage.reopened(), "test", "a", later))
+        .hasMessageContaining("nothing was changed");
+
+    fresh.startOn(storage, "a", "a");
+    get(fresh.log("a").append("p", 1, bytes("kept")));
+    fresh.stop("a");
+    assertThatThrownBy(() -> ClusterBackup.restore(storage.reopened(), "test", "a", file))
+        .hasMessageContaining("nothing was changed");
+
+    fresh.start("a");
+    assertThat(texts("a", LOG)).containsExactly("order", "kept");
+  }
+
+  @Test
+  void shouldRefuseAFileThatIsCutOffOrDamaged() throws IOException {
+    ClusterBackup backup = ClusterBackup.export(old.node("n1"), file);
+    assertThat(ClusterBackup.verify(file)).usingRecursiveComparison().isEqualTo(backup);
+    byte[] whole = Files.readAllBytes(file);
+
+    for (int length = 0; length < whole.length; length += 7) {
+      Files.write(file, Arrays.copyOf(whole, length));
+      assertThatThrownBy(() -> ClusterBackup.verify(file)).isInstanceOf(IOException.class);
+    }
+    whole[100] ^= 1;
+    Files.write(file, whole);
+    assertThatThrownBy(() -> restored("a", file)).isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void shouldLeaveNoFileAfterAFailure() throws IOException {
+    old.node("n1").close();
+
+    assertThatThrownBy(() -> ClusterBackup.export(old.node("n1"), file))
+        .isInstanceOf(IOException.class);
+
+    assertThat(file.getParent()).isEmptyDirectory();
+  }
+
+  @Test
+  void shouldHaveTheLetterOfEachRecordThatAPositionHasPassed() throws IOException {
+    RaftLog orders = old.log("n1");
+    old.create("n1", "failed");
+    // These are cut after the letters and before the orders.
+    IntStream.range(0, 30).forEach(i -> old.create("n1", "idle" + i));
+    for (int i = 0; i < 20; i++) {
+      get(orders.append("bulk" + i, 0, Collections.nCopies(1_000, bytes("bad"))));
+    }
+    ConsumeOptions options = ConsumeOptions.DEFAULT.withAttempts(1).withDeadLetters("failed");
+    Feed feed =
+        orders.consume(
+            "mails",
+            options,
+            record -> {
+              throw new IllegalArgumentException();
+            });
+    soon(() -> old.node("n1").log("failed").status().endOffset() > 0);
+    List<Path> files =
+        IntStream.range(0, 3).mapToObj(i -> file.resolveSibling("backup" + i)).toList();
+    for (Path each : files) {
+      ClusterBackup.export(old.node("n1"), each);
+    }
+    feed.close();
+
+    for (Path each : files) {
+      RaftLogNode node = fresh.startOn(restored("a", each), "a", "a");
+      long position = get(node.log(LOG).subscription("mails")).position();
+      assertThat(get(node.log("failed").endOffset(Consistency.LINEARIZABLE)))
+          .isGreaterThanOrEqualTo(position);
+      assertThat(node.log("failed").subscriptions()).as("unsettled letters").isEmpty();
+      fresh.stop("a");
+    }
+  }
+
+  @Test
+  void shouldNotHideAnImportedLogBehindACreatedOne() throws IOException {
+    LogBackup.export(old.node("n1"), "topic", file);
+    fresh.startImported("a", file);
+
+    assertThat(thrown(fresh.node("a").createLog("topic")))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("Name the log in the builder");
+
+    fresh.stop("a");
+    fresh.logs = List.of(LOG, "topic");
+    fresh.start("a");
+    assertThat(texts("a", "topic")).containsExactly("news");
+  }
+}
