@@ -6,7 +6,7 @@ package io.raftlog;
  *
  * @param offset the first record's offset. The other records of a list follow it without a gap,
  *     unless they are duplicates of records that were appended one by one. {@link #OFFSET_UNKNOWN}
- *     for a duplicate, or a repeated attempt, so old that the log no longer remembers its offset
+ *     for a duplicate so old that the log no longer remembers its offset
  * @param timestamp when the leader appended the record, by its wall clock, in milliseconds since
  *     1970; 0 if the offset is unknown
  * @param outcome whether this call appended the record, or an earlier one

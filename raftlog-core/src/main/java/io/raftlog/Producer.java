@@ -63,7 +63,8 @@ public interface Producer extends AutoCloseable {
    * fails with {@link AppendOutcomeUnknownException}.
    *
    * @param payload copied before this method returns; may be empty
-   * @return the record's offset, with the outcome {@code APPENDED} also after a repetition
+   * @return the record's offset, with the outcome {@code APPENDED} also after a repetition, unless
+   *     the offset is no longer known
    * @throws IllegalArgumentException when the payload is over the limit; no sequence was used
    */
   CompletableFuture<AppendResult> append(byte[] payload);

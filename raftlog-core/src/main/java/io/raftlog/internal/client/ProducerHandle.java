@@ -359,8 +359,10 @@ final class ProducerHandle implements Producer {
       }
     } finally {
       // Only this handle has used the sequence, so a duplicate is its own earlier attempt.
+      // Callers may rely on an appended record having an offset.
       append.future.complete(
           result.outcome() == AppendResult.Outcome.APPENDED
+                  || result.offset() == AppendResult.OFFSET_UNKNOWN
               ? result
               : new AppendResult(
                   result.offset(), result.timestamp(), AppendResult.Outcome.APPENDED));
