@@ -12,6 +12,7 @@ import io.raftlog.RaftLog;
 import io.raftlog.StartAt;
 import io.raftlog.SubscribeOptions;
 import io.raftlog.Subscription;
+import io.raftlog.SubscriptionFencedException;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.NodeView;
 import io.raftlog.admin.internal.Protocol;
@@ -110,6 +111,9 @@ final class Replay {
       request.awaitChange(cursor.commit(end.position()));
       request.awaitChange(end.remove());
       return done;
+    } catch (SubscriptionFencedException e) {
+      throw new IllegalStateException(
+          "another replay of these letters has taken over; repeating this one is safe", e);
     }
   }
 

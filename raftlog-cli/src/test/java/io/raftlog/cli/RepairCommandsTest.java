@@ -29,13 +29,17 @@ import io.raftlog.memory.MemoryStorage;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -253,6 +257,32 @@ class RepairCommandsTest {
     assertThat(shell.ok(REPLAY + " --yes")).contains("had appended 2");
 
     assertThat(records(log, 0)).map(RepairCommandsTest::text).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void shouldReplayEachLetterOnceWhenReplaysCompeteAndTimeOut() {
+    List<String> payloads = IntStream.range(0, 450).mapToObj(Integer::toString).toList();
+    failed
+        .appendMessages("p", 0, payloads.stream().map(each -> letter("mails", each)).toList())
+        .join();
+
+    Stream.of("20ms", "50ms", "10s", "10s")
+        .map(
+            timeout ->
+                CompletableFuture.runAsync(
+                    () -> replayWithAnyOutcome(timeout), task -> new Thread(task).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+    until(() -> replayWithAnyOutcome("10s") == Exit.OK.code); // a request may outlive its command
+
+    assertThat(records(log, 0)).map(RepairCommandsTest::text).isEqualTo(payloads);
+  }
+
+  private int replayWithAnyOutcome(String timeout) {
+    OutputStream none = OutputStream.nullOutputStream();
+    return Main.run(
+        new Terminal(InputStream.nullInputStream(), none, none, shell.environment),
+        (REPLAY + " --yes --timeout " + timeout).split(" ", -1));
   }
 
   @Test
