@@ -50,6 +50,11 @@
     </dependency>
     <dependency>
       <groupId>io.raftlog</groupId>
+      <artifactId>raftlog-cli</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftlog</groupId>
       <artifactId>raftlog-harness</artifactId>
       <scope>test</scope>
     </dependency>
