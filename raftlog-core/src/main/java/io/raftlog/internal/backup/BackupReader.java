@@ -38,7 +38,7 @@ final class BackupReader {
     if (in.readLong() != BackupWriter.MAGIC) {
       throw new IOException(
           file
-              + " is not an exported log; use a file written by LogBackup, or `raftlog restore` for a backup of a cluster");
+              + " is not an exported log; use a file written by `raftlog export`, or `raftlog restore` for a backup of a cluster");
     }
     int version = in.readUnsignedByte();
     if (version != BackupWriter.VERSION) {
