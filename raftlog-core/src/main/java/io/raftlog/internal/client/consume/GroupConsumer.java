@@ -136,7 +136,8 @@ final class GroupConsumer implements ConsumerFeed {
   void grant(Report.Grant next, long sinceNanos) {
     tasks.execute(
         () -> {
-          if (next.term() >= grant.term()) {
+          // A higher term counts only for its lease: it may be of a deleted log of the same name.
+          if (next.term() >= grant.term() || call.nowNanos() - leaseEndNanos >= 0) {
             if (granted().isEmpty()) {
               // After a pause of the process, others may have owned the slices meanwhile.
               slices.values().forEach(slice -> slice.isRetired = true);
