@@ -1,5 +1,7 @@
 package io.raftlog.examples.outbox;
 
+import io.raftlog.ConsumeOptions;
+import io.raftlog.ConsumerFeed;
 import io.raftlog.RaftLog;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
@@ -15,22 +17,28 @@ import java.util.concurrent.ExecutionException;
  * knows them by their offsets.
  */
 public final class BillingConsumer {
-  private static final ReadOptions WAITING =
-      ReadOptions.DEFAULT.withMaxRecords(100).withWaitFor(Duration.ofSeconds(1));
-
   private BillingConsumer() {}
+
+  /** Every instance calls this. One counts, and the others stand by. */
+  public static ConsumerFeed start(RaftLog log, BillingTable table) {
+    return log.consumeBatches("billing", ConsumeOptions.DEFAULT, table::count);
+  }
 
   /**
    * Runs until another consumer takes over.
    *
    * @param subscription from {@link RaftLog#subscription}, always with the same name. Asking for it
    *     takes over from the consumer that has it.
+   * @deprecated use {@link #start}, with which instances take over by themselves
    */
+  @Deprecated
   public static void run(RaftLog log, Subscription subscription, BillingTable table)
       throws InterruptedException {
+    ReadOptions waiting =
+        ReadOptions.DEFAULT.withMaxRecords(100).withWaitFor(Duration.ofSeconds(1));
     long next = subscription.position();
     while (true) {
-      ReadResult result = log.blocking().read(next, WAITING);
+      ReadResult result = log.blocking().read(next, waiting);
       table.count(result.records());
       next = result.nextOffset();
       try {

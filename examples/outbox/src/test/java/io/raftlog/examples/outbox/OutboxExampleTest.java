@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlog.ConsumerFeed;
 import io.raftlog.ProducerFencedException;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
@@ -75,6 +76,25 @@ class OutboxExampleTest {
   }
 
   @Test
+  void shouldGoOnWithTheStandbyWhenTheConsumerStops(@TempDir Path directory) {
+    // given
+    BillingTable table = new BillingTable(directory.resolve("billing"));
+    ConsumerFeed first = BillingConsumer.start(log, table);
+    log.append("client", 0, List.of(bytes("0"), bytes("1"))).join();
+    await().until(() -> first.status().handled() == 2);
+    ConsumerFeed second = BillingConsumer.start(log, table);
+
+    // when
+    first.close();
+    log.append("client", 2, bytes("2")).join();
+
+    // then
+    await().until(() -> second.status().handled() == 1);
+    assertThat(table.counts()).containsEntry("none requests", 3L);
+  }
+
+  @Test
+  @SuppressWarnings("deprecation")
   void shouldCountEachRecordOnceWhenAnotherConsumerTakesOver(@TempDir Path directory)
       throws Exception {
     // given

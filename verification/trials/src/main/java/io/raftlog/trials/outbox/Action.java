@@ -9,7 +9,7 @@ enum Action {
   KILL_PRODUCER,
   /** The consumer's process is killed and started again. */
   KILL_CONSUMER,
-  /** A consumer is started on another node while the old consumer is running. */
+  /** A consumer is started on another node and the old consumer hands over. */
   MOVE_CONSUMER;
 
   /**

@@ -6,7 +6,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Repeats a request for a producer or a subscription until there is a leader to answer it. */
+/** Repeats a request for a producer until there is a leader to answer it. */
 final class Attempts {
   private static final long PAUSE_MILLIS = 100;
 

@@ -1,8 +1,9 @@
 package io.raftlog.trials.outbox;
 
+import io.raftlog.ConsumerFeed;
+import io.raftlog.ConsumerStatus;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
-import io.raftlog.Subscription;
 import io.raftlog.examples.outbox.BillingConsumer;
 import io.raftlog.examples.outbox.BillingTable;
 import io.raftlog.examples.outbox.OutboxProducer;
@@ -11,16 +12,19 @@ import io.raftlog.harness.NodeMain;
 import io.raftlog.trials.cluster.Member;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Runs a process of {@link OutboxTrial}, with one node. On the command {@code produce} it also runs
- * the example's producer, on the command {@code consume} the example's consumer. The process reads
- * commands from standard input. It ends when standard input does, so that it never outlives its
- * parent process. It reports its progress with a {@link Board}.
+ * the example's producer, on the command {@code consume} the example's consumer, until {@code
+ * stop}. The process reads commands from standard input. It ends when standard input does, so that
+ * it never outlives its parent process. It reports its progress with a {@link Board}.
  */
 public final class NodeProcess {
   static final String PRODUCE = "produce";
   static final String CONSUME = "consume";
+  static final String STOP = "stop";
   static final String PRODUCER_ID = "outbox";
 
   /** The number of items that were in the log when the producer started. */
@@ -29,18 +33,21 @@ public final class NodeProcess {
   /** The number of items that are known to be in the log. */
   static final String ACKNOWLEDGED = "acknowledged";
 
-  /** The position at which the consumer started. */
+  /** The committed position when the consumer had become active. */
   static final String CLAIMED = "claimed";
 
   /** The committed position of the consumer, as far as the consumer knows it. */
   static final String COMMITTED = "committed";
 
-  /** 1 if the consumer has ended because another consumer has taken over. */
-  static final String FENCED = "fenced";
+  /** 1 if the consumer has handed over. */
+  static final String STOPPED = "stopped";
+
+  private static final long POLL_MILLIS = 10;
 
   private final RaftLog log;
   private final Path directory;
   private final Board board = new Board();
+  private final CountDownLatch stop = new CountDownLatch(1);
 
   private NodeProcess(RaftLog log, Path directory) {
     this.log = log;
@@ -69,6 +76,7 @@ public final class NodeProcess {
           switch (line) {
             case PRODUCE -> NodeMain.inThread(line, this::produce);
             case CONSUME -> NodeMain.inThread(line, this::consume);
+            case STOP -> stop.countDown();
             default -> throw new IllegalArgumentException("there is no command " + line);
           }
         });
@@ -85,11 +93,20 @@ public final class NodeProcess {
   }
 
   private void consume() throws InterruptedException {
-    Subscription subscription = Attempts.untilAnswered(() -> log.subscription("billing"));
-    long claimed = subscription.position();
+    ConsumerFeed feed = BillingConsumer.start(log, billingTable(directory));
+    while (feed.status().state() != ConsumerStatus.State.ACTIVE) {
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    }
+    long claimed = position();
     board.show(CLAIMED, () -> claimed);
-    board.show(COMMITTED, subscription::position);
-    BillingConsumer.run(log, subscription, billingTable(directory));
-    board.show(FENCED, () -> 1);
+    board.show(COMMITTED, this::position);
+    stop.await();
+    feed.close();
+    feed.stopped().join();
+    board.show(STOPPED, () -> 1);
+  }
+
+  private long position() {
+    return log.subscriptions().get(0).position();
   }
 }

@@ -52,9 +52,9 @@ final class OutboxRounds implements AutoCloseable {
     }
     awaitTold(PRODUCER_NODE, NodeProcess.ACKNOWLEDGED, input.count());
     awaitTold(consumerNode, NodeProcess.COMMITTED, input.count());
-    awaitTold(FIRST_CONSUMER_NODE, NodeProcess.FENCED, 1);
+    awaitTold(FIRST_CONSUMER_NODE, NodeProcess.STOPPED, 1);
     double seconds = console.seconds();
-    console.say("all lines are in the log, counted and committed; the old consumer was fenced");
+    console.say("all lines are in the log, counted and committed; the old consumer has stopped");
     return verify(plan, seconds);
   }
 
@@ -96,10 +96,11 @@ final class OutboxRounds implements AutoCloseable {
   private void moveConsumer() throws InterruptedException {
     long before = consumer().told(NodeProcess.COMMITTED);
     console.say(
-        "%s is to consume too, while %s is alive and has printed \"%s %,d\"",
+        "%s stands by, and %s closes its feed; it has printed \"%s %,d\"",
         NEXT_CONSUMER_NODE, consumerNode, NodeProcess.COMMITTED, before);
+    processes.node(NEXT_CONSUMER_NODE).command(NodeProcess.CONSUME);
+    consumer().command(NodeProcess.STOP);
     consumerNode = NEXT_CONSUMER_NODE;
-    consumer().command(NodeProcess.CONSUME);
     awaitTold(consumerNode, NodeProcess.CLAIMED, before);
     console.say("  %s goes on at %,d", consumerNode, consumer().told(NodeProcess.CLAIMED));
   }

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Kills the producer and the consumer of the outbox example repeatedly with {@code kill -9}. An
  * application writes lines into an outbox. The example's producer appends them to a log with three
- * nodes, and the example's consumer counts them. Once, the consumer moves to another node while the
- * old one is running. At the end every node must have every line once and in order, and each line
- * must be counted once. {@link OutboxRounds} has the steps.
+ * nodes, and the example's consumer counts them. Once, the consumer hands over to another node. At
+ * the end every node must have every line once and in order, and each line must be counted once.
+ * {@link OutboxRounds} has the steps.
  *
  * <p>System properties: {@code input}, a text file, preferably an access log; {@code records}, how
  * many lines to write, starting again at the end of the file; {@code kills}, the number of kills, 6

@@ -10,7 +10,7 @@ import java.util.Locale;
  * @param lines how many lines were written into the outbox
  * @param producerKills how many times the producer's process was killed
  * @param consumerKills how many times the consumer's process was killed
- * @param moves how many times the consumer moved to another node and the old one was fenced
+ * @param moves how many times the consumer moved to another node and the old one stopped
  * @param redelivered how many records were delivered again after they had been counted
  * @param log the errors in the nodes' logs
  * @param miscounted for how many HTTP statuses the consumer's totals are wrong
@@ -37,7 +37,7 @@ record Report(
             row("lines", lines, "written into the outbox"),
             row("producer killed", producerKills, "times, by kill -9"),
             row("consumer killed", consumerKills, "times, by kill -9"),
-            row("consumer moved", moves, "times, and the old one was fenced"),
+            row("consumer moved", moves, "times, and the old one stopped"),
             row("redelivered", redelivered, "records came again and were not counted again"),
             row("lost", log.lost(), "lines, on the node that lacks most"),
             row("doubled", log.doubled(), "lines"),
