@@ -4,7 +4,9 @@ import io.raftlog.AppendResult;
 import io.raftlog.LogRecord;
 import io.raftlog.spring.RaftLogListener;
 import io.raftlog.spring.RaftLogTemplate;
+import io.raftlog.spring.RaftLogType;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -13,6 +15,7 @@ import org.springframework.web.bind.annotation.RestController;
 /** Makes invoices in one process at a time, and counts them in all processes. */
 @RestController
 class Billing {
+  @RaftLogType("invoice")
   record Invoice(long orderOffset, String shop, Instant orderedAt) {}
 
   private final RaftLogTemplate logs;
@@ -28,7 +31,7 @@ class Billing {
       log = "orders",
       subscription = "billing",
       deadLetterLog = "unbilled",
-      attempts = 2)
+      noRetryOn = IllegalArgumentException.class)
   CompletableFuture<AppendResult> bill(String order, LogRecord record) {
     if (order.isBlank()) {
       throw new IllegalArgumentException("the order is blank");
@@ -40,11 +43,13 @@ class Billing {
   }
 
   /** After a crash an order may be billed again. The order's offset shows the repetition. */
-  @RaftLogListener(log = "invoices")
-  void count(Invoice invoice) {
-    if (invoice.orderOffset() > lastOrderOffset) {
-      lastOrderOffset = invoice.orderOffset();
-      billed.incrementAndGet();
+  @RaftLogListener(log = "invoices", batch = true)
+  void count(List<Invoice> invoices) {
+    for (Invoice invoice : invoices) {
+      if (invoice.orderOffset() > lastOrderOffset) {
+        lastOrderOffset = invoice.orderOffset();
+        billed.incrementAndGet();
+      }
     }
   }
 
