@@ -69,13 +69,13 @@ public final class RaftLogTemplate implements AutoCloseable {
    * IllegalArgumentException} when the record is too large.
    *
    * @param logId one of the node's logs
-   * @param value see {@link #message}
+   * @param value see {@link #typedMessage}
    * @return the record's offset
    * @throws IllegalArgumentException when the node has no such log, or the value cannot be
    *     converted
    */
   public CompletableFuture<AppendResult> append(String logId, Object value) {
-    return appendAll(logId, List.of(message(value)));
+    return appendAll(logId, List.of(typedMessage(value)));
   }
 
   /**
@@ -89,12 +89,12 @@ public final class RaftLogTemplate implements AutoCloseable {
    * </ul>
    *
    * @param logId one of the node's logs
-   * @param value see {@link #message}
+   * @param value see {@link #typedMessage}
    * @param timeout positive
    * @return the record's offset
    */
   public CompletableFuture<AppendResult> append(String logId, Object value, Duration timeout) {
-    return appendAll(logId, List.of(message(value)), timeout);
+    return appendAll(logId, List.of(typedMessage(value)), timeout);
   }
 
   /** Appends one record for each value, atomically; see {@link #append(String, Object)}. */
@@ -118,7 +118,7 @@ public final class RaftLogTemplate implements AutoCloseable {
     if (values.isEmpty()) {
       throw new IllegalArgumentException("values must not be empty");
     }
-    List<Message> messages = values.stream().map(this::message).toList();
+    List<Message> messages = values.stream().map(this::typedMessage).toList();
     LazyProducer producer = producerOf(node.log(logId));
     if (closed) {
       producer.close();
@@ -137,8 +137,8 @@ public final class RaftLogTemplate implements AutoCloseable {
   }
 
   /**
-   * Converts a value to a message, to which a key and headers can be added. An object of the
-   * application gets the header of {@link RaftLogType}.
+   * Converts a value to a message, to which a key and headers can be added. It has no header, so a
+   * sequence that an earlier release appended can be repeated with the same bytes.
    *
    * @param value a {@code String}, {@code byte[]}, {@code ByteBuffer}, {@link Message}, or an
    *     object for the {@link PayloadConverter}
@@ -149,7 +149,18 @@ public final class RaftLogTemplate implements AutoCloseable {
     Objects.requireNonNull(value, "value must not be null");
     return value instanceof Message message
         ? message
-        : TypeNames.withTypeOf(value, Message.of(Payloads.write(value, converter)));
+        : Message.of(Payloads.write(value, converter));
+  }
+
+  /**
+   * The same as {@link #message}, but an object of the application gets the header of {@link
+   * RaftLogType}.
+   *
+   * @param value see {@link #message}
+   * @return a message with a copy of the value
+   */
+  public Message typedMessage(Object value) {
+    return value instanceof Message message ? message : TypeNames.withTypeOf(value, message(value));
   }
 
   /** Waits for the appends in flight, at most for the timeout, and refuses later ones. */

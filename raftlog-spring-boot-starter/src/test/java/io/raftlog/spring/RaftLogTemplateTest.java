@@ -21,11 +21,28 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 
 @Tag("long")
 class RaftLogTemplateTest {
   private static RaftLogTemplate template(RaftLogNode node) {
     return new RaftLogTemplate(node, "shop", new JsonConverters.Missing(), Duration.ofMillis(10));
+  }
+
+  private record Order(int number) {}
+
+  @Test
+  void shouldKeepTheBytesOfAMessageAndNameTheTypeOnlyInATypedOne() {
+    try (TestCluster cluster = TestCluster.builder().nodes(1).start();
+        RaftLogTemplate template =
+            new RaftLogTemplate(
+                cluster.node("n1"),
+                "shop",
+                JsonConverters.find(new DefaultListableBeanFactory()),
+                Duration.ofMillis(10))) {
+      assertThat(template.message(new Order(1)).headers()).isEmpty();
+      assertThat(template.typedMessage(new Order(1)).headers()).hasSize(1);
+    }
   }
 
   @Test
