@@ -11,12 +11,21 @@ import org.junit.jupiter.api.Test;
 class OperationsTrialTest {
   private static final int SEEDS = Effort.choose(10, 10, 200);
   private static final int MAX_SEEDS = 200;
+
+  /** A seed with few nodes, whose consumers handle, throw and seek. */
+  private static final long SHORT_SEED = 4;
+
   private static final long SECONDS = Effort.choose(10, 10, 60);
 
   private static final List<String> CASES =
       List.of(
           "application.create",
           "application.delete",
+          "consumer.log.MOVE",
+          "consumer.log.REMOVE",
+          "consumer.log.SKIP",
+          "consumer.log.SLICE",
+          "consumer.throw",
           "fault.crashOnStorage",
           "operator.add",
           "operator.addFar",
@@ -33,10 +42,11 @@ class OperationsTrialTest {
 
   @Test
   void shouldDoTheSameForTheSameSeed() {
-    SimulationResult first = run(1);
+    SimulationResult first = run(SHORT_SEED);
 
     assertThat(first.counters().of("client.acknowledged")).isPositive();
-    assertThat(run(1).traceHash()).isEqualTo(first.traceHash());
+    assertThat(first.counters().of("consumer.handle")).isPositive();
+    assertThat(run(SHORT_SEED).traceHash()).isEqualTo(first.traceHash());
   }
 
   @Tag("long")

@@ -1,19 +1,22 @@
 package io.raftlog.simulation.clients;
 
 import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.log.ControlOutcome;
 import io.raftlog.simulation.checkers.RecordKey;
 import io.raftlog.simulation.checkers.Violation;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A model of the durable subscriptions in a committed log: the owners and positions of each. Checks
  * the log's control runs, and the outcomes that the owners received.
  */
-final class Positions {
+public final class Positions {
   /** A control run of an owner, and the outcome that the owner received. */
   record Told(ControlRun.OfSubscription run, ControlOutcome outcome) {}
 
@@ -21,21 +24,32 @@ final class Positions {
 
   private record State(long generation, long position) {}
 
-  private final Map<String, State> states = new HashMap<>();
+  /** The generation of a slice that a seek has taken from its owner. */
+  private static final long UNOWNED = -1;
+
+  private final Map<SubscriptionId, State> states = new HashMap<>();
   private final Map<Owner, Long> began = new HashMap<>();
   private final Map<Owner, Long> reached = new HashMap<>();
+  private final Set<Long> seekNonces = new HashSet<>();
+  private long lastSeekIndex;
 
   /** Applies the next control run of the log, and checks that it was valid. */
-  void add(long index, ControlRun.OfSubscription run) {
+  public void add(long index, ControlRun.OfSubscription run) {
+    if (run instanceof ControlRun.Seek seek) {
+      seek(index, seek);
+      return;
+    }
     String name = run.subscription().toString();
-    State state = states.get(name);
+    State state = states.get(run.subscription());
     if (run instanceof ControlRun.Claim claim) {
       Violation.unless(
-          claim.replaces() == (state == null ? 0 : state.generation()),
+          state == null
+              ? claim.replaces() == 0 && of(run.subscription().group()).isEmpty()
+              : isInForce(name, state, claim.replaces()),
           "PositionFencing",
           () -> "entry " + index + " holds " + claim + ", in force is " + state);
       long position = state == null ? claim.position() : state.position();
-      states.put(name, new State(index, position));
+      states.put(run.subscription(), new State(index, position));
       began.put(new Owner(name, index), position);
       reached.put(new Owner(name, index), position);
       return;
@@ -45,14 +59,64 @@ final class Positions {
             ? moved.generation()
             : ((ControlRun.Removal) run).generation();
     Violation.unless(
-        state != null && state.generation() == generation,
+        state != null
+            && (run instanceof ControlRun.Removal
+                ? isInForce(name, state, generation)
+                : state.generation() == generation),
         "PositionFencing",
         () -> "entry " + index + " holds " + run + ", in force is " + state);
     if (run instanceof ControlRun.Position moved) {
       move(index, moved, state);
     } else {
-      states.remove(name);
+      states.remove(run.subscription());
     }
+  }
+
+  /** A seek may give any generation that no claim has. */
+  private boolean isInForce(String name, State state, long generation) {
+    return state.generation() == UNOWNED
+        ? generation != 0 && !began.containsKey(new Owner(name, generation))
+        : generation == state.generation();
+  }
+
+  private void seek(long index, ControlRun.Seek seek) {
+    Violation.unless(
+        seek.replaces() == lastSeekIndex && seekNonces.add(seek.nonce()),
+        "SeeksApplyOnce",
+        () -> "entry " + index + " holds " + seek + " after the seek in " + lastSeekIndex);
+    lastSeekIndex = index;
+    Map<SubscriptionId, Long> old = of(seek.group());
+    switch (seek.mode()) {
+      case MOVE -> old.keySet().forEach(slice -> disown(slice, seek.position()));
+      case SKIP ->
+          old.forEach(
+              (slice, position) -> {
+                if (position == seek.position()) {
+                  disown(slice, position + 1);
+                }
+              });
+      case SLICE -> {
+        if (old.size() != seek.slices()) {
+          long lowest = old.values().stream().min(Long::compare).orElse(seek.position());
+          states.keySet().removeAll(old.keySet());
+          for (int i = 0; i < seek.slices(); i++) {
+            disown(seek.group().slice(i, seek.slices()), lowest);
+          }
+        }
+      }
+      case REMOVE -> states.keySet().removeAll(old.keySet());
+    }
+  }
+
+  private void disown(SubscriptionId slice, long position) {
+    states.put(slice, new State(UNOWNED, position));
+  }
+
+  /** The position of each slice of a group. */
+  public Map<SubscriptionId, Long> of(SubscriptionId group) {
+    return states.entrySet().stream()
+        .filter(slice -> slice.getKey().group().equals(group))
+        .collect(Collectors.toMap(Map.Entry::getKey, slice -> slice.getValue().position()));
   }
 
   private void move(long index, ControlRun.Position moved, @Nullable State state) {
@@ -61,7 +125,7 @@ final class Positions {
         state != null && state.position() < moved.position(),
         "PositionsMoveForward",
         () -> "entry " + index + " holds " + moved + " after " + state);
-    states.put(name, new State(moved.generation(), moved.position()));
+    states.put(moved.subscription(), new State(moved.generation(), moved.position()));
     reached.put(new Owner(name, moved.generation()), moved.position());
   }
 

@@ -173,7 +173,8 @@ final class Transcript {
       } else if (control instanceof ControlRun.Position mark
           && mark.subscription().equals(SubscriptionId.APPLIED)) {
         markedOffset = Math.max(markedOffset, mark.position() - MARK_BASE);
-      } else if (control instanceof ControlRun.Position commit) {
+      } else if (control instanceof ControlRun.Position commit
+          && commit.subscription().equals(SubscriptionId.SNAPSHOT)) {
         counters.add("machine.log.snapshotsCommitted");
         snapshotOffset = commit.position();
         Violation.unless(

@@ -1,6 +1,8 @@
 package io.raftlog.simulation.operations;
 
 import io.raftlog.AppendResult;
+import io.raftlog.LogRecord;
+import io.raftlog.Message;
 import io.raftlog.RaftLogException;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.RecordBodies;
@@ -18,10 +20,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Creates, fills and deletes logs through any member, and remembers what it was told. */
 final class Application {
   private static final List<String> NAMES = List.of("topic-a", "topic-b", "topic-c");
+  private static final int MAX_LIST = 30;
+  private static final int KEYS = 12;
+
+  /** Few, since the operator skips each by hand. */
+  private static final int MAX_BAD_RECORDS = 4;
 
   /** The created logs that must exist, and the storage id that each had. */
   final Map<String, String> created = new TreeMap<>();
@@ -33,6 +41,7 @@ final class Application {
   private final long appendNanos;
   private final List<Script.Call> openAppends = new ArrayList<>();
   private int appends;
+  private int badRecords;
 
   Application(World world, Site site) {
     this.world = world;
@@ -81,11 +90,7 @@ final class Application {
         random.exponential(appendNanos),
         () -> {
           if (!site.isHealed) {
-            List<NodeProcess> running =
-                site.servers.stream()
-                    .flatMap(server -> server.process().stream())
-                    .filter(process -> process.agent().isPresent() && !process.isPaused())
-                    .toList();
+            List<NodeProcess> running = site.running();
             if (!running.isEmpty()) {
               world.watch(() -> appendOn(random.pick(running)));
             }
@@ -106,15 +111,17 @@ final class Application {
     return openAppends.stream().allMatch(Script.Call::hasEnded);
   }
 
-  /** Appends one record, as a producer of its own. */
+  /** Appends some records, as a producer of its own. */
   CompletableFuture<?> append(NodeProcess process, Replica log) {
     History history = history(log);
     RecordKey key = new RecordKey("p" + appends++, 0, 0);
-    Append append = history.invoke(process.session(), key, 1);
+    List<Message> messages =
+        Stream.generate(this::message).limit(random.logUniform(1, MAX_LIST)).toList();
+    Append append = history.invoke(process.session(), key, messages.size());
     world.counters.add("client.appends");
     CompletableFuture<AppendResult> future =
         log.appends()
-            .append(ProducerId.of(key.producer()), 0, 0, RecordBodies.of(List.of(new byte[8])));
+            .append(ProducerId.of(key.producer()), 0, 0, RecordBodies.ofMessages(messages));
     var unused =
         future.whenComplete(
             (result, thrown) -> {
@@ -130,6 +137,18 @@ final class Application {
               world.trace("appended", process.session(), append.offset(), append::toString);
             });
     return future;
+  }
+
+  private Message message() {
+    boolean isBad = badRecords < MAX_BAD_RECORDS && random.chance(0.02);
+    badRecords += isBad ? 1 : 0;
+    Message message = Message.of(new byte[isBad ? 0 : 8]);
+    return random.chance(0.7) ? message.withKey(new byte[] {(byte) random.nextInt(KEYS)}) : message;
+  }
+
+  /** Whether every handler throws at a record. */
+  static boolean isBad(LogRecord record) {
+    return !record.payload().hasRemaining();
   }
 
   History history(Replica log) {

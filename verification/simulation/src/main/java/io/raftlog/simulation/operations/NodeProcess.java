@@ -2,8 +2,10 @@ package io.raftlog.simulation.operations;
 
 import io.raftlog.LogOptions;
 import io.raftlog.LogStatus;
+import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.NodeStartException;
+import io.raftlog.internal.client.consume.Consumers;
 import io.raftlog.internal.cluster.ClusterAgent;
 import io.raftlog.internal.cluster.ClusterContext;
 import io.raftlog.internal.format.entry.Member;
@@ -21,12 +23,14 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** One process of a server, put together as {@code Node} does it. */
 final class NodeProcess implements SimulatedProcess {
   private static final String CLUSTER = "simulated";
+  private static final long CONSUMER_CLOSE_NANOS = 3 * Site.SECOND;
 
   final Member self;
   final long startNanos;
@@ -34,6 +38,8 @@ final class NodeProcess implements SimulatedProcess {
   final Transport transport;
   final DelayedStorage storage;
   final ProcessLogs logs;
+  final ProcessConsumers consumerPorts;
+  final Consumers consumers;
 
   private final World world;
   private final String session;
@@ -64,6 +70,8 @@ final class NodeProcess implements SimulatedProcess {
     this.transport = new DelayedTransport(world, site, server.id);
     this.storage = new DelayedStorage(world, server.disk(), self.incarnation(), this::block);
     this.logs = new ProcessLogs(world, this);
+    this.consumerPorts = new ProcessConsumers(world, site, this);
+    this.consumers = new Consumers(consumerPorts);
     Map<NodeId, String> members = new TreeMap<>();
     server.members.forEach(id -> members.put(id, Server.address(id)));
     NavigableMap<String, LogOptions> builderLogs = new TreeMap<>();
@@ -86,7 +94,7 @@ final class NodeProcess implements SimulatedProcess {
     started.connect(
         CLUSTER,
         new FrameRouter(
-            self.node(), logs.codec, logs.scheduler, started.inbox(), (from, report) -> {}, null));
+            self.node(), logs.codec, logs.scheduler, started.inbox(), consumers::receive, null));
     logs.startLoop();
     started.start();
     agent = started;
@@ -156,9 +164,20 @@ final class NodeProcess implements SimulatedProcess {
         () ->
             world.watch(
                 () -> {
+                  closeConsumers();
                   logs.close();
                   world.queue.after(0, this::kill);
                 }));
+  }
+
+  private void closeConsumers() {
+    CompletableFuture<?> closed =
+        consumers.beginClose(new NodeClosedException(session + " is closed"));
+    long dueNanos = world.now() + CONSUMER_CLOSE_NANOS;
+    while (!closed.isDone() && world.now() < dueNanos) {
+      block(20 * Site.MILLI);
+    }
+    consumers.close();
   }
 
   void kill() {
@@ -167,6 +186,7 @@ final class NodeProcess implements SimulatedProcess {
       isAlive = false;
       threads.unwind();
       logs.unwind();
+      consumerPorts.unwind();
       transport.close();
       storage.close();
     }

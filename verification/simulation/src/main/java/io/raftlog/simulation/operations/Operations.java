@@ -14,6 +14,7 @@ public final class Operations {
   private final World world;
   private final Site site;
   private final Application application;
+  private final Groups groups;
   private final Rules rules;
   private final List<Script> scripts = new ArrayList<>();
 
@@ -21,6 +22,7 @@ public final class Operations {
     this.world = world;
     this.site = new Site(world);
     this.application = new Application(world, site);
+    this.groups = new Groups(world, site);
     this.rules = new Rules(world, site, application);
   }
 
@@ -55,10 +57,13 @@ public final class Operations {
           }
           SortedSet<String> names = new TreeSet<>(operator.release);
           names.addAll(application.created.keySet());
+          rules.awaitSettled(script, names);
+          groups.checkAndClose(script, names);
           rules.checkSettled(script, names);
           operator.loseAllVoters();
         });
     application.keepAppending();
+    groups.keepConsuming();
     new Outages(world, site).start();
     runWhile(() -> world.now() < faultNanos);
     site.isHealed = true;

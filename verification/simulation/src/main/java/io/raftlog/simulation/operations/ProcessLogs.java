@@ -18,6 +18,7 @@ import io.raftlog.internal.node.schedule.Scheduler;
 import io.raftlog.internal.node.schedule.Slot;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.log.Journal;
+import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.memory.MemoryBudget;
 import io.raftlog.internal.replica.port.LogDroppedException;
 import io.raftlog.internal.replica.port.ReadPauses;
@@ -29,9 +30,11 @@ import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.Settings;
 import io.raftlog.simulation.cluster.SimulatedThreads;
 import io.raftlog.simulation.cluster.World;
+import io.raftlog.spi.LogStorage;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -63,6 +66,7 @@ final class ProcessLogs implements LogHost {
   private final SimulatedThreads loop;
   private final SimulatedThreads machineThreads;
   private final Map<String, Replica> replicas = new TreeMap<>();
+  private final Map<String, LogStorage> storages = new TreeMap<>();
   private @Nullable ReplicatedMachine<?> catalog;
   private boolean isClosed;
 
@@ -100,10 +104,11 @@ final class ProcessLogs implements LogHost {
     Violation.unless(!replicas.containsKey(logId), "OpenedOnce", () -> logId + " is open already");
     Slot slot = scheduler.newSlot();
     Journal journal = new Journal(slot::wakeUp);
+    LogStorage storage = process.storage.openLog(storageId, journal);
     ReplicaPorts ports =
         new ReplicaPorts(
             process.transport::send,
-            process.storage.openLog(storageId, journal),
+            storage,
             callbacks,
             loop::callBackLater,
             loop::callBackLater,
@@ -120,6 +125,7 @@ final class ProcessLogs implements LogHost {
     scheduler.add(slot, replica);
     loop.wakeUp();
     replicas.put(logId, replica);
+    storages.put(logId, storage);
     process.trace("open", storageId);
   }
 
@@ -177,6 +183,11 @@ final class ProcessLogs implements LogHost {
     if (catalog != null) {
       catalog.close();
     }
+  }
+
+  /** The durable entries of a log. In a cluster that has settled they are the committed ones. */
+  List<LogEntry> entries(String logId) {
+    return LogEntry.read(Objects.requireNonNull(storages.get(logId)), 1, Integer.MAX_VALUE);
   }
 
   /** Ends the real threads, because the process has ended. */

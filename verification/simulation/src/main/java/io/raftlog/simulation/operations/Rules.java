@@ -1,6 +1,7 @@
 package io.raftlog.simulation.operations;
 
 import io.raftlog.Consistency;
+import io.raftlog.LogRecord;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
 import io.raftlog.ReadOptions;
@@ -64,13 +65,17 @@ final class Rules {
     }
   }
 
-  /** Waits until all members serve these logs and no others, and checks their records. */
-  void checkSettled(Script script, Set<String> names) {
+  /** Waits until all members serve these logs and no others. */
+  void awaitSettled(Script script, Set<String> names) {
     script.await(
         "EveryLogGetsALeader",
         () -> "the logs " + names,
         () -> site.members().stream().allMatch(member -> serves(member, names)));
     script.await("EveryCallCompletes", () -> "the appends", application::haveAppendsEnded);
+  }
+
+  /** Checks the records of these logs on all members. */
+  void checkSettled(Script script, Set<String> names) {
     for (String name : names) {
       List<RecordKey> records = List.of();
       for (Server member : site.members()) {
@@ -132,14 +137,14 @@ final class Rules {
                       .reader()
                       .read(records.size(), READ, member.process().orElseThrow().nowNanos())
                       .thenAccept(
-                          found ->
-                              found
-                                  .records()
-                                  .forEach(
-                                      one -> records.add(new RecordKey(one.producerId(), 0, 0))))));
+                          found -> found.records().forEach(one -> records.add(keyOf(one))))));
     }
     world.counters.add("client.reads.records", records.size());
     return records;
+  }
+
+  private static RecordKey keyOf(LogRecord record) {
+    return new RecordKey(record.producerId(), record.sequence(), 0);
   }
 
   private void checkLog(Server member, String name, List<RecordKey> records) {

@@ -7,7 +7,9 @@ import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.World;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -24,6 +26,9 @@ final class Site {
 
   final MemoryNetwork network = new MemoryNetwork();
   final List<Server> servers = new ArrayList<>();
+
+  /** The process that has drawn each nonce of a consumer. */
+  final Map<Long, String> sessionByNonce = new HashMap<>();
 
   /** Whether the faults have ended. */
   boolean isHealed;
@@ -56,6 +61,14 @@ final class Site {
 
   List<Server> members() {
     return where(Server::isMember);
+  }
+
+  /** The processes that take calls now. */
+  List<NodeProcess> running() {
+    return servers.stream()
+        .flatMap(server -> server.process().stream())
+        .filter(process -> process.agent().isPresent() && !process.isPaused())
+        .toList();
   }
 
   List<Server> with(Server.Role role) {

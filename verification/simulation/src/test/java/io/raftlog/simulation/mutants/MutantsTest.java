@@ -30,7 +30,12 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @Tag("mutants")
 class MutantsTest {
   private static final List<Mutant> ALL =
-      Stream.of(Mutants.ALL, MachineMutants.ALL, MemberMutants.ALL, AgentMutants.ALL)
+      Stream.of(
+              Mutants.ALL,
+              MachineMutants.ALL,
+              MemberMutants.ALL,
+              AgentMutants.ALL,
+              ConsumerMutants.ALL)
           .flatMap(List::stream)
           .toList();
 
@@ -185,7 +190,7 @@ class MutantsTest {
 
             A mutant is raftlog's code with one bug, compiled from the present sources in tests only. The simulator must find
             all %d. Those of consensus, producers and storage repeat bugs that other systems have shipped; those of state
-            machines and members are typical mistakes. [Their source](../../verification/simulation/src/main/java/io/raftlog/simulation/mutants)
+            machines, members and consumers are typical mistakes. [Their source](../../verification/simulation/src/main/java/io/raftlog/simulation/mutants)
             names each bug.
 
             `mvn verify` checks that every mutant fits the sources, and CI runs a share. A run of all writes this page:

@@ -1,0 +1,130 @@
+package io.raftlog.simulation.mutants;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Typical bugs of consumers and seeks. The simulator must find every one of them. */
+public final class ConsumerMutants {
+  private static final String TABLE = "replica/tables/PositionTable.java";
+  private static final String DELIVERY = "client/consume/Delivery.java";
+  private static final String READS = "client/consume/SliceReads.java";
+  private static final String WORK = "client/consume/SliceWork.java";
+
+  /** All of them. */
+  public static final List<Mutant> ALL =
+      Stream.of(
+              Mutant.of(
+                  "a consumer commits before its handler has returned",
+                  "a crash in the handler loses the record",
+                  DELIVERY,
+                  "long offset = records.get(from).offset();",
+                  "long offset = records.get(from).offset(); slice.position = offset + 1;"),
+              Mutant.of(
+                  "a consumer commits what it has only read",
+                  "records that wait for a thread are lost",
+                  WORK,
+                  "next == null ? slice.cursor : next.records().get(0).offset();",
+                  "slice.cursor;"),
+              Mutant.of(
+                  "a consumer goes on after a batch that has failed",
+                  "the records of the batch are lost",
+                  WORK,
+                  "slice.restartAt(first.offset());",
+                  "slice.restartAt(failed.records().get(failed.records().size() - 1).offset());"),
+              Mutant.of(
+                  "a slice takes records past a gap",
+                  "a slice that has fallen behind loses records",
+                  READS,
+                  "          && slice.cursor >= read.from\n",
+                  ""),
+              Mutant.of(
+                  "a slice takes records before its cursor",
+                  "records of a key come again, out of order",
+                  READS,
+                  "record -> record.offset() >= slice.cursor",
+                  "record -> true"),
+              Mutant.of(
+                  "a slice has two deliveries at once",
+                  "records of a key overtake each other",
+                  WORK,
+                  "slice.work == Slice.Work.NONE && slice.generation != 0",
+                  "slice.generation != 0"),
+              Mutant.of(
+                  "a handler is called after its node knows of a seek",
+                  "a fenced owner works beside the next one",
+                  DELIVERY,
+                  " || slice.isFenced(call.replica())",
+                  ""),
+              Mutant.of(
+                  "a seek does not fence",
+                  "the owner's next commit undoes the seek",
+                  TABLE,
+                  "case MOVE -> old.forEach(id -> subscriptions.put(id, unowned.apply(position)));",
+                  "case MOVE -> old.forEach(id -> subscriptions.compute(id,"
+                      + " (k, was) -> new Subscribed(was.generation(), was.nonce(), position)));"),
+              Mutant.of(
+                  "a seek has the generation of a claim in its entry",
+                  "that claim's owner is not fenced",
+                  TABLE,
+                  "index | OF_SEEK",
+                  "index"),
+              Mutant.of(
+                  "a seek moves only one slice",
+                  "the other slices do not repeat their records",
+                  TABLE,
+                  "case MOVE -> old.forEach(",
+                  "case MOVE -> old.stream().limit(1).forEach("),
+              Mutant.of(
+                  "a seek that is in the log is not recognised",
+                  "its caller seeks again and again",
+                  TABLE,
+                  "if (last != null && last.nonce() == seek.nonce()) {",
+                  "if (last == null && last != null) {"),
+              Mutant.of(
+                  "a seek that another has overtaken counts as done",
+                  "the operator's call has no effect",
+                  "client/consume/Seeks.java",
+                  "outcome.isDone() ? done() : seek(group, mode, slices, position);",
+                  "done();"),
+              Mutant.of(
+                      "new slices begin at the highest position",
+                      "the records of the slower slices are lost",
+                      TABLE,
+                      "mapToLong(this::positionOf).min()",
+                      "mapToLong(this::positionOf).max()")
+                  .andIsSlow(),
+              Mutant.of(
+                  "a skip moves all slices",
+                  "the records of the slower slices are lost",
+                  TABLE,
+                  ".filter(id -> positionOf(id) == position)",
+                  ""),
+              Mutant.of(
+                  "a position that has passed only other slices' records is not committed",
+                  "a slice without records holds back trimming",
+                  "client/consume/GroupConsumer.java",
+                  "slice -> slice.isCommitDue = true",
+                  "slice -> {}"),
+              Mutant.of(
+                  "the lease of a dead consumer never ends",
+                  "its slices get no other owner",
+                  "client/consume/Peers.java",
+                  "nowNanos - nanos < entry.presence().leaseNanos()",
+                  "true"),
+              Mutant.of(
+                  "no consumer gives a slice up",
+                  "new instances get no work",
+                  "client/consume/SlicePlan.java",
+                  "balance(takers, byShare, shares);",
+                  ""),
+              Mutant.of(
+                  "a renewal does not extend the owner's lease",
+                  "idle consumers claim their slices again and again",
+                  "client/consume/GroupConsumer.java",
+                  "leaseEndNanos = sinceNanos +",
+                  "leaseEndNanos = !granted().isEmpty() ? leaseEndNanos : sinceNanos +"))
+          .map(Mutant::andRunsAgents)
+          .toList();
+
+  private ConsumerMutants() {}
+}

@@ -1,0 +1,210 @@
+package io.raftlog.simulation.operations;
+
+import io.raftlog.ConsumeOptions;
+import io.raftlog.ConsumerFeed;
+import io.raftlog.LogRecord;
+import io.raftlog.NodeClosedException;
+import io.raftlog.StartAt;
+import io.raftlog.internal.client.consume.Handling;
+import io.raftlog.internal.client.consume.Seeks;
+import io.raftlog.internal.format.entry.ControlRun.Seek.Mode;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.tables.Subscribed;
+import io.raftlog.internal.support.Futures;
+import io.raftlog.simulation.checkers.Violation;
+import io.raftlog.simulation.cluster.SeededRandom;
+import io.raftlog.simulation.cluster.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/** The consumers of one subscription on all nodes, and its operator. Records what both do. */
+final class Group {
+  /** One call of {@code consume}. */
+  record Instance(NodeProcess process, int slices, ConsumerFeed feed) {
+    boolean isOpen() {
+      return process.isAlive() && !feed.ended().isDone();
+    }
+  }
+
+  /**
+   * One call of a handler.
+   *
+   * @param generation the one that the node knew for the slice at the call
+   * @param returned completes when the handler returns, and fails when it throws
+   */
+  record Handled(
+      String session,
+      SubscriptionId slice,
+      long generation,
+      List<Long> offsets,
+      long beganNanos,
+      CompletableFuture<Long> returned) {}
+
+  /** A seek, skip or removal. Its future has the offset. */
+  record Order(NodeProcess process, Mode mode, CompletableFuture<Long> future) {}
+
+  private static final List<Integer> SLICES = List.of(1, 1, 2, 3, 4, 8);
+
+  final String logId;
+  final String storageId;
+  final SubscriptionId id;
+  final long leaseNanos;
+  final List<Instance> instances = new ArrayList<>();
+  final List<Handled> handled = new ArrayList<>();
+  final List<Order> orders = new ArrayList<>();
+
+  /** The number that the present release asks for. */
+  int slices;
+
+  private final World world;
+  private final Site site;
+  private final SeededRandom random;
+  private final double churn;
+  private final double failures;
+  private final double seeks;
+  private final long handlerNanos;
+
+  Group(World world, Site site, Replica log, String name) {
+    this.world = world;
+    this.site = site;
+    this.random = world.newRandom();
+    this.logId = log.config().logId();
+    this.storageId = log.config().storageId();
+    this.id = SubscriptionId.of(name);
+    this.slices = random.pick(SLICES);
+    this.leaseNanos = random.between(1_500, 3_000) * Site.MILLI;
+    this.churn = random.pick(List.of(0.002, 0.02, 0.05));
+    this.failures = random.pick(List.of(0.0, 0.02, 0.1));
+    this.seeks = random.pick(List.of(0.005, 0.02, 0.05));
+    this.handlerNanos = random.logUniform(Site.MILLI, 300 * Site.MILLI);
+  }
+
+  /** Takes a turn on one node. After the healing, each node keeps one consumer. */
+  void step(NodeProcess process, Replica log) {
+    if (!site.isHealed && random.chance(churn / 8)) {
+      slices = random.pick(SLICES);
+    }
+    List<Instance> here = open().stream().filter(one -> one.process().equals(process)).toList();
+    for (Instance instance : here) {
+      boolean isOld = instance.slices() != slices;
+      if (site.isHealed ? isOld : random.chance(isOld ? 0.2 : churn)) {
+        note("close", process, "");
+        instance.feed().close();
+      }
+    }
+    if (here.isEmpty() ? random.chance(0.3) : !site.isHealed && random.chance(churn / 4)) {
+      consume(process, log);
+    }
+    if (!site.isHealed && random.chance(seeks)) {
+      seek(process, log);
+    }
+    if (random.chance(0.2)) {
+      skipBlocked(process, log);
+    }
+  }
+
+  List<Instance> open() {
+    return instances.stream().filter(Instance::isOpen).toList();
+  }
+
+  private void consume(NodeProcess process, Replica log) {
+    int count = slices;
+    ConsumeOptions options =
+        ConsumeOptions.DEFAULT
+            .withSlices(count)
+            .withThreads((int) random.between(1, count))
+            .withLease(Duration.ofNanos(leaseNanos))
+            .withBackoff(Duration.ofMillis(random.logUniform(10, 300)), Duration.ofSeconds(1));
+    Handling handling =
+        new Handling(
+            random.pick(List.of(1, 1, 3, 100)), records -> handle(process, log, count, records));
+    note("consume", process, count + " slices");
+    ConsumerFeed feed = process.consumers.add(log, id, options, handling);
+    instances.add(new Instance(process, count, feed));
+    var unused =
+        feed.ended()
+            .whenComplete(
+                (closed, thrown) -> {
+                  if (thrown != null
+                      && !(thrown instanceof NodeClosedException)
+                      && log.status().isAlive()) {
+                    world.report(new Violation("ConsumersKeepRunning", this + ": " + thrown));
+                  }
+                });
+  }
+
+  private void handle(NodeProcess process, Replica log, int count, List<LogRecord> records)
+      throws Exception {
+    SubscriptionId slice = id.slice(GroupHistory.sliceOf(records.get(0), count), count);
+    Subscribed known = log.positions().get(slice);
+    Handled call =
+        new Handled(
+            process.session(),
+            slice,
+            known == null ? 0 : known.generation(),
+            records.stream().map(LogRecord::offset).toList(),
+            world.now(),
+            new CompletableFuture<>());
+    handled.add(call);
+    note("handle", process, slice + "@" + call.generation() + " " + call.offsets());
+    process.consumerPorts.maybeSleep(random.exponential(handlerNanos));
+    if (records.stream().anyMatch(Application::isBad)
+        || (!site.isHealed && random.chance(failures))) {
+      note("throw", process, "");
+      Exception refusal = new Exception("the handler refuses");
+      call.returned().completeExceptionally(refusal);
+      throw refusal;
+    }
+    call.returned().complete(world.now());
+  }
+
+  /** A seek may follow at once, and so meet the claims that the first one has caused. */
+  private void seek(NodeProcess process, Replica log) {
+    Seeks calls = process.consumers.seeks(log);
+    if (random.chance(0.15)) {
+      order(process, Mode.REMOVE, calls.remove(id).thenApply(done -> 0L));
+    } else {
+      StartAt offset = StartAt.offset(random.between(0, log.reader().endOffset()));
+      StartAt to = random.pick(List.of(offset, offset, StartAt.earliest(), StartAt.latest()));
+      order(process, Mode.MOVE, calls.move(id, to));
+    }
+    if (!site.isHealed && random.chance(0.5)) {
+      process.consumerPorts.executeLater(
+          () -> seek(process, log), random.logUniform(Site.MILLI, 100 * Site.MILLI));
+    }
+  }
+
+  private void skipBlocked(NodeProcess process, Replica log) {
+    process.consumers.statuses(logId).stream()
+        .filter(status -> status.name().equals(id.toString()))
+        .flatMapToLong(status -> status.blockedOffset().stream())
+        .findFirst()
+        .ifPresent(
+            offset ->
+                order(
+                    process,
+                    Mode.SKIP,
+                    process.consumers.seeks(log).skip(id, offset).thenApply(done -> offset)));
+  }
+
+  private void order(NodeProcess process, Mode mode, CompletableFuture<Long> future) {
+    note("call." + mode, process, "");
+    orders.add(new Order(process, mode, Futures.unwrapped(future)));
+  }
+
+  private void note(String what, NodeProcess process, String detail) {
+    world.counters.add("consumer." + what);
+    process.trace(what, storageId + "/" + id + " " + detail);
+  }
+
+  @Override
+  public String toString() {
+    return open().stream()
+        .map(one -> "\n    " + one.slices() + " slices: " + one.feed().status())
+        .collect(Collectors.joining("", storageId + "/" + id, ""));
+  }
+}

@@ -1,0 +1,219 @@
+package io.raftlog.simulation.operations;
+
+import io.raftlog.LogRecord;
+import io.raftlog.NodeId;
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.ControlRun.Seek.Mode;
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.format.entry.RunCursor;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.support.Futures;
+import io.raftlog.simulation.checkers.Violation;
+import io.raftlog.simulation.clients.Positions;
+import io.raftlog.simulation.cluster.World;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
+
+/**
+ * Checks what a group's handlers and its operator have done against the committed log. Owners and
+ * positions come from the model {@link Positions}, not from a node's table.
+ */
+final class GroupHistory {
+  private record Claimed(SubscriptionId slice, long generation) {}
+
+  /** One claim, and how far its owner has come. */
+  private static final class Owner {
+    final String session;
+    final long began;
+    long committed;
+
+    /** All records of the slice before it are handled. */
+    long handled;
+
+    long idleSinceNanos;
+
+    Owner(String session, long began) {
+      this.session = session;
+      this.began = began;
+      this.committed = began;
+      this.handled = began;
+    }
+  }
+
+  /** A seek in the log, or a call of one. */
+  private record Sought(String session, Mode mode) {}
+
+  private final World world;
+  private final Site site;
+  private final Group group;
+  private final Positions positions = new Positions();
+  private final List<LogRecord> records = new ArrayList<>();
+  private final Map<Claimed, Owner> owners = new LinkedHashMap<>();
+  private final Map<Sought, List<Long>> seeks = new LinkedHashMap<>();
+
+  GroupHistory(World world, Site site, Group group, List<LogEntry> log) {
+    this.world = world;
+    this.site = site;
+    this.group = group;
+    log.stream().filter(entry -> entry.header().kind() == EntryKind.RECORDS).forEach(this::add);
+  }
+
+  /** The slice of a record, which never changes: stored positions depend on it. */
+  static int sliceOf(LogRecord record, int slices) {
+    ByteBuffer key = record.key();
+    if (key == null) {
+      return (int) (record.offset() % slices);
+    }
+    CRC32C crc = new CRC32C();
+    crc.update(key);
+    return (int) (((crc.getValue() * 0x9E3779B97F4A7C15L) >>> 32) % slices);
+  }
+
+  private void add(LogEntry entry) {
+    while (records.size() < entry.header().endOffset()) {
+      records.add(entry.record(records.size()));
+    }
+    for (RunCursor run = new RunCursor(entry.bytes().duplicate()); run.nextRun(); ) {
+      if (run.isControl() && run.control() instanceof ControlRun.OfSubscription control) {
+        boolean wasThere = !positions.of(group.id).isEmpty();
+        positions.add(entry.index(), control);
+        Violation.unless(
+            wasThere || positions.of(group.id).values().stream().allMatch(at -> at == 0),
+            "NoRecordIsSkipped",
+            () -> group + " is created by " + control);
+        add(entry.index(), control);
+      }
+    }
+  }
+
+  private void add(long index, ControlRun.OfSubscription run) {
+    SubscriptionId slice = run.subscription();
+    if (run instanceof ControlRun.Seek seek && seek.group().equals(group.id)) {
+      world.counters.add("consumer.log." + seek.mode());
+      seeks
+          .computeIfAbsent(new Sought(sessionOf(seek.nonce()), seek.mode()), k -> new ArrayList<>())
+          .add(seek.position());
+    } else if (run instanceof ControlRun.Claim claim && slice.group().equals(group.id)) {
+      long position = positions.of(group.id).getOrDefault(slice, -1L);
+      owners.put(new Claimed(slice, index), new Owner(sessionOf(claim.nonce()), position));
+    } else if (run instanceof ControlRun.Position moved) {
+      Owner owner = owners.get(new Claimed(slice, moved.generation()));
+      if (owner != null) {
+        owner.committed = moved.position();
+      }
+    }
+  }
+
+  private String sessionOf(long nonce) {
+    return site.sessionByNonce.getOrDefault(nonce, "");
+  }
+
+  void check() {
+    group.handled.forEach(this::check);
+    owners.forEach(
+        (claimed, owner) -> {
+          long unhandled = next(claimed.slice(), owner.handled);
+          Violation.unless(
+              owner.committed <= unhandled,
+              "NoRecordIsSkipped",
+              () ->
+                  "%s: %s has committed %d, but not handled %d"
+                      .formatted(group.storageId, claimed, owner.committed, unhandled));
+        });
+    checkOrders();
+  }
+
+  private void check(Group.Handled call) {
+    Owner owner = owners.get(new Claimed(call.slice(), call.generation()));
+    if (owner == null || !owner.session.equals(call.session())) {
+      throw new Violation("OnlyOwnersHandle", group.storageId + ": no claim for " + call);
+    }
+    Violation.unless(
+        call.beganNanos() >= owner.idleSinceNanos,
+        "SlicesStayInOrder",
+        () -> group.storageId + ": the call before has not returned: " + call);
+    long from = owner.handled;
+    for (long offset : call.offsets()) {
+      long due = next(call.slice(), from);
+      Violation.unless(
+          offset == due,
+          "SlicesStayInOrder",
+          () ->
+              "%s: %d is due, after a claim at %d: %s"
+                  .formatted(group.storageId, due, owner.began, call));
+      from = offset + 1;
+    }
+    if (!call.returned().isCompletedExceptionally()) {
+      owner.idleSinceNanos = call.returned().getNow(Long.MAX_VALUE);
+      owner.handled = call.returned().isDone() ? from : owner.handled;
+    }
+  }
+
+  /** The first record of a slice from an offset on, or the end of the log. */
+  private long next(SubscriptionId slice, long from) {
+    // The name of one of several slices is a mark, and then count/index/group.
+    String[] parts =
+        slice.equals(group.id)
+            ? new String[] {"1", "0"}
+            : slice.toString().substring(1).split("/", 3);
+    int slices = Integer.parseInt(parts[0]);
+    int index = Integer.parseInt(parts[1]);
+    int offset = (int) from;
+    while (offset < records.size() && sliceOf(records.get(offset), slices) != index) {
+      offset++;
+    }
+    return offset;
+  }
+
+  /** A call has at most one seek in the log, and one that has succeeded has exactly one. */
+  private void checkOrders() {
+    Map<Sought, Integer> unsure = new HashMap<>();
+    for (Group.Order order : group.orders) {
+      Sought sought = new Sought(order.process().session(), order.mode());
+      Throwable failure = Futures.failureOf(order.future());
+      Violation.unless(
+          failure == null
+              || failure instanceof RaftLogException
+              || failure instanceof IllegalStateException
+              || failure instanceof IllegalArgumentException,
+          "FailsAsDocumented",
+          () -> sought + " failed with " + failure);
+      // The removal of a plain subscription is no seek.
+      if (failure != null || !order.future().isDone() || order.mode() == Mode.REMOVE) {
+        unsure.merge(sought, 1, Integer::sum);
+      } else {
+        Long offset = order.future().join();
+        Violation.unless(
+            seeks.getOrDefault(sought, new ArrayList<>()).remove(offset),
+            "SeeksApplyOnce",
+            () -> "%s: the log lacks %s to %d".formatted(group, sought, offset));
+      }
+    }
+    seeks.forEach(
+        (sought, left) ->
+            Violation.unless(
+                sought.mode() == Mode.SLICE || left.size() <= unsure.getOrDefault(sought, 0),
+                "SeeksApplyOnce",
+                () -> "%s: the log has %s too often, to %s".formatted(group, sought, left)));
+  }
+
+  /** Checks that a node has the slices and positions that the log gives. */
+  void checkTable(NodeId node, Replica log) {
+    Map<SubscriptionId, Long> table =
+        log.positions().slicesOf(group.id).stream()
+            .collect(Collectors.toMap(slice -> slice, log.positions()::positionOf));
+    Violation.unless(
+        table.equals(positions.of(group.id)),
+        "MembersAgree",
+        () -> node + " has " + table + ", the log " + positions.of(group.id));
+  }
+}

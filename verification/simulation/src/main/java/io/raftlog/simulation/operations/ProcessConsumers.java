@@ -1,0 +1,155 @@
+package io.raftlog.simulation.operations;
+
+import io.raftlog.NodeId;
+import io.raftlog.RaftLog;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.internal.client.consume.ConsumerPorts;
+import io.raftlog.internal.client.subscription.DeliveryThreads;
+import io.raftlog.internal.node.FrameRouter;
+import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.simulation.cluster.Coroutine;
+import io.raftlog.simulation.cluster.SeededRandom;
+import io.raftlog.simulation.cluster.World;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** What the consumers of one process get from it: threads, small reads, and the network. */
+final class ProcessConsumers implements ConsumerPorts, DeliveryThreads {
+  /** The share of deliveries whose handler may take time. Each needs a real thread. */
+  private static final double SLOW_SHARE = 0.15;
+
+  private final World world;
+  private final Site site;
+  private final NodeProcess process;
+  private final SeededRandom random;
+  private final long latencyNanos;
+  private final int maxRead;
+  private final List<Coroutine> open = new ArrayList<>();
+  private @Nullable Coroutine running;
+
+  ProcessConsumers(World world, Site site, NodeProcess process) {
+    this.world = world;
+    this.site = site;
+    this.process = process;
+    this.random = world.newRandom();
+    this.latencyNanos = random.logUniform(Site.MILLI / 100, 10 * Site.MILLI);
+    this.maxRead = (int) random.logUniform(4, 200);
+  }
+
+  @Override
+  public NodeId self() {
+    return process.self.node();
+  }
+
+  @Override
+  public long nonce() {
+    long nonce = random.between(1, Long.MAX_VALUE - 1);
+    site.sessionByNonce.put(nonce, process.session());
+    return nonce;
+  }
+
+  @Override
+  public DeliveryThreads threads() {
+    return this;
+  }
+
+  @Override
+  public void complete(Runnable task) {
+    process.logs.callbacks.execute(task);
+  }
+
+  @Override
+  public void send(NodeId to, ByteBuffer report) {
+    process.transport.send(to, FrameRouter.reportFrame(process.logs.codec, self(), to, report));
+  }
+
+  @Override
+  public Optional<Replica> replica(String logId) {
+    return process.logs.replica(logId);
+  }
+
+  @Override
+  public Optional<RaftLog> log(String logId) {
+    return process.logs.log(logId);
+  }
+
+  /** Reads few records, so that the slices of a consumer drift apart. */
+  @Override
+  public CompletableFuture<ReadResult> read(
+      Replica replica, long offset, ReadOptions options, ReadLease lease) {
+    ReadOptions fewer = options.withMaxRecords((int) random.between(1, maxRead));
+    return ConsumerPorts.super.read(replica, offset, fewer, lease);
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    executeLater(
+        () -> {
+          if (!site.isHealed && random.chance(SLOW_SHARE)) {
+            Coroutine delivery = new Coroutine(() -> world.watch(task));
+            open.add(delivery);
+            resume(delivery);
+          } else {
+            task.run();
+          }
+        },
+        random.nextLong(latencyNanos));
+  }
+
+  private void resume(Coroutine delivery) {
+    running = delivery;
+    if (delivery.resume()) {
+      open.remove(delivery);
+    }
+    running = null;
+  }
+
+  /** Lets time pass in a handler, if its delivery has a thread. */
+  void maybeSleep(long nanos) {
+    Coroutine delivery = running;
+    if (delivery != null && !site.isHealed) {
+      executeLater(() -> resume(delivery), nanos);
+      delivery.suspend();
+    }
+  }
+
+  @Override
+  public void executeLater(Runnable task, long delayNanos) {
+    world.queue.after(
+        delayNanos,
+        () -> {
+          if (process.isAlive() && process.isPaused()) {
+            executeLater(task, 20 * Site.MILLI);
+          } else if (process.isAlive()) {
+            world.watch(task);
+          }
+        });
+  }
+
+  @Override
+  public boolean areShort() {
+    return false;
+  }
+
+  @Override
+  public void clearInterrupt() {
+    // The thread may be the simulator's.
+  }
+
+  @Override
+  public long nowNanos() {
+    return process.nowNanos();
+  }
+
+  /** Ends the real threads, because the process has ended. */
+  void unwind() {
+    open.forEach(Coroutine::unwind);
+    open.clear();
+  }
+}
