@@ -41,13 +41,8 @@ final class Blockages {
     Long offset = consumer.blockedOffset();
     return consumer.state() == ConsumerStatus.State.BLOCKED
         && (offset == null
-            || isHung(consumer)
             || log.subscriptions().stream()
                 .noneMatch(s -> s.name().equals(consumer.name()) && s.position() > offset));
-  }
-
-  private static boolean isHung(NodeView.Consumer consumer) {
-    return consumer.problem().startsWith("the handler has not returned");
   }
 
   private static String describe(NodeView.Log log, NodeView.Consumer consumer) {
@@ -65,11 +60,6 @@ final class Blockages {
   }
 
   private static String remedy(NodeView.Log log, NodeView.Consumer consumer, long offset) {
-    if (isHung(consumer)) {
-      return "No command ends a call; take a thread dump of "
-          + consumer.node()
-          + ", and restart it";
-    }
     String operands = Values.word(log.log()) + " " + Values.word(consumer.name());
     return offset < log.startOffset()
         ? "To go on at the oldest record: raftlog subscriptions seek " + operands + " start --yes"

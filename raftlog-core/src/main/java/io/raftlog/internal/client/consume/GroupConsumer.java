@@ -234,6 +234,10 @@ final class GroupConsumer implements ConsumerFeed {
         slice.isRetired = true;
       }
     }
+    // Otherwise a skip or a seek could not free a slice whose handler never returns.
+    slices.values().stream()
+        .filter(slice -> isHung(slice) && slice.isFenced(call.replica()))
+        .forEach(work::abandon);
     work.advance(slices.values());
     slices.values().removeIf(slice -> work.tryRelease(slice, isEnding));
     granted.stream().filter(index -> !slices.containsKey(index) && mayClaim()).forEach(this::claim);

@@ -4,6 +4,7 @@ import io.raftlog.BackpressureException;
 import io.raftlog.NodeId;
 import io.raftlog.OffsetOutOfRangeException;
 import io.raftlog.OffsetTrimmedException;
+import io.raftlog.ReadOptions;
 import io.raftlog.StartAt;
 import io.raftlog.TooManySubscriptionsException;
 import io.raftlog.internal.client.subscription.Offsets;
@@ -23,11 +24,13 @@ import java.util.function.LongSupplier;
 public final class Seeks {
   private final Replica replica;
   private final Offsets offsets;
+  private final LongSupplier clock;
   private final LongSupplier nonces;
 
   Seeks(Replica replica, ConsumerPorts ports) {
     this.replica = replica;
-    this.offsets = new Offsets(replica, ports.threads()::nowNanos);
+    this.clock = ports.threads()::nowNanos;
+    this.offsets = new Offsets(replica, clock);
     this.nonces = ports::nonce;
   }
 
@@ -43,11 +46,10 @@ public final class Seeks {
   /** See {@link io.raftlog.RaftLog#skip}. */
   public CompletableFuture<Void> skip(SubscriptionId group, long offset) {
     return existing(group)
+        .thenCompose(slices -> ownersOf(group, slices, offset))
         .thenCompose(
             slices -> {
-              if (offset >= replica.reader().endOffset()
-                  || slices.stream()
-                      .noneMatch(id -> replica.positions().positionOf(id) == offset)) {
+              if (slices.stream().noneMatch(id -> replica.positions().positionOf(id) == offset)) {
                 throw new IllegalStateException(
                     "subscription \""
                         + group
@@ -58,6 +60,25 @@ public final class Seeks {
               }
               return seek(group, Mode.SKIP, 0, offset);
             });
+  }
+
+  /** The slice of a record; all slices if the record cannot be read, and none if there is none. */
+  private CompletableFuture<List<SubscriptionId>> ownersOf(
+      SubscriptionId group, List<SubscriptionId> slices, long offset) {
+    if (offset < 0 || offset >= replica.reader().endOffset()) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    int count = slices.size();
+    return replica
+        .reader()
+        .read(offset, ReadOptions.DEFAULT.withMaxRecords(1), clock.getAsLong())
+        .thenApply(
+            result ->
+                result.records().stream()
+                    .filter(record -> record.offset() == offset)
+                    .map(record -> group.slice(Slice.of(record.key(), offset, count), count))
+                    .toList())
+        .exceptionally(damaged -> slices);
   }
 
   /** See {@link io.raftlog.RaftLog#removeSubscription}. A plain one needs no feature level. */
@@ -84,7 +105,9 @@ public final class Seeks {
   private CompletableFuture<?> arrangeKnown(SubscriptionId group, int slices, StartAt start) {
     int present = slicesOf(group).size();
     if (present > 0) {
-      return present == slices ? done() : seek(group, Mode.SLICE, slices, 0);
+      // The position counts only if a removal comes first.
+      long lowest = replica.positions().groupPositions().getOrDefault(group.toString(), 0L);
+      return present == slices ? done() : seek(group, Mode.SLICE, slices, lowest);
     }
     return offsets
         .of(start)

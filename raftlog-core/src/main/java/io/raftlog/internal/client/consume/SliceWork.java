@@ -228,7 +228,19 @@ final class SliceWork {
     }
   }
 
+  /** Ends a retired slice's delivery without waiting for the handler. */
+  void abandon(Slice slice) {
+    LOG.warn(
+        "{} offset={} goes on without a call of the handler that has not returned",
+        call.label(),
+        slice.position);
+    delivered(slice, null);
+  }
+
   private void delivered(Slice slice, Delivery.@Nullable Failed failed) {
+    if (slice.work != Slice.Work.DELIVERY) {
+      return; // abandoned
+    }
     deliveries--;
     slice.work = Slice.Work.NONE;
     slice.chunks.remove().release().run();

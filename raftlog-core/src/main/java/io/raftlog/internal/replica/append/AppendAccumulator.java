@@ -143,8 +143,8 @@ public final class AppendAccumulator {
             + config.logId()
             + ": the disks of "
             + full
-            + " are full, and nothing was appended. Use `raftlog trim` or `raftlog retention`, or"
-            + " make room on these disks; then retry. No restart is needed");
+            + " are full, and nothing was appended. Trim the log (`raftlog trim`), shorten its"
+            + " retention (`raftlog retention`), or make room on these disks; then retry. No restart is needed");
   }
 
   /** A state machine's own records may use the reserve: only a snapshot lets its log be trimmed. */
