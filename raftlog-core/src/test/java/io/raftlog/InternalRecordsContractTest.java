@@ -188,6 +188,7 @@ class InternalRecordsContractTest {
       long snapshot = get(cluster.on("n1").snapshot());
       long last = cluster.submit("n1", "last").offset();
       RaftLog log = restarts ? restart(cluster) : cluster.nodes.log("n1");
+      get(log.endOffset(Consistency.LINEARIZABLE)); // a start loads entries to apply them
       AtomicLong loaded = new AtomicLong();
       cluster.nodes.stored("n1").watch(write -> {}, entry -> loaded.addAndGet(entry.remaining()));
 
