@@ -58,7 +58,7 @@ public final class ConsumeOptions {
   /**
    * Shares the records by key. Each slice has one owner, and keeps the order of its records. A
    * record without a key belongs to the slice of its offset. When all consumers ask for another
-   * number, the subscription is divided anew from its lowest position.
+   * number, the subscription is divided anew.
    *
    * @param newSlices from 1 to {@value #MAX_SLICES}; 1 by default
    * @return the changed options

@@ -227,6 +227,42 @@ class ConsumeContractTest {
   }
 
   @Test
+  void shouldRepeatNoRecordAndNoDeadLetterWhenTheSlicesChange() {
+    cluster.form("a");
+    RaftLog dead = cluster.create("a", "dead");
+    append("a", 200);
+    ConsumeOptions options = ORDERLY.withDeadLetters("dead").withRetryIf(failure -> false);
+    ConsumerFeed old =
+        cluster
+            .log("a")
+            .consume(
+                "g",
+                ORDERLY
+                    .withSlices(4)
+                    .withDeadLetters("dead")
+                    .withAttempts(Integer.MAX_VALUE)
+                    .withRetryIf(IOException.class::isInstance),
+                record -> {
+                  if (record.offset() == 3) {
+                    throw new IOException("blocks its slice");
+                  }
+                  if (record.offset() >= 150) {
+                    throw new IllegalStateException("becomes a dead letter");
+                  }
+                  handled.add(record.offset());
+                });
+    soon(() -> old.status().deadLetters() >= 20);
+    old.close();
+    get(old.stopped());
+
+    consume("a", options.withSlices(7), LongStream.range(150, 200).toArray());
+
+    awaitPosition("a", 200);
+    assertThat(handled).containsExactlyInAnyOrderElementsOf(range(0, 150));
+    assertThat(get(dead.read(0, 500)).records()).hasSize(50);
+  }
+
+  @Test
   void shouldMoveOnlyTheBadRecordOfABatchToTheDeadLetters() {
     cluster.form("a");
     append("a", 100);

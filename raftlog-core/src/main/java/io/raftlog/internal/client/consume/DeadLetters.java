@@ -58,10 +58,10 @@ final class DeadLetters {
   private volatile @Nullable Producer producer;
   private volatile long unsettledOffset = -1;
 
-  DeadLetters(ConsumeCall call, int slice, String targetId) {
+  DeadLetters(ConsumeCall call, Slice slice, String targetId) {
     this.call = call;
     this.targetId = targetId;
-    this.name = writerName(call.logId(), call.group(), slice, call.options().slices());
+    this.name = writerName(call.logId(), call.group(), slice.index, slice.count);
   }
 
   /** Names the producer and the hold. Both are stored in the target. */

@@ -9,20 +9,24 @@ import io.raftlog.ProducerFencedException;
 import io.raftlog.ReadOptions;
 import io.raftlog.SubscriptionFencedException;
 import io.raftlog.TooManySubscriptionsException;
+import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.port.LogDroppedException;
+import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.support.Futures;
 import io.raftlog.internal.support.RateLimit;
 import io.raftlog.internal.support.SerialTasks;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +45,7 @@ final class GroupConsumer implements ConsumerFeed {
   private static final long HUNG_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final long CLAIM_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
   private static final int MAX_PROBLEM_CHARS = 400;
 
   private final ConsumeCall call;
@@ -63,7 +68,10 @@ final class GroupConsumer implements ConsumerFeed {
   private boolean isWilling;
 
   /** The creation of the subscription, which all slices wait for. */
-  private CompletableFuture<?> arranging = CompletableFuture.completedFuture(null);
+  private CompletableFuture<?> arranging = DONE;
+
+  /** See {@link #divide}. */
+  private boolean hasTakenOldSlices;
 
   private long nextClaimNanos;
 
@@ -229,8 +237,10 @@ final class GroupConsumer implements ConsumerFeed {
     if (granted.isEmpty() && isWilling) {
       problem = ""; // it was about a slice that this consumer no longer gets
     }
+    hasTakenOldSlices &= granted.get(0);
     for (Slice slice : slices.values()) {
-      if (!granted.get(slice.index) || (slice.generation != 0 && slice.isFenced(call.replica()))) {
+      if (!granted.get(slice.grantedAs())
+          || (slice.generation != 0 && slice.isFenced(call.replica()))) {
         slice.isRetired = true;
       }
     }
@@ -240,7 +250,10 @@ final class GroupConsumer implements ConsumerFeed {
         .forEach(work::abandon);
     work.advance(slices.values());
     slices.values().removeIf(slice -> work.tryRelease(slice, isEnding));
-    granted.stream().filter(index -> !slices.containsKey(index) && mayClaim()).forEach(this::claim);
+    int[] missing = granted.stream().filter(index -> !slices.containsKey(index)).toArray();
+    if (missing.length > 0 && mayClaim()) {
+      claim(missing);
+    }
     reads.fetch();
     publish();
   }
@@ -254,18 +267,50 @@ final class GroupConsumer implements ConsumerFeed {
     return call.nowNanos() - nextClaimNanos >= 0 && call.replica().status().term() <= grant.term();
   }
 
-  private void claim(int index) {
+  private void claim(int[] missing) {
     int count = call.options().slices();
-    Slice slice = new Slice(index, call.group().slice(index, count));
-    slices.put(index, slice);
-    if (arranging.isDone()) {
-      arranging =
-          call.replica().positions().get(slice.id) == null
-              ? new Seeks(call.replica(), call.ports())
-                  .arrange(call.group(), count, call.options().start())
-              : CompletableFuture.completedFuture(null);
+    PositionTable positions = call.replica().positions();
+    List<SubscriptionId> stored = positions.slicesOf(call.group());
+    if (slices.values().stream().anyMatch(slice -> slice.count != count)) {
+      return;
     }
-    work.claim(slice, arranging, () -> problem = "");
+    if (stored.isEmpty() || stored.size() == count) {
+      if (stored.isEmpty() && arranging.isDone()) {
+        arranging =
+            new Seeks(call.replica(), call.ports())
+                .create(call.group(), count, call.options().start());
+      }
+      CompletableFuture<?> exists = stored.isEmpty() ? arranging : DONE;
+      IntStream.of(missing).forEach(index -> claim(index, count, Slice.ENDLESS, exists));
+    } else if (missing[0] == 0 && slices.isEmpty()) {
+      divide(stored.size(), stored.stream().mapToLong(positions::positionOf).summaryStatistics());
+    }
+  }
+
+  /**
+   * The owner of slice 0 changes the number of slices. It first takes all old ones, and brings them
+   * to the highest of their positions. Otherwise the records after the lowest would come again,
+   * also dead letters and those that an operator has skipped.
+   */
+  private void divide(int oldCount, LongSummaryStatistics positions) {
+    if (hasTakenOldSlices && positions.getMin() == positions.getMax()) {
+      int count = call.options().slices();
+      claim(
+          0,
+          count,
+          Slice.ENDLESS,
+          new Seeks(call.replica(), call.ports()).divide(call.group(), count, positions.getMax()));
+    } else {
+      hasTakenOldSlices = true;
+      IntStream.range(0, oldCount)
+          .forEach(index -> claim(index, oldCount, positions.getMax(), DONE));
+    }
+  }
+
+  private void claim(int index, int count, long endOffset, CompletableFuture<?> exists) {
+    Slice slice = new Slice(call.group(), index, count, endOffset);
+    slices.put(index, slice);
+    work.claim(slice, exists, () -> problem = "");
   }
 
   /** Handles the failure of a call that a slice needs, after which the slice is claimed again. */
@@ -318,7 +363,7 @@ final class GroupConsumer implements ConsumerFeed {
 
   private Presence currentPresence() {
     BitSet held = (BitSet) granted().clone();
-    slices.keySet().forEach(held::set);
+    slices.values().forEach(slice -> held.set(slice.grantedAs()));
     return new Presence(
         id,
         call.logId(),

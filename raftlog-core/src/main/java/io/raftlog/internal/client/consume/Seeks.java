@@ -97,18 +97,20 @@ public final class Seeks {
         .thenCompose(outcome -> outcome.isDone() ? done() : removeKnown(group));
   }
 
-  /** Gives a group a number of slices, and creates it at a start if there is none. */
-  CompletableFuture<?> arrange(SubscriptionId group, int slices, StartAt start) {
-    return offsets.caughtUp().thenCompose(end -> arrangeKnown(group, slices, start));
+  /** Gives a group another number of slices. The position counts only if a removal comes first. */
+  CompletableFuture<Void> divide(SubscriptionId group, int slices, long position) {
+    return seek(group, Mode.SLICE, slices, position);
   }
 
-  private CompletableFuture<?> arrangeKnown(SubscriptionId group, int slices, StartAt start) {
-    int present = slicesOf(group).size();
-    if (present > 0) {
-      // The position counts only if a removal comes first.
-      long lowest = replica.positions().groupPositions().getOrDefault(group.toString(), 0L);
-      return present == slices ? done() : seek(group, Mode.SLICE, slices, lowest);
-    }
+  /** Creates a group at a start, unless it exists. */
+  CompletableFuture<Void> create(SubscriptionId group, int slices, StartAt start) {
+    return offsets
+        .caughtUp()
+        .thenCompose(
+            end -> slicesOf(group).isEmpty() ? createMissing(group, slices, start) : done());
+  }
+
+  private CompletableFuture<Void> createMissing(SubscriptionId group, int slices, StartAt start) {
     return offsets
         .of(start)
         .thenCompose(offset -> offsets.awaitEnd(offset).thenApply(known -> offset))

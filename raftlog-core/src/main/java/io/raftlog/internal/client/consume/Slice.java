@@ -26,8 +26,14 @@ final class Slice {
     DEAD_LETTER
   }
 
+  static final long ENDLESS = Long.MAX_VALUE;
+
   final int index;
+  final int count;
   final SubscriptionId id;
+
+  /** The offset at which a slice of an earlier division ends; {@link #ENDLESS} for any other. */
+  final long endOffset;
 
   /** Read and not handled yet. A delivery works on the first. */
   final ArrayDeque<Chunk> chunks = new ArrayDeque<>();
@@ -74,9 +80,16 @@ final class Slice {
   boolean isPaused;
   long resumeNanos;
 
-  Slice(int index, SubscriptionId id) {
+  Slice(SubscriptionId group, int index, int count, long endOffset) {
     this.index = index;
-    this.id = id;
+    this.count = count;
+    this.id = group.slice(index, count);
+    this.endOffset = endOffset;
+  }
+
+  /** The slice whose grant lets a consumer own this one. */
+  int grantedAs() {
+    return endOffset == ENDLESS ? index : 0;
   }
 
   /** The slice of a record. Stored positions depend on it, so it never changes. */
@@ -127,7 +140,11 @@ final class Slice {
   }
 
   boolean takesRecords() {
-    return generation != 0 && !isRetired && !isPaused && work != Work.DEAD_LETTER;
+    return generation != 0
+        && !isRetired
+        && !isPaused
+        && work != Work.DEAD_LETTER
+        && cursor < endOffset;
   }
 
   /** Whether this node knows of a later claim, a seek or a removal. Any thread. */

@@ -126,7 +126,7 @@ final class SliceReads {
   }
 
   private void distribute(Read read, ReadResult result) {
-    int count = call.options().slices();
+    int count = slices.stream().mapToInt(slice -> slice.count).findAny().orElse(1);
     Map<Integer, List<LogRecord>> bySlice =
         count == 1
             ? Map.of(0, result.records())
@@ -139,16 +139,19 @@ final class SliceReads {
           && slice.chunks.size() < MAX_CHUNKS
           && slice.cursor >= read.from
           && slice.cursor < result.nextOffset()) {
+        long next = Math.min(result.nextOffset(), slice.endOffset);
         List<LogRecord> all = bySlice.getOrDefault(slice.index, List.of());
         List<LogRecord> records =
-            slice.cursor == read.from
+            slice.cursor == read.from && next == result.nextOffset()
                 ? all
-                : all.stream().filter(record -> record.offset() >= slice.cursor).toList();
+                : all.stream()
+                    .filter(record -> record.offset() >= slice.cursor && record.offset() < next)
+                    .toList();
         if (!records.isEmpty()) {
           read.users++;
-          slice.chunks.add(new Slice.Chunk(records, result.nextOffset(), read::release));
+          slice.chunks.add(new Slice.Chunk(records, next, read::release));
         }
-        slice.cursor = result.nextOffset();
+        slice.cursor = next;
       }
     }
   }

@@ -73,7 +73,7 @@ final class SliceWork {
     DeadLetters deadLetters =
         call.options()
             .deadLetters()
-            .map(target -> new DeadLetters(call, slice.index, target))
+            .map(target -> new DeadLetters(call, slice, target))
             .orElse(null);
     slice.deadLetters = deadLetters;
     CompletableFuture<?> ready =
@@ -162,6 +162,7 @@ final class SliceWork {
       if (slice.work == Slice.Work.NONE && slice.generation != 0 && !slice.isRetired) {
         Slice.Chunk next = slice.chunks.peek();
         slice.position = next == null ? slice.cursor : next.records().get(0).offset();
+        slice.isRetired = slice.position >= slice.endOffset;
         if (next != null) {
           waiting.add(slice);
         }
@@ -176,7 +177,9 @@ final class SliceWork {
           .executeLater(() -> serial.execute(() -> areCommitsPaused = false), COMMIT_PAUSE_NANOS);
     }
     waiting.sort(Comparator.comparingLong(slice -> slice.position));
-    waiting.stream().limit(call.options().threads() - deliveries).forEach(this::deliver);
+    waiting.stream()
+        .limit(Math.min(call.options().threads(), call.options().slices()) - deliveries)
+        .forEach(this::deliver);
   }
 
   private boolean tryCommit(Slice slice) {

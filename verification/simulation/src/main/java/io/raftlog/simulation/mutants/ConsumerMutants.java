@@ -92,6 +92,10 @@ public final class ConsumerMutants {
                       TABLE,
                       "mapToLong(this::positionOf).min()",
                       "mapToLong(this::positionOf).max()")
+                  .and(
+                      "client/consume/GroupConsumer.java",
+                      "hasTakenOldSlices && positions.getMin() == positions.getMax()",
+                      "true")
                   .andIsSlow(),
               Mutant.of(
                   "a skip moves all slices",

@@ -120,8 +120,7 @@ final class Group {
             .withLease(Duration.ofNanos(leaseNanos))
             .withBackoff(Duration.ofMillis(random.logUniform(10, 300)), Duration.ofSeconds(1));
     Handling handling =
-        new Handling(
-            random.pick(List.of(1, 1, 3, 100)), records -> handle(process, log, count, records));
+        new Handling(random.pick(List.of(1, 1, 3, 100)), records -> handle(process, log, records));
     note("consume", process, count + " slices");
     ConsumerFeed feed = process.consumers.add(log, id, options, handling);
     instances.add(new Instance(process, count, feed));
@@ -137,8 +136,9 @@ final class Group {
                 });
   }
 
-  private void handle(NodeProcess process, Replica log, int count, List<LogRecord> records)
-      throws Exception {
+  private void handle(NodeProcess process, Replica log, List<LogRecord> records) throws Exception {
+    // Not the consumer's own number, while it brings the old slices to one position.
+    int count = Math.max(1, log.positions().slicesOf(id).size());
     SubscriptionId slice = id.slice(GroupHistory.sliceOf(records.get(0), count), count);
     Subscribed known = log.positions().get(slice);
     Handled call =
