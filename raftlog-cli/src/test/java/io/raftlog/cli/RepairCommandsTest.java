@@ -31,6 +31,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -329,7 +330,8 @@ class RepairCommandsTest {
 
   @Test
   void shouldNameAnOlderNodeAndTryTheNext() throws IOException {
-    HttpServer older = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    HttpServer older =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     older.createContext(
         "/",
         exchange -> {

@@ -299,7 +299,8 @@ final class GroupConsumer implements ConsumerFeed {
           0,
           count,
           Slice.ENDLESS,
-          new Seeks(call.replica(), call.ports()).divide(call.group(), count, positions.getMax()));
+          new Seeks(call.replica(), call.ports())
+              .divide(call.group(), count, call.options().start()));
     } else {
       hasTakenOldSlices = true;
       IntStream.range(0, oldCount)

@@ -97,9 +97,13 @@ public final class Seeks {
         .thenCompose(outcome -> outcome.isDone() ? done() : removeKnown(group));
   }
 
-  /** Gives a group another number of slices. The position counts only if a removal comes first. */
-  CompletableFuture<Void> divide(SubscriptionId group, int slices, long position) {
-    return seek(group, Mode.SLICE, slices, position);
+  /** Gives a group another number of slices. The start counts only if a removal comes first. */
+  CompletableFuture<Void> divide(SubscriptionId group, int slices, StartAt start) {
+    return offsets
+        .of(start)
+        .thenCompose(
+            offset ->
+                seek(group, Mode.SLICE, slices, Math.min(offset, replica.reader().endOffset())));
   }
 
   /** Creates a group at a start, unless it exists. */
