@@ -42,6 +42,7 @@
 
     <!-- A test that fails runs once more. If it passes then, verification/summary names it as flaky. -->
     <test.reruns>1</test.reruns>
+    <test.seconds>1800</test.seconds>
     <!-- Modules and test classes run in parallel, so each class writes its output to a file beside its report. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- A JVM runs one class at a time, so Surefire need not walk the stack to find the class of each printed line. -->
@@ -394,7 +395,7 @@
             <runOrder>alphabetical</runOrder>
             <rerunFailingTestsCount>${test.reruns}</rerunFailingTestsCount>
             <!-- A test that hangs fails, with the name of its class, rather than holding the build for ever. -->
-            <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
+            <forkedProcessTimeoutInSeconds>${test.seconds}</forkedProcessTimeoutInSeconds>
           </configuration>
         </plugin>
         <plugin>
@@ -429,7 +430,7 @@
             <runOrder>alphabetical</runOrder>
             <rerunFailingTestsCount>${test.reruns}</rerunFailingTestsCount>
             <!-- A test that hangs fails, with the name of its class, rather than holding the build for ever. -->
-            <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
+            <forkedProcessTimeoutInSeconds>${test.seconds}</forkedProcessTimeoutInSeconds>
           </configuration>
         </plugin>
         <plugin>

@@ -195,7 +195,7 @@ class MutantsTest {
 
             `mvn verify` checks that every mutant fits the sources, and CI runs a share. A run of all writes this page:
 
-                mvn -pl verification/simulation -am verify -Deffort=full -Dmutants=true -Dtest=MutantsTest -Dsurefire.failIfNoSpecifiedTests=false
+                mvn -pl verification/simulation -am verify -Deffort=full -Dmutants=true -Dtest.seconds=0 -Dtest=MutantsTest -Dsurefire.failIfNoSpecifiedTests=false
 
             The number in brackets counts the seeds of %d virtual seconds, from seed 1, until a check failed.
 
