@@ -649,6 +649,12 @@
                       <exclude>*.internal</exclude>
                       <!-- Not exported by its module. -->
                       <exclude>io.raftlog.rocksdb.files</exclude>
+                      <!-- New elements with defaults, which break no use of an annotation. japicmp takes them for abstract methods. -->
+                      <exclude>io.raftlog.spring.RaftLogListener#batch()</exclude>
+                      <exclude>io.raftlog.spring.RaftLogListener#concurrency()</exclude>
+                      <exclude>io.raftlog.spring.RaftLogListener#maxBatch()</exclude>
+                      <exclude>io.raftlog.spring.RaftLogListener#noRetryOn()</exclude>
+                      <exclude>io.raftlog.spring.RaftLogListener#retryOn()</exclude>
                     </excludes>
                     <onlyModified>true</onlyModified>
                     <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
