@@ -36,6 +36,26 @@
       <groupId>io.raftlog</groupId>
       <artifactId>raftlog-admin</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.raftlog</groupId>
+      <artifactId>raftlog-micrometer</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+      <version>${micrometer.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-web</artifactId>
+    </dependency>
+    <!-- Vert.x needs it, and the parent excludes its older version. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+      <version>${jackson.version}</version>
+      <scope>runtime</scope>
+    </dependency>
     <!-- Beside the service, so that both use one copy of RocksDB. -->
     <dependency>
       <groupId>io.raftlog</groupId>
@@ -82,6 +102,16 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <compilerArgs combine.children="append">
+            <!-- The classes of Vert.x carry annotations of its code generator, which is no dependency. -->
+            <arg>-Xlint:-classfile</arg>
+          </compilerArgs>
+        </configuration>
+      </plugin>
       <!-- target/lib has the service and all that it needs, for the Dockerfile and for systemd. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -1,31 +1,24 @@
 package io.raftlog.examples.deploy;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import io.raftlog.AppendResult;
-import io.raftlog.LogOptions;
-import io.raftlog.LogRecord;
-import io.raftlog.RaftLog;
-import io.raftlog.RaftLogException;
 import io.raftlog.RaftLogNode;
-import io.raftlog.ReadResult;
 import io.raftlog.admin.AdminServer;
 import io.raftlog.netty.NettyTransport;
 import io.raftlog.rocksdb.RocksDbStorage;
 import io.raftlog.tls.Certificates;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.file.FileSystemOptions;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 
 /**
  * A web service with one node of a cluster inside. {@code PUT /orders/PRODUCER/SEQUENCE} appends,
- * {@code GET /orders/OFFSET} reads from there on, {@code /alive} and {@code /ready} answer probes.
+ * {@code GET /orders/OFFSET} reads from there on, {@code /alive} and {@code /ready} answer probes,
+ * and {@code /metrics} is for Prometheus.
  *
  * <p>It is configured by its environment: {@code NODE_ID}, {@code MEMBERS} (such as {@code
  * n1=host1:7400,n2=host2:7400,n3=host3:7400}), {@code DATA_DIR} and {@code HTTP_PORT} (0: any). It
@@ -33,11 +26,7 @@ import java.util.regex.Pattern;
  * ADMIN_ADDRESS} are optional: see docs/operate/deploy.md.
  */
 public final class OrdersService {
-  private final RaftLog log;
-
-  private OrdersService(RaftLog log) {
-    this.log = log;
-  }
+  private OrdersService() {}
 
   /**
    * Starts the node, then the web server.
@@ -51,15 +40,20 @@ public final class OrdersService {
     // SIGTERM: hands leadership over, so that appends elsewhere go on at once.
     Runtime.getRuntime().addShutdownHook(new Thread(node::close));
     startAdmin(node, certificates);
-    OrdersService service = new OrdersService(node.log("orders"));
-    int port = Integer.parseInt(setting("HTTP_PORT"));
-    HttpServer http = HttpServer.create(new InetSocketAddress(port), 0);
-    http.setExecutor(Executors.newCachedThreadPool());
-    http.createContext("/orders/", service::serveOrders);
-    http.createContext("/alive", request -> service.answerProbe(request, node.isAlive()));
-    http.createContext("/ready", request -> service.answerProbe(request, node.isReady()));
-    http.start();
-    System.out.println("node " + node.id() + " serves HTTP at port " + http.getAddress().getPort());
+    int port = serve(node, Integer.parseInt(setting("HTTP_PORT")));
+    System.out.println("node " + node.id() + " serves HTTP at port " + port);
+  }
+
+  private static int serve(RaftLogNode node, int port) throws IOException {
+    // Otherwise Vert.x writes a cache of files into the temporary directory.
+    FileSystemOptions noCache = new FileSystemOptions().setClassPathResolvingEnabled(false);
+    Vertx vertx = Vertx.vertx(new VertxOptions().setFileSystemOptions(noCache));
+    try {
+      return new OrdersHttp(node).listen(vertx, "0.0.0.0", port);
+    } catch (Exception e) { // also a BindException, which Vert.x does not declare
+      vertx.close().await(); // its threads would keep the process alive
+      throw new IOException("cannot serve HTTP at port " + port + ": " + e.getMessage(), e);
+    }
   }
 
   /** A setting that was lost on the way must not turn TLS off. */
@@ -127,46 +121,5 @@ public final class OrdersService {
       throw new IllegalArgumentException(name + " is not set");
     }
     return value;
-  }
-
-  private void answerProbe(HttpExchange request, boolean yes) throws IOException {
-    answer(request, yes ? 200 : 503, log.status() + "\n");
-  }
-
-  private void serveOrders(HttpExchange request) throws IOException {
-    String[] path = request.getRequestURI().getPath().split("/", -1);
-    try {
-      if (request.getRequestMethod().equals("PUT")) {
-        // One byte more than the log takes, so that it refuses a longer body.
-        byte[] order =
-            request.getRequestBody().readNBytes(LogOptions.DEFAULT_MAX_PAYLOAD_BYTES + 1);
-        // A client that got no answer sends the same again, to any instance: it is stored once.
-        AppendResult result = log.blocking().append(path[2], Long.parseLong(path[3]), order);
-        answer(request, 200, result.outcome() + " at offset " + result.offset() + "\n");
-      } else {
-        ReadResult result = log.blocking().read(Long.parseLong(path[2]), 100);
-        StringBuilder orders = new StringBuilder();
-        for (LogRecord record : result.records()) {
-          orders.append(record.offset()).append(": ");
-          orders.append(new String(record.payloadBytes(), UTF_8)).append('\n');
-        }
-        answer(request, 200, orders + "next: /orders/" + result.nextOffset() + "\n");
-      }
-    } catch (RaftLogException e) {
-      answer(request, 503, e.getMessage() + "\n"); // says whether it may be in the log
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      answer(request, 503, "interrupted; send the same again\n");
-    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-      answer(request, 400, "PUT /orders/PRODUCER/SEQUENCE or GET /orders/OFFSET: " + e + "\n");
-    }
-  }
-
-  private static void answer(HttpExchange request, int status, String text) throws IOException {
-    byte[] body = text.getBytes(UTF_8);
-    try (request) {
-      request.sendResponseHeaders(status, body.length);
-      request.getResponseBody().write(body);
-    }
   }
 }

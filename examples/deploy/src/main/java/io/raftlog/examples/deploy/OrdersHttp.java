@@ -1,0 +1,169 @@
+package io.raftlog.examples.deploy;
+
+import static io.vertx.core.http.HttpMethod.GET;
+import static io.vertx.core.http.HttpMethod.HEAD;
+import static io.vertx.core.http.HttpMethod.PUT;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.raftlog.Failure;
+import io.raftlog.LogOptions;
+import io.raftlog.LogRecord;
+import io.raftlog.OffsetOutOfRangeException;
+import io.raftlog.OffsetTrimmedException;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
+import io.raftlog.ReadResult;
+import io.raftlog.SequenceGapException;
+import io.raftlog.SequenceReusedException;
+import io.raftlog.UnknownProducerException;
+import io.raftlog.micrometer.RaftLogMetrics;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.ext.web.Route;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.BodyHandler;
+import java.util.concurrent.CompletableFuture;
+
+/** The routes of {@link OrdersService}. They run on an event loop, so they must not block. */
+final class OrdersHttp {
+  private static final String USAGE = "PUT /orders/PRODUCER/SEQUENCE or GET /orders/OFFSET";
+  private static final int PAGE_SIZE = 100;
+
+  /** Longer than an append may take. */
+  private static final int IDLE_SECONDS = 60;
+
+  private final RaftLogNode node;
+  private final RaftLog log;
+  private final PrometheusMeterRegistry meters =
+      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+
+  OrdersHttp(RaftLogNode node) {
+    this.node = node;
+    log = node.log("orders");
+    new RaftLogMetrics(node).bindTo(meters);
+  }
+
+  /** Serves until Vert.x is closed, and returns the port. */
+  int listen(Vertx vertx, String host, int port) {
+    Router router = Router.router(vertx);
+    get(router, "/alive").handler(http -> answerProbe(http, node.isAlive()));
+    get(router, "/ready").handler(http -> answerProbe(http, node.isReady()));
+    get(router, "/metrics").blockingHandler(this::scrape);
+    get(router, "/orders/:offset").handler(this::read);
+    router.put("/orders/*").handler(OrdersHttp::ignoreContentType);
+    router
+        .put("/orders/:producer/:sequence")
+        .handler(BodyHandler.create(false).setBodyLimit(LogOptions.DEFAULT_MAX_PAYLOAD_BYTES))
+        .handler(this::append);
+    get(router, "/orders/*").method(PUT).handler(http -> http.fail(400));
+    router.route().failureHandler(OrdersHttp::answerFailure);
+    // A path with a bad percent sign reaches no route.
+    router.errorHandler(400, http -> answer(http, 400, USAGE + "\n"));
+    return vertx
+        .createHttpServer(
+            new HttpServerOptions().setIdleTimeout(IDLE_SECONDS).setHttp2ClearTextEnabled(false))
+        .requestHandler(router)
+        .listen(port, host)
+        .await()
+        .actualPort();
+  }
+
+  private static Route get(Router router, String path) {
+    return router.route(path).method(GET).method(HEAD);
+  }
+
+  private void answerProbe(RoutingContext http, boolean yes) {
+    answer(http, yes ? 200 : 503, log.status() + "\n");
+  }
+
+  private void scrape(RoutingContext http) {
+    http.response()
+        .putHeader("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
+        .end(meters.scrape());
+  }
+
+  private void read(RoutingContext http) {
+    long offset = Long.parseLong(http.pathParam("offset"));
+    answerLater(http, log.read(offset, PAGE_SIZE).thenApply(OrdersHttp::page));
+  }
+
+  private static String page(ReadResult result) {
+    StringBuilder orders = new StringBuilder();
+    for (LogRecord record : result.records()) {
+      orders.append(record.offset()).append(": ");
+      orders.append(new String(record.payloadBytes(), UTF_8)).append('\n');
+    }
+    return orders + "next: /orders/" + result.nextOffset() + "\n";
+  }
+
+  /** curl labels every body as a form, which Vert.x would try to decode. */
+  private static void ignoreContentType(RoutingContext http) {
+    http.request().headers().remove("Content-Type");
+    http.next();
+  }
+
+  /** A client that got no answer sends the same again, to any instance: it is stored once. */
+  private void append(RoutingContext http) {
+    Buffer order = http.body().isEmpty() ? Buffer.buffer() : http.body().buffer();
+    long sequence = Long.parseLong(http.pathParam("sequence"));
+    answerLater(
+        http,
+        log.append(http.pathParam("producer"), sequence, order.getBytes())
+            .thenApply(result -> result.outcome() + " at offset " + result.offset() + "\n"));
+  }
+
+  private static void answerLater(RoutingContext http, CompletableFuture<String> text) {
+    Future.fromCompletionStage(text, http.vertx().getOrCreateContext())
+        .onSuccess(done -> answer(http, 200, done))
+        .onFailure(http::fail);
+  }
+
+  private static void answerFailure(RoutingContext http) {
+    if (http.statusCode() == 413) {
+      answer(
+          http, 413, "an order has at most " + LogOptions.DEFAULT_MAX_PAYLOAD_BYTES + " bytes\n");
+    } else if (http.statusCode() != 500) {
+      answer(http, http.statusCode(), USAGE + "\n");
+    } else {
+      Failure failure = Failure.of(http.failure());
+      int status = statusOf(failure);
+      // The library's message says whether the order may be in the log.
+      answer(
+          http, status, (status == 400 ? USAGE + ": " : "") + failure.cause().getMessage() + "\n");
+    }
+  }
+
+  /** Clients repeat a request after 503, so a failure that lasts needs another status. */
+  private static int statusOf(Failure failure) {
+    Throwable cause = failure.cause();
+    if (failure.retry() != Failure.Retry.NEVER) {
+      return 503;
+    }
+    if (cause instanceof SequenceGapException
+        || cause instanceof SequenceReusedException
+        || cause instanceof UnknownProducerException) {
+      return 409;
+    }
+    if (cause instanceof OffsetOutOfRangeException) {
+      return 404;
+    }
+    if (cause instanceof OffsetTrimmedException) {
+      return 410;
+    }
+    return cause instanceof IllegalArgumentException ? 400 : 500;
+  }
+
+  private static void answer(RoutingContext http, int status, String text) {
+    if (!http.response().ended() && !http.response().closed()) {
+      http.response()
+          .setStatusCode(status)
+          .putHeader("Content-Type", "text/plain; charset=utf-8")
+          .end(text);
+    }
+  }
+}
