@@ -138,6 +138,9 @@ final class ListenerArguments {
       if (payload == PayloadReader.OTHER_TYPE) {
         return null;
       }
+      if (payload == null && payloadIndex >= 0 && isBatch) {
+        throw new Payloads.MismatchException("the payload is null, which no batch has", null);
+      }
       for (int index = 0; index < readers.size(); index++) {
         row.add(index == payloadIndex ? payload : readers.get(index).read(record));
       }

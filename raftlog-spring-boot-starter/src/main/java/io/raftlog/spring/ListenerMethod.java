@@ -136,6 +136,7 @@ record ListenerMethod(
             .withOnTrimmed(annotation.onTrimmed())
             .withAttempts(annotation.attempts() > 0 ? annotation.attempts() : retries.attempts())
             .withBackoff(atMostADay(retries.backoff()), atMostADay(retries.maxBackoff()))
+            .withLease(retries.lease())
             .withRetryIf(this::isWorthRetrying);
     return deadLetterLog.isEmpty() ? options : options.withDeadLetters(deadLetterLog);
   }

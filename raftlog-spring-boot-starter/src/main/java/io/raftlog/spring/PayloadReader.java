@@ -27,7 +27,7 @@ import org.springframework.util.Assert;
  *       lost.
  *   <li>A class with {@link RaftLogType} passes over the record.
  *   <li>Any other class may be meant as a view of that type, so it reads the record. It passes over
- *       the record only if it has none of its fields.
+ *       the record only if that lacks at least half of its fields.
  * </ul>
  */
 final class PayloadReader implements ListenerArguments.Reader {
@@ -51,7 +51,7 @@ final class PayloadReader implements ListenerArguments.Reader {
   private final Map<String, Class<?>> subclasses = new TreeMap<>();
 
   /** Null if no record is passed over for its fields. */
-  private final @Nullable BlankObject blank;
+  private final @Nullable PayloadShape shape;
 
   private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
@@ -71,7 +71,7 @@ final class PayloadReader implements ListenerArguments.Reader {
     isDeclared = TypeNames.isDeclared(raw);
     boolean isAbstract = Modifier.isAbstract(raw.getModifiers());
     names = isAbstract && !isDeclared ? List.of() : TypeNames.of(raw);
-    blank = names.isEmpty() || isDeclared || getsRecord ? null : BlankObject.of(type, converter);
+    shape = names.isEmpty() || isDeclared || getsRecord ? null : PayloadShape.of(type, converter);
   }
 
   private static boolean isReadable(Type type, PayloadConverter converter) {
@@ -125,16 +125,32 @@ final class PayloadReader implements ListenerArguments.Reader {
       }
       return OTHER_TYPE;
     }
-    Object value = Payloads.read(record, type, converter);
-    boolean isForeign = value != null && blank != null && blank.isAllThatRemains(record, value);
+    Object value = readIfAlike(record);
     if (isFirst(name)) {
       LOG.warn(
           "a listener for {} {} a record of type {}; list the types that it takes in @RaftLogType on its class",
           type.getTypeName(),
-          isForeign ? "passes over" : "gets",
+          value == OTHER_TYPE ? "passes over" : "gets",
           cut(name));
     }
-    return isForeign ? OTHER_TYPE : value;
+    return value;
+  }
+
+  private @Nullable Object readIfAlike(LogRecord record) throws IOException {
+    try {
+      Object value = Payloads.read(record, type, converter);
+      return isUnlike(record, value) ? OTHER_TYPE : value;
+    } catch (IOException | RuntimeException e) {
+      // A constructor may refuse a missing field, and Jackson 3 refuses a missing primitive.
+      if (isUnlike(record, null)) {
+        return OTHER_TYPE;
+      }
+      throw e;
+    }
+  }
+
+  private boolean isUnlike(LogRecord record, @Nullable Object value) {
+    return shape != null && shape.isMostlyMissingFrom(record, value);
   }
 
   private Class<?> subclassNamed(@Nullable String name) throws IOException {

@@ -1,5 +1,6 @@
 package io.raftlog.spring;
 
+import io.raftlog.ConsumeOptions;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -203,18 +204,27 @@ public record RaftLogProperties(
    * @param attempts Calls of a listener with a dead letter log before it gives a record up.
    * @param backoff Pause after the first failure. Doubles with each further one.
    * @param maxBackoff Longest pause after a failure.
+   * @param lease Time after which another instance takes over from a silent one. From 500ms to 5m.
    */
   public record Listener(
       @DefaultValue("true") boolean autoStartup,
       @DefaultValue("5") int attempts,
       @DefaultValue("200ms") Duration backoff,
-      @DefaultValue("30s") Duration maxBackoff) {
+      @DefaultValue("30s") Duration maxBackoff,
+      @DefaultValue("3s") Duration lease) {
     /** Checks the ranges. */
+    @ConstructorBinding
     public Listener {
       Assert.isTrue(attempts >= 1, "attempts must be at least 1, is " + attempts);
       Assert.isTrue(
           backoff.toMillis() >= 1 && backoff.compareTo(maxBackoff) <= 0,
           "backoff " + backoff + " must be from 1 ms to max-backoff " + maxBackoff);
+      var unused = ConsumeOptions.DEFAULT.withLease(lease);
+    }
+
+    /** Creates the properties with the default lease. */
+    public Listener(boolean autoStartup, int attempts, Duration backoff, Duration maxBackoff) {
+      this(autoStartup, attempts, backoff, maxBackoff, ConsumeOptions.DEFAULT.lease());
     }
 
     Duration backoffAfter(long failures) {

@@ -6,6 +6,7 @@ import io.raftlog.LogRecord;
 import io.raftlog.RaftLogNode;
 import java.lang.reflect.Type;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
@@ -61,8 +62,9 @@ final class Application implements AutoCloseable {
     }
 
     @Override
-    public Object read(byte[] payload, Type type) {
-      return Integer.valueOf(new String(payload, UTF_8));
+    public @Nullable Object read(byte[] payload, Type type) {
+      String text = new String(payload, UTF_8);
+      return text.equals("null") ? null : Integer.valueOf(text);
     }
   }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlog.ConsumeOptions;
 import io.raftlog.DeadLetter;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
@@ -13,6 +14,7 @@ import io.raftlog.junit.TestCluster;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
 import java.net.SocketException;
 import java.util.Arrays;
 import java.util.List;
@@ -24,6 +26,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.springframework.util.ReflectionUtils;
 
 @SuppressWarnings({"UnusedMethod", "UnusedVariable"}) // The starter calls the listeners.
 @RaftLogCluster(
@@ -52,6 +55,49 @@ class ListenerFeaturesTest {
 
     assertThat(calls).containsExactly("[1, 2] from 0", "[3] from 2", "[5] from 4");
     assertThat(texts(cluster.records("dead"))).containsExactly("x");
+  }
+
+  @Test
+  void shouldTakeTheLeaseFromTheProperties() {
+    Object bean =
+        new Object() {
+          @RaftLogListener(log = "test", subscription = "s")
+          void take(LogRecord record) {}
+        };
+    Method take = ReflectionUtils.findMethod(bean.getClass(), "take", LogRecord.class);
+    ListenerMethod listener =
+        ListenerMethod.of(
+            "bean",
+            bean,
+            take,
+            take.getAnnotation(RaftLogListener.class),
+            name -> name,
+            new JsonConverters.Missing());
+
+    assertThat(listener.options(Application.properties("listener.lease=10s").listener()).lease())
+        .hasSeconds(10);
+    assertThat(listener.options(Application.properties().listener()).lease())
+        .isEqualTo(ConsumeOptions.DEFAULT.lease());
+    assertThatThrownBy(() -> Application.properties("listener.lease=1ms"))
+        .rootCause()
+        .hasMessageContaining("from 500 ms");
+  }
+
+  @Test
+  void shouldPutNoNullIntoABatch(TestCluster cluster) {
+    append(cluster, "1", "null", "3");
+    Object bean =
+        new Object() {
+          @RaftLogListener(log = "test", subscription = "s", deadLetterLog = "dead", batch = true)
+          void take(List<Integer> numbers) {
+            calls.addAll(numbers);
+          }
+        };
+
+    run(cluster, bean, 2);
+
+    assertThat(calls).containsExactly(1, 3);
+    assertThat(texts(cluster.records("dead"))).containsExactly("null");
   }
 
   @Test

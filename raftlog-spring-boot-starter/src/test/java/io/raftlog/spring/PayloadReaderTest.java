@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -14,6 +15,7 @@ import io.raftlog.Message;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.util.Assert;
 import tools.jackson.databind.json.JsonMapper;
 
 @ParameterizedClass
@@ -64,6 +67,33 @@ class PayloadReaderTest {
   @RaftLogType("First")
   record Second(String item) implements Ambiguous {}
 
+  record Sale(String id, int count) {}
+
+  record Sold(String id, int count) {}
+
+  record Refund(String id, String reason) {}
+
+  record Closed(String id) {}
+
+  record Checked(String id, String item) {
+    Checked {
+      Objects.requireNonNull(id);
+    }
+  }
+
+  record Named(String name) {
+    Named {
+      Assert.isTrue(name.length() > 3, "too short");
+    }
+  }
+
+  record Noted(String id, int count, String note) {}
+
+  record Renamed(String id, @JsonAlias("count") int units) {}
+
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record Sparse(String id, String note) {}
+
   private static final Order ORDER = new Order("tea", null);
   private static final Cancelled CANCELLED = new Cancelled("late");
 
@@ -93,6 +123,29 @@ class PayloadReaderTest {
   @Test
   void shouldPassOverATypeWithoutACommonField() throws IOException {
     assertThat(read(typed(CANCELLED), Order.class)).isSameAs(OTHER_TYPE);
+  }
+
+  @Test
+  void shouldPassOverATypeThatLeavesHalfOfTheFieldsEmpty() throws IOException {
+    for (Class<?> type : List.of(Sale.class, Checked.class, Noted.class)) {
+      assertThat(read(typed(new Refund("a", "late")), type)).isSameAs(OTHER_TYPE);
+      assertThat(read(typed(new Closed("a")), type)).isSameAs(OTHER_TYPE);
+    }
+  }
+
+  @Test
+  void shouldReadAnotherClassOfAlmostTheSameShape() throws IOException {
+    LogRecord sold = typed(new Sold("a", 0));
+    assertThat(read(sold, Sale.class)).isEqualTo(new Sale("a", 0));
+    assertThat(read(sold, Noted.class)).isEqualTo(new Noted("a", 0, null));
+    assertThat(read(sold, Renamed.class)).isEqualTo(new Renamed("a", 0));
+    assertThat(read(typed(new Closed("a")), Sparse.class)).isEqualTo(new Sparse("a", null));
+  }
+
+  @Test
+  void shouldNotPassOverARecordOfTheSameShapeThatCannotBeRead() {
+    assertThatThrownBy(() -> read(typed(new Item("tea")), Named.class))
+        .hasRootCauseMessage("too short");
   }
 
   @Test
