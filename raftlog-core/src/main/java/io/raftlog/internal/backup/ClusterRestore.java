@@ -1,6 +1,7 @@
 package io.raftlog.internal.backup;
 
 import io.raftlog.ClusterBackup;
+import io.raftlog.internal.client.consume.DeadLetters;
 import io.raftlog.internal.cluster.catalog.CatalogState;
 import io.raftlog.internal.cluster.catalog.CreatedLog;
 import io.raftlog.internal.cluster.catalog.LogTemplate;
@@ -20,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,9 +36,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterRestore {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterRestore.class);
-
-  /** The subscription that marks the last dead letter of a consumer as unsettled. */
-  private static final Pattern LETTER_HOLD = Pattern.compile("(?s)dead-letters(-[0-9]+)?/[^/]+/.+");
 
   private record Opened(LogStorage log, WriteWaiter waiter, StoredState stored) {}
 
@@ -145,8 +142,6 @@ public final class ClusterRestore {
    */
   private static void dropLetterHolds(ReplicatedTables tables) {
     PositionTable positions = tables.positions();
-    positions.ids().stream()
-        .filter(id -> LETTER_HOLD.matcher(id.toString()).matches())
-        .forEach(positions::drop);
+    positions.ids().stream().filter(DeadLetters::isHold).forEach(positions::drop);
   }
 }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +44,10 @@ import org.jspecify.annotations.Nullable;
  * the source's position, the previous owner ended after step 3. The next owner then takes steps 4
  * and 5.
  */
-final class DeadLetters {
+public final class DeadLetters {
+  /** Matches every {@link #writerName}. */
+  private static final Pattern HOLD = Pattern.compile("(?s)dead-letters(-[0-9]+)?/[^/]+/.+");
+
   private static final int MAX_EXCEPTION_CHARS = 1_000;
 
   /** Commits the source's position. */
@@ -67,6 +71,11 @@ final class DeadLetters {
   /** Names the producer and the hold. Both are stored in the target. */
   private static String writerName(String logId, SubscriptionId group, int slice, int slices) {
     return "dead-letters" + (slices == 1 ? "" : "-" + slice) + "/" + logId + "/" + group;
+  }
+
+  /** Whether a subscription marks a letter as unsettled. */
+  public static boolean isHold(SubscriptionId id) {
+    return HOLD.matcher(id.toString()).matches();
   }
 
   static void check(String logId, SubscriptionId group, int slices, String targetId) {
