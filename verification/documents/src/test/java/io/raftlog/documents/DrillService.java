@@ -11,11 +11,13 @@ import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
 import io.raftlog.admin.AdminServer;
 import io.raftlog.harness.NodeMain;
+import io.raftlog.harness.Waiting;
 import io.raftlog.netty.NettyTransport;
 import io.raftlog.rocksdb.RocksDbStorage;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** One instance of the drill's service: a consumer on a created log, and a state machine. */
@@ -35,9 +37,7 @@ final class DrillService {
         AdminServer admin = AdminServer.builder(node).address("127.0.0.1:0").token(TOKEN).start()) {
       NodeMain.tell("port", admin.address().getPort());
       Replicated<Stock> stock = node.replicated("stock", Stock::new);
-      while (!node.isReady()) {
-        Thread.sleep(20);
-      }
+      Waiting.until("the node's readiness", Duration.ofMinutes(2), node::isReady);
       RaftLog orders = node.createLog("orders", LogOptions.DEFAULT).join();
       AtomicLong mails = new AtomicLong();
       NodeMain.tell("mails", 0);
