@@ -65,9 +65,11 @@ final class Operations {
       case "POST /v1/trim" -> request.answer(Repairs.trim(log(request), request));
       case "GET /v1/retention", "POST /v1/retention" ->
           request.answer(Repairs.retention(log(request), request));
-      case "POST /v1/subscriptions" -> request.answer(Repairs.subscription(log(request), request));
+      case "POST /v1/subscriptions" ->
+          request.answer(Repairs.subscription(node, log(request), request));
       case "GET /v1/replay" -> request.answer(replay(request).count());
-      case "POST /v1/replay" -> request.answer(replay(request).step());
+      case "POST /v1/replay" -> request.answer(replay(request).step(false));
+      case "POST /v1/replay/skip" -> request.answer(replay(request).step(true));
       case "POST /v1/machine" -> request.answer(Repairs.machine(node, log(request), request));
       default ->
           throw new ProblemException(
@@ -232,6 +234,7 @@ final class Operations {
     String name = request.required("log");
     boolean existed = node.findLog(name).isPresent();
     request.awaitChange(node.deleteLog(name));
+    request.awaitChange(Repairs.removeHolds(node, hold -> hold.log().equals(name)));
     return new NodeView.LogChange(name, existed, null);
   }
 }

@@ -6,13 +6,16 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.Replicated;
 import io.raftlog.Retention;
 import io.raftlog.StartAt;
+import io.raftlog.SubscriptionStatus;
+import io.raftlog.admin.internal.LetterHold;
 import io.raftlog.admin.internal.NodeView;
+import io.raftlog.admin.internal.Protocol;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -38,25 +41,32 @@ final class Repairs {
     return new NodeView.RetentionChange(before, NodeView.Limits.of(after));
   }
 
-  /** An option that the request does not name keeps its value. */
+  /**
+   * An option that the request does not name keeps its value. But a log that has kept everything
+   * had no use for a bound on held bytes, and gets the default with its first age.
+   */
   private static Retention changed(NodeView.Limits old, AdminRequest request) {
     long millis =
         request
             .number("keepMillis", 0, UNLIMITED)
             .orElse(Objects.requireNonNullElse(old.keepMillis(), UNLIMITED));
     long minBytes = request.number("minBytes", 0, UNLIMITED).orElse(old.minBytes());
+    boolean isFirstAge = old.keepMillis() == null && millis != UNLIMITED;
     return new Retention(
         millis == UNLIMITED ? Retention.FOREVER.age() : Duration.ofMillis(millis),
         millis == UNLIMITED && minBytes == 0 ? UNLIMITED : minBytes,
         request
             .number("heldBytes", 0, UNLIMITED)
-            .orElse(Objects.requireNonNullElse(old.heldBytes(), UNLIMITED)),
+            .orElse(
+                Objects.requireNonNullElse(
+                    old.heldBytes(), isFirstAge ? Retention.DEFAULT_HELD_BYTES : UNLIMITED)),
         request
             .number("maxBytes", 1, UNLIMITED)
             .orElse(Objects.requireNonNullElse(old.maxBytes(), UNLIMITED)));
   }
 
-  static NodeView.Done subscription(RaftLog log, AdminRequest request) throws IOException {
+  static NodeView.Done subscription(RaftLogNode node, RaftLog log, AdminRequest request)
+      throws IOException {
     String name = request.required("name");
     CompletableFuture<?> call =
         switch (request.required("action")) {
@@ -67,28 +77,39 @@ final class Repairs {
                   request.flag("earliest")
                       ? StartAt.earliest()
                       : StartAt.offset(request.offset("offset")));
-          case "remove" -> remove(log, name);
+          case "remove" ->
+              remove(log, name)
+                  .thenCompose(
+                      removed -> removeHolds(node, new LetterHold(log.id(), name)::equals));
           default -> throw new IllegalArgumentException("action must be skip, seek or remove");
         };
     return done(log, call, request);
   }
 
   private static CompletableFuture<Void> remove(RaftLog log, String name) {
-    List<String> nodes =
-        log.consumers().stream()
-            .filter(consumer -> consumer.name().equals(name))
-            .map(consumer -> consumer.node().value())
-            .distinct()
-            .toList();
-    if (!nodes.isEmpty()) {
-      throw new IllegalStateException(
-          "subscription \""
-              + name
-              + "\" has consumers on "
-              + nodes
-              + ", which would create it again at their start. Stop them first, or move it with `raftlog subscriptions seek`");
-    }
+    Protocol.removalRefusal(name, log.consumers().stream().map(NodeView.Consumer::of).toList())
+        .ifPresent(
+            why -> {
+              throw new IllegalStateException(why);
+            });
     return log.removeSubscription(name);
+  }
+
+  /**
+   * Removes holds whose source is gone. A hold would keep its log from being trimmed, and let a new
+   * source of that name pass the record at the last letter's offset.
+   */
+  static CompletableFuture<Void> removeHolds(RaftLogNode node, Predicate<LetterHold> isGone) {
+    return CompletableFuture.allOf(
+        node.logs().stream()
+            .flatMap(name -> node.findLog(name).stream())
+            .flatMap(
+                letters ->
+                    letters.subscriptions().stream()
+                        .map(SubscriptionStatus::name)
+                        .filter(name -> LetterHold.parse(name).filter(isGone).isPresent())
+                        .map(letters::removeSubscription))
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   static NodeView.Done machine(RaftLogNode node, RaftLog log, AdminRequest request)

@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.AppendResult;
 import io.raftlog.Consistency;
+import io.raftlog.CorruptedLogException;
 import io.raftlog.DeadLetter;
 import io.raftlog.Header;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
+import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
 import io.raftlog.StartAt;
 import io.raftlog.SubscribeOptions;
@@ -71,6 +73,9 @@ final class Replay {
     }
   }
 
+  /** The original of a letter, and the record that names its source. */
+  private record Letter(Message original, LogRecord description) {}
+
   Replay(RaftLog letters, RaftLog log, AdminRequest request) {
     if (letters.id().equals(log.id())) {
       throw new IllegalArgumentException("the dead letters of " + log.id() + " are in another log");
@@ -89,25 +94,58 @@ final class Replay {
     long from = Math.max(position(), request.number("from", 0, Long.MAX_VALUE).orElse(0L));
     long to = Math.min(until, from + Protocol.MAX_RECORDS);
     Reader reader = new Reader(from, to);
+    long logEnd = request.await(log.endOffset(Consistency.LINEARIZABLE));
     long count = 0;
-    while (reader.next() != null) {
+    long strays = 0;
+    long straysEnd = 0;
+    for (Letter letter = reader.next(); letter != null; letter = reader.next()) {
       count++;
+      if (isStray(letter, logEnd)) {
+        strays++;
+        straysEnd = letter.description().offset() + 1;
+      }
     }
-    return new NodeView.Replayed(count, 0, Math.max(from, to));
+    return new NodeView.Replayed(count, 0, Math.max(from, to), strays, straysEnd);
   }
 
-  /** Replays the next window. */
-  NodeView.Replayed step() throws IOException {
+  /**
+   * Whether a letter is no copy of the log's record at its offset, as with a deleted log of the
+   * same name. A formation id could not tell that, since a restore changes it too.
+   */
+  private boolean isStray(Letter letter, long logEnd) throws IOException {
+    Optional<Long> offset =
+        DeadLetter.header(letter.description(), DeadLetter.OFFSET)
+            .filter(text -> text.matches("[0-9]{1,18}"))
+            .map(Long::valueOf);
+    if (offset.isEmpty()) {
+      return false;
+    }
+    try {
+      return offset.get() >= logEnd
+          || request.await(log.read(offset.get(), 1)).records().stream()
+              .noneMatch(record -> record.payload().equals(letter.original().payload()));
+    } catch (OffsetTrimmedException | CorruptedLogException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Replays the next window, or skips to {@link #until}. A skip cannot divide a window that an
+   * earlier attempt has begun, and replays it whole.
+   */
+  NodeView.Replayed step(boolean isSkip) throws IOException {
     long position = position();
     if (position >= until && positionOf(endName).isEmpty()) {
       return new NodeView.Replayed(0, 0, position);
     }
-    StartAt wanted = StartAt.offset(Math.min(until, position + WINDOW));
+    StartAt wanted = StartAt.offset(isSkip ? until : Math.min(until, position + WINDOW));
     try (Subscription end =
             request.await(letters.subscription(endName, wanted, SubscribeOptions.DEFAULT));
         Subscription cursor = request.await(letters.subscription(cursorName))) {
       NodeView.Replayed done =
-          append(Math.max(cursor.position(), letters.status().startOffset()), end.position());
+          isSkip && end.position() <= until
+              ? new NodeView.Replayed(0, 0, Math.max(position, end.position()))
+              : append(Math.max(cursor.position(), letters.status().startOffset()), end.position());
       request.awaitChange(cursor.commit(end.position()));
       request.awaitChange(end.remove());
       return done;
@@ -145,8 +183,8 @@ final class Replay {
     Reader reader = new Reader(from, to);
     long count = 0;
     long duplicates = 0;
-    for (Message record = reader.next(); record != null; record = reader.next()) {
-      AppendResult result = request.awaitChange(log.append(producer, count++, record));
+    for (Letter letter = reader.next(); letter != null; letter = reader.next()) {
+      AppendResult result = request.awaitChange(log.append(producer, count++, letter.original()));
       if (result.outcome() == AppendResult.Outcome.DUPLICATE) {
         duplicates++;
       }
@@ -165,8 +203,7 @@ final class Replay {
       this.to = to;
     }
 
-    /** Returns the original record of the next letter. */
-    @Nullable Message next() throws IOException {
+    @Nullable Letter next() throws IOException {
       for (LogRecord record = peek(); record != null && record.offset() < to; record = peek()) {
         page.removeFirst();
         // An empty letter looks the same as the headers of a large one that is trimmed, or is in
@@ -178,7 +215,7 @@ final class Replay {
         LogRecord described =
             following != null && describes(following, record) ? following : record;
         if (Source.of(described).equals(Optional.of(source))) {
-          return original(record, described.offset() == record.offset());
+          return new Letter(original(record, described.offset() == record.offset()), described);
         }
       }
       return null;

@@ -1,14 +1,17 @@
 package io.raftlog.cli;
 
 import io.raftlog.ConsumerStatus;
+import io.raftlog.SubscriptionStatus;
+import io.raftlog.admin.internal.LetterHold;
 import io.raftlog.admin.internal.NodeView;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Describes blocked consumers, each with the command that frees it. */
+/** Describes blocked consumers and abandoned holds, each with the command that ends it. */
 final class Blockages {
   private Blockages() {}
 
@@ -30,6 +33,40 @@ final class Blockages {
                                 .map(consumer -> describe(log, consumer))))
         .distinct()
         .toList();
+  }
+
+  /** Takes a node's view of all logs. An older node does not know consumers. */
+  static List<String> ofHolds(NodeView node) {
+    List<String> problems = new ArrayList<>();
+    for (NodeView.Log letters : node.logs()) {
+      for (SubscriptionStatus each : letters.subscriptions()) {
+        LetterHold.parse(each.name())
+            .filter(hold -> letters.consumers() != null && !hasConsumer(node, hold))
+            .ifPresent(hold -> problems.add(describe(letters, each.name(), hold)));
+      }
+    }
+    return problems;
+  }
+
+  private static boolean hasConsumer(NodeView node, LetterHold hold) {
+    return node.logs().stream()
+        .filter(log -> log.log().equals(hold.log()))
+        .flatMap(log -> consumers(log).stream())
+        .anyMatch(consumer -> consumer.name().equals(hold.subscription()));
+  }
+
+  private static String describe(NodeView.Log letters, String name, LetterHold hold) {
+    return "consumer "
+        + hold.subscription()
+        + " of log "
+        + hold.log()
+        + " has ended while it wrote a dead letter, and holds back trims of "
+        + letters.log()
+        + ". Start it again, or accept that this letter may be written twice: raftlog subscriptions remove "
+        + Values.word(letters.log())
+        + " "
+        + Values.word(name)
+        + " --yes";
   }
 
   static List<NodeView.Consumer> consumers(NodeView.Log log) {

@@ -75,6 +75,12 @@ final class StatusCommand extends Action {
           List<String> all = new ArrayList<>(problems);
           survey.nodes().values().forEach(node -> findProblemsForAnUpdate(node, all));
           all.addAll(Blockages.of(survey.nodes().values()));
+          if (onlyLog == null) {
+            survey.nodes().values().stream()
+                .flatMap(node -> Blockages.ofHolds(node).stream())
+                .distinct()
+                .forEach(all::add);
+          }
           // A rolling update that corrects these waits after each node, and must get on.
           boolean healthy = (patience.isZero() ? all : problems).isEmpty();
           return new Report(healthy, all, List.copyOf(survey.nodes().values()));

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,8 @@ import picocli.CommandLine.Parameters;
       "A PLACE is " + Place.FORMS + "."
     })
 final class SubscriptionsCommand extends Action {
+  private static final NodeView.Replayed NO_LETTERS = new NodeView.Replayed(0, 0, 0);
+
   @Mixin final Connection connection = new Connection();
 
   @Parameters(
@@ -43,11 +46,20 @@ final class SubscriptionsCommand extends Action {
   @Option(names = "--yes", description = "Do it. Without this option, only say what it does.")
   boolean yes;
 
+  @Option(
+      names = "--from",
+      paramLabel = "OFFSET",
+      description = "replay: leave out the letters before this offset of their log, for good.")
+  @Nullable String firstLetter;
+
   record Listed(
       String log, String name, long position, long lag, List<NodeView.Consumer> consumers) {}
 
   @Override
   Exit run(Terminal terminal) throws IOException {
+    if (firstLetter != null && !action.equals("replay")) {
+      throw new Failure(Exit.USAGE, "--from is only for replay");
+    }
     switch (action) {
       case "list" -> list(terminal);
       case "skip" -> skip(terminal);
@@ -117,11 +129,26 @@ final class SubscriptionsCommand extends Action {
     expect("skip LOG NAME OFFSET", operands);
     long offset = Values.offset(operands.get(2));
     Cluster cluster = connection.open(terminal);
-    long position = subscription(Place.current(cluster, log())).position();
+    NodeView.Log log = Place.current(cluster, log());
+    long position = subscription(log).position();
     if (position > offset) {
       throw new Failure(
           Exit.FAILED,
           subject() + " is at offset " + position + " already, so nothing was skipped");
+    }
+    // Only a blocked consumer shows where a slice stands beyond the lowest position.
+    boolean standsThere =
+        position == offset
+            || consumers(log, name()).stream()
+                .anyMatch(each -> Objects.equals(each.blockedOffset(), offset));
+    if (!standsThere || offset >= log.endOffset()) {
+      throw new Failure(
+          Exit.FAILED,
+          subject()
+              + " does not stand at a record with offset "
+              + offset
+              + ", so nothing was skipped; its position is "
+              + position);
     }
     announce(
         yes,
@@ -168,7 +195,13 @@ final class SubscriptionsCommand extends Action {
   private void remove(Terminal terminal) throws IOException {
     expect("remove LOG NAME", operands);
     Cluster cluster = connection.open(terminal);
-    SubscriptionStatus status = subscription(Place.current(cluster, log()));
+    NodeView.Log log = Place.current(cluster, log());
+    SubscriptionStatus status = subscription(log);
+    Protocol.removalRefusal(name(), Blockages.consumers(log))
+        .ifPresent(
+            why -> {
+              throw new Failure(Exit.FAILED, why);
+            });
     announce(
         yes,
         "this deletes "
@@ -185,58 +218,29 @@ final class SubscriptionsCommand extends Action {
 
   private void replay(Terminal terminal) throws IOException {
     expect("replay LOG NAME DEAD-LETTER-LOG", operands);
-    String letters = operands.get(2);
+    long first = firstLetter == null ? 0 : Values.offset(firstLetter);
     Cluster cluster = connection.open(terminal);
-    List<String> readers =
-        Place.current(cluster, log()).subscriptions().stream()
-            .map(SubscriptionStatus::name)
-            .toList();
-    NodeView.Log ofLetters = Place.current(cluster, letters);
+    NodeView.Log log = Place.current(cluster, log());
+    NodeView.Log ofLetters = Place.find(cluster, letters(), Long.toString(first)).log();
     long until = ofLetters.endOffset();
-    Endpoint.Query replay =
-        Endpoint.Query.of("replay")
-            .with("log", log())
-            .with("name", name())
-            .with("letters", letters)
-            .with("until", until);
-    long waiting =
-        pages(
-                until,
-                "counting",
-                terminal,
-                from ->
-                    cluster.any(
-                        node -> node.get(replay.with("from", from), NodeView.Replayed.class)))
-            .letters();
+    NodeView.Replayed waiting = count(cluster, first, until, terminal);
     // Without letters, a replay still moves its cursor, and ends what an earlier one has left.
     boolean hasCursor =
         ofLetters.subscriptions().stream()
             .anyMatch(each -> each.name().equals(Protocol.replayCursor(log(), name())));
-    if (waiting > 0) {
-      announce(
-          yes,
-          "this appends "
-              + Values.count(waiting, "dead letter")
-              + " of "
-              + name()
-              + " to the end of "
-              + log()
-              + " as new records. Every reader of "
-              + log()
-              + " gets them, so also the subscriptions "
-              + readers,
-          terminal);
+    if (waiting.letters() == 0 && !hasCursor) {
+      var unused = subscription(log); // refuses a mistyped name
+    }
+    if (waiting.letters() > 0 || first > 0) {
+      announce(yes, replayConsequence(waiting.letters(), first, log), terminal);
     } else if (!yes || !hasCursor) {
       terminal.data(new NodeView.Replayed(0, 0, until));
-      terminal.text("Log " + letters + " has no dead letters of " + subject() + " to replay.");
+      terminal.text("Log " + letters() + " has no dead letters of " + subject() + " to replay.");
       return;
     }
     NodeView.Replayed done =
-        pages(
-            until,
-            "replaying",
-            terminal,
-            from -> cluster.any(true, node -> node.post(replay, NodeView.Replayed.class)));
+        first == 0 ? NO_LETTERS : advance(cluster, "replay/skip", first, terminal);
+    done = done.plus(advance(cluster, "replay", until, terminal));
     terminal.data(done);
     terminal.text(
         "Replayed "
@@ -246,19 +250,74 @@ final class SubscriptionsCommand extends Action {
                 : "; an earlier attempt had appended " + done.duplicates() + " of them."));
   }
 
+  /** Counts the letters that wait. Refuses strays, unless the operator has said where to begin. */
+  private NodeView.Replayed count(Cluster cluster, long first, long until, Terminal terminal) {
+    NodeView.Replayed waiting =
+        pages(
+            until,
+            "counting",
+            terminal,
+            from -> {
+              Endpoint.Query page =
+                  replayQuery("replay", until).with("from", Math.max(first, from));
+              return cluster.any(node -> node.get(page, NodeView.Replayed.class));
+            });
+    if (waiting.strays() > 0 && firstLetter == null) {
+      throw new Failure(
+          Exit.FAILED,
+          log()
+              + " does not have the records of "
+              + Values.count(waiting.strays(), "dead letter")
+              + ", as if they came from a deleted log of that name. Nothing was changed; add --from "
+              + waiting.straysEnd()
+              + " to begin after the last of them, or --from 0 to replay them too");
+    }
+    return waiting;
+  }
+
+  private String replayConsequence(long count, long first, NodeView.Log log) {
+    return "this appends "
+        + Values.count(count, "dead letter")
+        + " of "
+        + name()
+        + " to the end of "
+        + log()
+        + " as new records. Every reader of "
+        + log()
+        + " gets them, so also the subscriptions "
+        + log.subscriptions().stream().map(SubscriptionStatus::name).toList()
+        + (first == 0 ? "" : ". No replay takes the letters before offset " + first + " any more");
+  }
+
+  private NodeView.Replayed advance(Cluster cluster, String path, long until, Terminal terminal) {
+    Endpoint.Query step = replayQuery(path, until);
+    return pages(
+        until,
+        "replaying",
+        terminal,
+        from -> cluster.any(true, node -> node.post(step, NodeView.Replayed.class)));
+  }
+
+  private Endpoint.Query replayQuery(String path, long until) {
+    return Endpoint.Query.of(path)
+        .with("log", log())
+        .with("name", name())
+        .with("letters", letters())
+        .with("until", until);
+  }
+
   private static NodeView.Replayed pages(
       long until, String activity, Terminal terminal, LongFunction<NodeView.Replayed> call) {
-    NodeView.Replayed sum = new NodeView.Replayed(0, 0, 0);
+    NodeView.Replayed sum = NO_LETTERS;
     do {
-      NodeView.Replayed page = call.apply(sum.nextOffset());
-      sum =
-          new NodeView.Replayed(
-              sum.letters() + page.letters(),
-              sum.duplicates() + page.duplicates(),
-              page.nextOffset());
+      sum = sum.plus(call.apply(sum.nextOffset()));
       terminal.progress(activity + ": at offset " + sum.nextOffset() + " of " + until);
     } while (sum.nextOffset() < until);
     return sum;
+  }
+
+  private String letters() {
+    return operands.get(2);
   }
 
   private String log() {

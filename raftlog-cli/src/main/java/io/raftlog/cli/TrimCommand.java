@@ -34,6 +34,7 @@ final class TrimCommand extends Action {
     Place place = Place.find(cluster, log, before);
     NodeView.Done done = new NodeView.Done(log, place.log().startOffset());
     if (place.offset() > place.log().startOffset()) {
+      checkMachine(place);
       announce(yes, consequence(place), terminal);
       Endpoint.Query trim =
           Endpoint.Query.of("trim").with("log", log).with("before", place.offset());
@@ -42,6 +43,23 @@ final class TrimCommand extends Action {
     terminal.data(done);
     terminal.text("Log " + log + " begins at offset " + done.offset() + ".");
     return Exit.OK;
+  }
+
+  /** The node refuses this too, but only after the preview. */
+  private void checkMachine(Place place) {
+    NodeView.Machine machine = place.log().stateMachine();
+    Long needed = machine == null ? null : machine.snapshotOffset();
+    if (needed != null && place.offset() > needed) {
+      throw new Failure(
+          Exit.FAILED,
+          "the state machine of "
+              + log
+              + " needs the records from offset "
+              + needed
+              + " on; run `raftlog machine snapshot "
+              + log
+              + "`, and trim before the offset that it prints");
+    }
   }
 
   private String consequence(Place place) {

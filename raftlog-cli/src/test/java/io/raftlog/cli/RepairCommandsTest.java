@@ -101,7 +101,10 @@ class RepairCommandsTest {
     assertThat(shell.ok("subscriptions")).containsPattern("mails +1 +2 +n1 blocked");
     assertThat(shell.fails(Exit.USAGE, "subscriptions skip orders mails 1"))
         .contains("never handles", "--yes");
-    shell.fails(Exit.FAILED, "subscriptions skip orders mails 2 --yes");
+    for (String wrong : List.of("2", "2 --yes", "9")) {
+      assertThat(shell.fails(Exit.FAILED, "subscriptions skip orders mails " + wrong))
+          .doesNotContain("this moves");
+    }
     assertThat(position()).isEqualTo(1);
 
     shell.ok("subscriptions skip orders mails 1 --yes");
@@ -138,7 +141,9 @@ class RepairCommandsTest {
     ConsumerFeed feed = consume(ConsumeOptions.DEFAULT);
     until(() -> feed.status().state() == ConsumerStatus.State.ACTIVE);
     assertThat(shell.fails(Exit.FAILED, "subscriptions remove orders mails --yes"))
-        .contains("Stop them first");
+        .contains("Stop them first")
+        .doesNotContain("this deletes");
+    shell.fails(Exit.FAILED, "subscriptions remove orders mails");
     feed.close();
     feed.stopped().join();
     shell.fails(Exit.USAGE, "subscriptions remove orders mails");
@@ -185,6 +190,75 @@ class RepairCommandsTest {
     shell.ok(
         "retention orders --yes --keep-for forever --min-size 0 --held-size unlimited --max-size unlimited");
     assertThat(log.retention()).isEqualTo(Retention.FOREVER);
+  }
+
+  @Test
+  void shouldBoundWhatSubscriptionsHoldOnceALogHasAnAge() {
+    shell.ok("retention orders --yes --keep-for 7d");
+    assertThat(log.retention()).isEqualTo(Retention.ofAge(Duration.ofDays(7)));
+
+    shell.ok("retention orders --yes --held-size unlimited");
+    shell.ok("retention orders --yes --keep-for 1d");
+    assertThat(log.retention().heldBytes()).isEqualTo(Long.MAX_VALUE);
+  }
+
+  @Test
+  void shouldRemoveTheHoldsOfDeadLettersWithTheirSubscriptionOrLog() {
+    shell.ok("logs create topic");
+    log.subscription("mails").join().close();
+    for (String hold :
+        List.of("/orders/mails", "-3/orders/mails", "/orders/mails/2", "-1/topic/mails")) {
+      failed.subscription("dead-letters" + hold).join().close();
+    }
+
+    shell.ok("subscriptions remove orders mails --yes");
+    shell.ok("logs delete topic --yes");
+
+    assertThat(failed.subscriptions())
+        .map(SubscriptionStatus::name)
+        .containsExactly("dead-letters/orders/mails/2");
+  }
+
+  @Test
+  void shouldNameAHoldOfDeadLettersThatNoConsumerWillSettle() {
+    failed.subscription("dead-letters/orders/mails").join().close();
+    assertThat(shell.fails(Exit.PROBLEM_FOUND, "status"))
+        .contains("raftlog subscriptions remove failed dead-letters/orders/mails --yes");
+    shell.ok("status failed");
+    shell.ok("status --wait 1m");
+
+    consume(ConsumeOptions.DEFAULT.withDeadLetters("failed"));
+
+    until(() -> failed.subscriptions().isEmpty());
+    assertThat(shell.ok("status")).contains("Healthy");
+  }
+
+  @Test
+  void shouldRefuseToReplayForAnUnknownName() {
+    failed.append("p", 0, letter("mails", "a")).join();
+
+    assertThat(shell.fails(Exit.FAILED, "subscriptions replay orders typo failed --yes"))
+        .contains("no subscription \"typo\"");
+  }
+
+  @Test
+  void shouldReplayTheLettersOfADeletedLogOnlyOnRequest() {
+    shell.ok("append orders new");
+    List<Message> letters =
+        List.of(letterAt(0, "old"), letterAt(7, "older"), letterAt(0, "new"), letterAt(8, "late"));
+    failed.appendMessages("p", 0, letters.subList(0, 3)).join();
+    assertThat(shell.fails(Exit.FAILED, REPLAY + " --yes")).contains("2 dead letters", "--from 2");
+    assertThat(shell.fails(Exit.USAGE, REPLAY + " --from 0")).contains("appends 3 dead letters");
+    assertThat(shell.fails(Exit.USAGE, REPLAY + " --from 2")).contains("appends 1 dead letter");
+    shell.fails(Exit.FAILED, REPLAY + " --yes --from 4");
+
+    shell.ok(REPLAY + " --yes --from 2");
+    assertThat(shell.ok(REPLAY)).contains("no dead letters");
+    failed.append("p", 3, letters.get(3)).join();
+    shell.fails(Exit.FAILED, REPLAY + " --yes");
+    shell.ok(REPLAY + " --yes --from 0");
+
+    assertThat(records(log, 1)).map(RepairCommandsTest::text).containsExactly("new", "late");
   }
 
   @Test
@@ -302,8 +376,11 @@ class RepairCommandsTest {
 
     assertThat(machine.query(Consistency.LINEARIZABLE, state -> state.count).join()).isEqualTo(2);
     assertThat(shell.fails(Exit.FAILED, "trim orders --before end --yes"))
-        .contains("raftlog machine snapshot orders");
+        .contains("raftlog machine snapshot orders")
+        .doesNotContain("this deletes");
+    shell.fails(Exit.FAILED, "trim orders --before end");
     assertThat(shell.ok("machine snapshot orders")).contains("before offset");
+    shell.fails(Exit.USAGE, "trim orders --before", machine.status().snapshotOffset());
     shell.fails(Exit.USAGE, "machine rebuild orders 0");
     assertThat(shell.ok("machine rebuild orders 0 --yes")).contains("rebuilt");
     assertThat(shell.fails(Exit.FAILED, REPLAY + " --yes")).contains("has a state machine");
@@ -373,6 +450,11 @@ class RepairCommandsTest {
     return Message.of(payload.getBytes(UTF_8))
         .withHeader(DeadLetter.LOG, "orders".getBytes(UTF_8))
         .withHeader(DeadLetter.SUBSCRIPTION, subscription.getBytes(UTF_8));
+  }
+
+  private static Message letterAt(long offset, String payload) {
+    return letter("mails", payload)
+        .withHeader(DeadLetter.OFFSET, Long.toString(offset).getBytes(UTF_8));
   }
 
   private static List<LogRecord> records(RaftLog log, long from) {

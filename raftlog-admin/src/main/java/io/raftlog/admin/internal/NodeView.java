@@ -115,7 +115,7 @@ public record NodeView(
       long deadLetters,
       @Nullable Long blockedOffset,
       String problem) {
-    static Consumer of(ConsumerStatus status) {
+    public static Consumer of(ConsumerStatus status) {
       return new Consumer(
           status.name(),
           status.node().value(),
@@ -132,8 +132,28 @@ public record NodeView(
   /** The answer to a change: the new position, start of the log, or snapshot's offset, if any. */
   public record Done(String log, @Nullable Long offset) {}
 
-  /** The dead letters from one offset to the next, exclusive. */
-  public record Replayed(long letters, long duplicates, long nextOffset) {}
+  /**
+   * The dead letters from one offset to the next, exclusive.
+   *
+   * @param strays counted letters whose log has another record or none at their offset
+   * @param straysEnd the offset after the last stray; 0 without one
+   */
+  public record Replayed(
+      long letters, long duplicates, long nextOffset, long strays, long straysEnd) {
+    public Replayed(long letters, long duplicates, long nextOffset) {
+      this(letters, duplicates, nextOffset, 0, 0);
+    }
+
+    /** Adds the following page. */
+    public Replayed plus(Replayed page) {
+      return new Replayed(
+          letters + page.letters,
+          duplicates + page.duplicates,
+          page.nextOffset,
+          strays + page.strays,
+          Math.max(straysEnd, page.straysEnd));
+    }
+  }
 
   /** A retention before and after a change. */
   public record RetentionChange(Limits before, Limits after) {}

@@ -4,6 +4,8 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Limits and encodings on which the endpoint and the command line agree. */
@@ -48,6 +50,24 @@ public final class Protocol {
   /** Names the subscription, in a log of dead letters, that a replay has got to. */
   public static String replayCursor(String log, String subscription) {
     return "replay/" + log + "/" + subscription;
+  }
+
+  /** Says why a subscription is not removed, given the consumers of its log. */
+  public static Optional<String> removalRefusal(String name, List<NodeView.Consumer> consumers) {
+    List<String> nodes =
+        consumers.stream()
+            .filter(consumer -> consumer.name().equals(name))
+            .map(NodeView.Consumer::node)
+            .distinct()
+            .toList();
+    return nodes.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "subscription \""
+                + name
+                + "\" has consumers on "
+                + nodes
+                + ", which would create it again at their start. Stop them first, or move it with `raftlog subscriptions seek`");
   }
 
   public static String readToken(Path file) throws IOException {
