@@ -12,8 +12,8 @@
   </parent>
 
   <artifactId>raftlog-examples-web</artifactId>
-  <name>raftlog: web server of the examples</name>
-  <description>HTTP and JSON in front of a state machine. The tests of the examples cover it.</description>
+  <name>raftlog: HTTP routes of the examples</name>
+  <description>HTTP and JSON in front of a state machine, with Vert.x Web. The tests of the examples cover it.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -25,6 +25,10 @@
       <artifactId>raftlog-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-web</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
       <version>${jackson.version}</version>
@@ -34,4 +38,19 @@
       <artifactId>jspecify</artifactId>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <compilerArgs combine.children="append">
+            <!-- The classes of Vert.x carry annotations of its code generator, which is no dependency. -->
+            <arg>-Xlint:-classfile</arg>
+          </compilerArgs>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

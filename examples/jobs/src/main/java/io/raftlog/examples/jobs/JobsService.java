@@ -55,14 +55,13 @@ public record JobsService(RaftLogNode node, Replicated<?> machine, WebServer web
 
   static JobsService on(RaftLogNode node, StateOptions options, InetSocketAddress address)
       throws IOException {
-    Replicated<JobsMachine> machine =
-        node.replicatedTyped(LOG, JobsMachine::new, options).machine();
+    var jobs = node.replicatedTyped(LOG, JobsMachine::new, options);
     try {
       return new JobsService(
-          node, machine, new WebServer(address, new JobsHttp(node, machine).routes));
+          node, jobs.machine(), new WebServer(address, new JobsHttp(node, jobs).routes));
     } catch (IOException e) {
       node.close();
-      throw new IOException("cannot serve HTTP at " + address + ": " + e.getMessage(), e);
+      throw e;
     }
   }
 

@@ -2,10 +2,12 @@ package io.raftlog.examples.jobs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftlog.RaftLogNode;
 import io.raftlog.StateOptions;
+import io.raftlog.examples.web.Bodies;
 import io.raftlog.examples.web.Json;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
@@ -14,7 +16,9 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -24,6 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Three nodes in memory, which get the requests in turn. */
 class JobsHttpTest {
+  private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final List<JobsService> SERVICES = new ArrayList<>();
 
   private int requests;
@@ -31,8 +36,7 @@ class JobsHttpTest {
   @BeforeAll
   static void start() throws IOException {
     MemoryNetwork network = new MemoryNetwork();
-    InetSocketAddress anyPort =
-        new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0);
+    InetSocketAddress anyPort = new InetSocketAddress(loopback(), 0);
     for (String id : List.of("a", "b", "c")) {
       RaftLogNode.Builder node = RaftLogNode.builder(id).cluster("test").members("a=a,b=b,c=c");
       node.transport(network.transport()).storage(new MemoryStorage()).log(JobsService.LOG);
@@ -123,6 +127,48 @@ class JobsHttpTest {
     send(400, "POST /queues/q/lease", "{'leaseMillis':0}");
     send(413, "POST /jobs/1/fail", "{'lease':1,'error':'" + "é".repeat(513) + "'}");
     send(204, "POST /queues/q/lease", "");
+  }
+
+  @Test
+  void shouldRefuseOnlyLargeBodiesWhileUploadsFillTheBudget() throws IOException {
+    int length = JobsHttp.MAX_BODY_BYTES;
+    byte[] unfinished =
+        "POST /jobs HTTP/1.1\r\nHost: jobs\r\nContent-Length: %d\r\n\r\n%s"
+            .formatted(length, " ".repeat(length - 1))
+            .getBytes(UTF_8);
+    List<Socket> uploads = new ArrayList<>();
+    try {
+      while (uploads.size() <= Bodies.BUDGET_BYTES / length) {
+        uploads.add(new Socket(loopback(), SERVICES.get(0).web().port()));
+        uploads.get(uploads.size() - 1).getOutputStream().write(unfinished);
+      }
+      assertThat(await().atMost(LIMIT).until(() -> firstAnswer(uploads), text -> !text.isEmpty()))
+          .isEqualTo("HTTP/1.1 503");
+      leaseOnFirstNode(1000);
+    } finally {
+      for (Socket upload : uploads) {
+        upload.close();
+      }
+    }
+    await().atMost(LIMIT).untilAsserted(() -> leaseOnFirstNode(length));
+  }
+
+  private static String firstAnswer(List<Socket> sockets) throws IOException {
+    for (Socket socket : sockets) {
+      if (socket.getInputStream().available() > 0) {
+        return new String(socket.getInputStream().readNBytes("HTTP/1.1 200".length()), UTF_8);
+      }
+    }
+    return "";
+  }
+
+  private void leaseOnFirstNode(int bodyBytes) throws IOException {
+    requests = 0;
+    send(204, "POST /queues/empty/lease", "{}" + " ".repeat(bodyBytes - 2));
+  }
+
+  private static InetAddress loopback() throws IOException {
+    return InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
   }
 
   private void report(int status, JsonNode job, String action, String fields) throws IOException {

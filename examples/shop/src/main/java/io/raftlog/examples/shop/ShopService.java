@@ -26,8 +26,9 @@ public final class ShopService implements AutoCloseable {
   public ShopService(RaftLogNode node, StateOptions options, InetSocketAddress address)
       throws IOException {
     this.node = node;
-    machine = node.replicatedTyped(LOG, ShopMachine::new, options).machine();
-    http = new WebServer(address, ShopHttp.routes(node, machine));
+    var shop = node.replicatedTyped(LOG, ShopMachine::new, options);
+    machine = shop.machine();
+    http = new WebServer(address, ShopHttp.routes(node, shop));
   }
 
   /** Runs one instance until it is stopped. README.md lists the system properties. */

@@ -1,14 +1,17 @@
 package io.raftlog.examples.shop;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.RaftLogNode;
 import io.raftlog.StateOptions;
+import io.raftlog.examples.web.WebServer;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -17,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Scanner;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -35,22 +39,15 @@ class ShopHttpTest {
   static void start() throws IOException {
     MemoryNetwork network = new MemoryNetwork();
     for (String id : List.of("a", "b", "c")) {
-      RaftLogNode started =
-          RaftLogNode.builder(id)
-              .cluster("test")
-              .member("a", "a")
-              .member("b", "b")
-              .member("c", "c")
-              .transport(network.transport())
-              .storage(new MemoryStorage())
-              .log(ShopService.LOG)
-              .start();
-      SERVICES.add(
-          new ShopService(
-              started,
-              StateOptions.DEFAULT,
-              new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0)));
+      SERVICES.add(start(id, network));
     }
+  }
+
+  private static ShopService start(String id, MemoryNetwork network) throws IOException {
+    RaftLogNode.Builder node = RaftLogNode.builder(id).cluster("test").members("a=a,b=b,c=c");
+    node.transport(network.transport()).storage(new MemoryStorage()).log(ShopService.LOG);
+    return new ShopService(
+        node.start(), StateOptions.DEFAULT, new InetSocketAddress(loopback(), 0));
   }
 
   @AfterAll
@@ -147,6 +144,96 @@ class ShopHttpTest {
     SERVICES.get(2).machine().close();
     node = 2;
     assertThat(send(503, "DELETE /carts/c0", "").headers().firstValue("Retry-After")).isPresent();
+  }
+
+  @Test
+  void shouldTellWhoLeads() throws Exception {
+    send(200, "GET /carts", ""); // waits for a leader
+    node = 0;
+    assertThat(send(200, "GET /leader", "").body())
+        .matches("\\{\"leader\":\"[abc]\",\"term\":\\d+}\n");
+  }
+
+  @Test
+  void shouldMatchPathsAsTheyWereSent() throws Exception {
+    String cart = location(send(201, "POST /carts", "{'holdSeconds':600}"));
+
+    send(404, "DELETE " + cart.replace("/carts/", "/carts%2F"), "");
+    send(404, "DELETE /orders/%2e%2e" + cart, "");
+    send(400, "PUT " + cart + "/items/..%2F", "{'quantity':0}");
+    send(200, "DELETE " + cart, "");
+    for (String path : List.of("/carts/%zz", "/carts?after=%zz", "/carts/c1?%")) {
+      try (Socket socket = connect(SERVICES.get(0))) {
+        assertThat(ask(socket, "GET " + path))
+            .as(path)
+            .startsWith("HTTP/1.1 400")
+            .contains("error");
+      }
+    }
+  }
+
+  @Test
+  void shouldKeepAsManyConnectionsAsItPromises() throws Exception {
+    List<Socket> kept = new ArrayList<>();
+    try (ShopService alone = start("a", new MemoryNetwork())) {
+      while (kept.size() < WebServer.MAX_CONNECTIONS) {
+        kept.add(connect(alone));
+        assertThat(ask(kept.get(kept.size() - 1), "GET /ready")).contains("phase");
+      }
+      try (Socket oneMore = connect(alone)) {
+        assertThat(oneMore.getInputStream().read()).isEqualTo(-1);
+      }
+      for (Socket socket : kept) {
+        assertThat(ask(socket, "GET /leader")).contains(" 503 ", "knows no leader");
+      }
+    } finally {
+      closeAll(kept);
+    }
+  }
+
+  @Test
+  void shouldServeBesideUnfinishedUploads() throws Exception {
+    List<Socket> uploads = new ArrayList<>();
+    try {
+      while (uploads.size() < 200) {
+        Socket upload = connect(SERVICES.get(0));
+        uploads.add(upload);
+        write(upload, "POST /orders HTTP/1.1\r\nHost: shop\r\nContent-Length: 100\r\n\r\n{");
+      }
+      try (Socket socket = connect(SERVICES.get(0))) {
+        assertThat(ask(socket, "GET /ready")).contains("phase");
+        assertThat(ask(socket, "DELETE /carts/c0")).startsWith("HTTP/1.1 404");
+      }
+    } finally {
+      closeAll(uploads);
+    }
+  }
+
+  private static Socket connect(ShopService service) throws IOException {
+    Socket socket = new Socket(loopback(), service.port());
+    socket.setSoTimeout(40_000);
+    return socket;
+  }
+
+  private static InetAddress loopback() throws IOException {
+    return InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
+  }
+
+  /** Returns the whole answer, which ends with a line of JSON, or what came of it. */
+  private static String ask(Socket socket, String line) throws IOException {
+    write(socket, line + " HTTP/1.1\r\nHost: shop\r\n\r\n");
+    Scanner answer = new Scanner(socket.getInputStream(), UTF_8).useDelimiter("}\n");
+    return answer.hasNext() ? answer.next() : "no answer: " + answer.ioException();
+  }
+
+  private static void write(Socket socket, String text) throws IOException {
+    socket.getOutputStream().write(text.getBytes(UTF_8));
+  }
+
+  private static void closeAll(List<Socket> sockets) throws IOException {
+    for (Socket socket : sockets) {
+      socket.close();
+    }
   }
 
   private static String location(HttpResponse<String> response) {

@@ -9,8 +9,8 @@ public record Reply(int status, Object body) {
     return new Reply(200, body);
   }
 
-  public static Reply error(int status, Throwable reason) {
-    return new Reply(status, Map.of("error", String.valueOf(reason.getMessage())));
+  public static Reply error(int status, String reason) {
+    return new Reply(status, Map.of("error", reason));
   }
 
   /** Catches refusals only. Any other exception may have left a change half done. */
@@ -18,7 +18,7 @@ public record Reply(int status, Object body) {
     try {
       return action.get();
     } catch (Refusal refusal) {
-      return error(refusal.status, refusal);
+      return error(refusal.status, String.valueOf(refusal.getMessage()));
     }
   }
 }
