@@ -34,6 +34,10 @@
     </dependency>
     <dependency>
       <groupId>io.raftlog</groupId>
+      <artifactId>raftlog-admin</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.raftlog</groupId>
       <artifactId>raftlog-examples-web</artifactId>
     </dependency>
     <dependency>
@@ -44,6 +48,10 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -17,6 +17,7 @@
   <description>The trials and the modules that they need, for the programs of the aggregator.</description>
 
   <modules>
+    <module>../../raftlog-admin</module>
     <module>../../raftlog-transport-netty</module>
     <module>../../raftlog-storage-rocksdb</module>
     <module>../../examples/outbox</module>

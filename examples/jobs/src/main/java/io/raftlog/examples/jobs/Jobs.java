@@ -4,6 +4,7 @@ import io.raftlog.examples.jobs.Job.State;
 import io.raftlog.examples.web.Refusal;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /**
  * The rules of the job queue, which know nothing of the log. Owned by the state machine's thread.
@@ -22,14 +23,17 @@ final class Jobs {
 
   private final long maxUnfinishedBytes;
   private final long maxDoneBytes;
+  private final BiConsumer<String, Job> steps;
   private long lastId;
 
   /** Lease numbers only grow, so another system can use them as fencing tokens. */
   private long lastLease;
 
-  Jobs(long maxUnfinishedBytes, long maxDoneBytes) {
+  /** Tells {@code steps} the name of each step, and the job after it. */
+  Jobs(long maxUnfinishedBytes, long maxDoneBytes, BiConsumer<String, Job> steps) {
     this.maxUnfinishedBytes = maxUnfinishedBytes;
     this.maxDoneBytes = maxDoneBytes;
+    this.steps = steps;
   }
 
   Job submit(String queue, String payload, Job.Policy policy, long delayMillis, long nowMillis) {
@@ -39,16 +43,16 @@ final class Jobs {
         429,
         "the queues are full; complete or delete jobs, and submit with a new key");
     lastId = job.id();
-    return table.put(job);
+    return step("submitted", job);
   }
 
   /** Leases the ready job with the highest priority; among equals, the first that was submitted. */
   Optional<Job> lease(String queue, long untilMillis) {
-    return table.nextReady(queue).map(job -> table.put(job.leased(++lastLease, untilMillis)));
+    return table.nextReady(queue).map(job -> step("leased", job.leased(++lastLease, untilMillis)));
   }
 
   Job extend(long id, long lease, long untilMillis) {
-    return table.put(held(id, lease).extended(untilMillis));
+    return step("extended", held(id, lease).extended(untilMillis));
   }
 
   /**
@@ -59,13 +63,13 @@ final class Jobs {
     if (job.state() == State.DONE && job.lease() == lease) {
       return job;
     }
-    Job done = table.put(held(id, lease).completed(result, nowMillis));
+    Job done = step("completed", held(id, lease).completed(result, nowMillis));
     table.trimDone(maxDoneBytes);
     return done;
   }
 
   Job fail(long id, long lease, String error, boolean isFatal, long nowMillis) {
-    return table.put(held(id, lease).failed(error, isFatal, nowMillis));
+    return step("failed", held(id, lease).failed(error, isFatal, nowMillis));
   }
 
   /** Gives a dead letter all its attempts again. */
@@ -73,13 +77,14 @@ final class Jobs {
     Job job = job(id);
     Refusal.unless(
         job.state() == State.DEAD, 409, "job " + id + " is " + job.state() + ", not DEAD");
-    return table.put(job.revived(nowMillis));
+    return step("revived", job.revived(nowMillis));
   }
 
   /** Removes a job in any state. Its worker learns of that at its next call. */
   Job delete(long id) {
     Job job = job(id);
     table.remove(job);
+    steps.accept("deleted", job);
     return job;
   }
 
@@ -88,8 +93,13 @@ final class Jobs {
     for (Optional<Job> next = table.nextTimer();
         next.isPresent() && next.get().at() <= nowMillis;
         next = table.nextTimer()) {
-      table.put(next.get().timedOut());
+      step(next.get().state() == State.LEASED ? "expired" : "due", next.get().timedOut());
     }
+  }
+
+  private Job step(String name, Job job) {
+    steps.accept(name, job);
+    return table.put(job);
   }
 
   Job job(long id) {

@@ -9,18 +9,35 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.function.Consumer;
 
 /** All the code between the domain and the log. Owned by raftlog's thread for this machine. */
 final class JobsMachine extends TypedStateMachine<Command, Reply> {
-  final Jobs jobs = new Jobs(Jobs.MAX_UNFINISHED_BYTES, Jobs.MAX_DONE_BYTES);
+  final Jobs jobs = new Jobs(Jobs.MAX_UNFINISHED_BYTES, Jobs.MAX_DONE_BYTES, this::report);
 
-  JobsMachine() {
+  private final long startMillis;
+  private final Consumer<String> lines;
+  private long nowMillis;
+
+  /** Writes a line for each step from {@code startMillis} on, so a restart repeats no old ones. */
+  JobsMachine(long startMillis, Consumer<String> lines) {
     super(Json.codec(Command.class), Json.codec(Reply.class));
+    this.startMillis = startMillis;
+    this.lines = lines;
+  }
+
+  private void report(String step, Job job) {
+    if (nowMillis >= startMillis) {
+      lines.accept(
+          "job=%s %s queue=%s state=%s attempts=%s lease=%s"
+              .formatted(job.id(), step, job.queue(), job.state(), job.attempts(), job.lease()));
+    }
   }
 
   @Override
   protected Reply apply(Command command, LogRecord record) {
-    return Reply.of(() -> command.applyTo(jobs, record.timestamp()));
+    nowMillis = record.timestamp();
+    return Reply.of(() -> command.applyTo(jobs, nowMillis));
   }
 
   @Override
@@ -30,6 +47,7 @@ final class JobsMachine extends TypedStateMachine<Command, Reply> {
 
   @Override
   public void onTime(long nowMillis) {
+    this.nowMillis = nowMillis;
     jobs.advance(nowMillis);
   }
 

@@ -5,6 +5,7 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.Replicated;
 import io.raftlog.Retention;
 import io.raftlog.StateOptions;
+import io.raftlog.admin.AdminServer;
 import io.raftlog.examples.web.WebServer;
 import io.raftlog.netty.NettyTransport;
 import io.raftlog.rocksdb.RocksDbStorage;
@@ -13,6 +14,9 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One instance of the job queue: a node, its state machine, and a web server. Thread-safe. */
 public record JobsService(RaftLogNode node, Replicated<?> machine, WebServer web)
@@ -20,7 +24,13 @@ public record JobsService(RaftLogNode node, Replicated<?> machine, WebServer web
   /** The name of the log. */
   public static final String LOG = "jobs";
 
-  /** Runs one node of a configuration file, or without a node id all of them. */
+  private static final Logger STEPS = LoggerFactory.getLogger("jobs");
+
+  /**
+   * Runs one node of a configuration file, or without a node id all of them. With the variable
+   * {@code RAFTLOG_TOKEN_FILE}, each that has an admin address also serves the command line until
+   * the process ends.
+   */
   public static void main(String[] arguments) {
     if (arguments.length < 1 || arguments.length > 2) {
       System.err.println("usage: JobsService FILE [NODE]");
@@ -28,9 +38,14 @@ public record JobsService(RaftLogNode node, Replicated<?> machine, WebServer web
     }
     try {
       Settings settings = Settings.read(Path.of(arguments[0]));
+      String tokenFile = System.getenv("RAFTLOG_TOKEN_FILE");
       for (String id : arguments.length == 2 ? Set.of(arguments[1]) : settings.members().keySet()) {
         JobsService service = start(settings, id);
         Runtime.getRuntime().addShutdownHook(new Thread(service::close));
+        String admin = settings.member(id).admin();
+        if (tokenFile != null && !admin.isEmpty()) {
+          AdminServer.builder(service.node()).address(admin).tokenFile(Path.of(tokenFile)).start();
+        }
         System.out.println("node " + id + " serves HTTP at port " + service.web().port());
       }
     } catch (IOException | RuntimeException e) {
@@ -55,7 +70,9 @@ public record JobsService(RaftLogNode node, Replicated<?> machine, WebServer web
 
   static JobsService on(RaftLogNode node, StateOptions options, InetSocketAddress address)
       throws IOException {
-    var jobs = node.replicatedTyped(LOG, JobsMachine::new, options);
+    long startMillis = System.currentTimeMillis();
+    Consumer<String> lines = line -> STEPS.info("node={} {}", node.id(), line);
+    var jobs = node.replicatedTyped(LOG, () -> new JobsMachine(startMillis, lines), options);
     try {
       return new JobsService(
           node, jobs.machine(), new WebServer(address, new JobsHttp(node, jobs).routes));

@@ -19,8 +19,12 @@ import java.util.TreeMap;
  * @param members by node id
  */
 public record Settings(Map<String, Member> members, Path data, StateOptions options) {
-  /** Where the other nodes reach a node, and where it serves HTTP. */
-  public record Member(String raft, URI http) {}
+  /**
+   * Where the other nodes reach a node, and where it serves HTTP.
+   *
+   * @param admin where it serves the command line, or empty
+   */
+  public record Member(String raft, URI http, String admin) {}
 
   /** Throws {@link IllegalArgumentException} for a missing, unknown or bad setting. */
   public static Settings read(Path file) throws IOException {
@@ -30,7 +34,12 @@ public record Settings(Map<String, Member> members, Path data, StateOptions opti
     for (String key : unread.stringPropertyNames()) {
       if (key.endsWith(".raft")) {
         String id = key.substring(0, key.lastIndexOf('.'));
-        members.put(id, new Member(take(unread, key, ""), address(unread, id + ".http")));
+        members.put(
+            id,
+            new Member(
+                take(unread, key, ""),
+                address(unread, id + ".http"),
+                take(unread, id + ".admin", "")));
       }
     }
     Path data = file.resolveSibling(take(unread, "data", "jobs-data"));

@@ -9,6 +9,7 @@ import io.raftlog.examples.web.Reply;
 import io.raftlog.memory.StateMachineCheck;
 import io.raftlog.memory.TypedCheck;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,9 @@ class JobsTest {
   private static final long ROOM_BYTES = 300_000;
   private static final Job.Policy THREE_ATTEMPTS = new Job.Policy(0, 3, 100);
 
-  private final Jobs jobs = new Jobs(ROOM_BYTES, ROOM_BYTES);
+  private final List<String> steps = new ArrayList<>();
+  private final Jobs jobs =
+      new Jobs(ROOM_BYTES, ROOM_BYTES, (step, job) -> steps.add(step + " " + job.state()));
 
   @Test
   void shouldLeaseByPriorityAndThenByAgeWithinOneQueue() {
@@ -121,8 +124,41 @@ class JobsTest {
   }
 
   @Test
+  void shouldReportEachStepOnce() {
+    submit("");
+    jobs.extend(1, lease(10).lease(), 20);
+    jobs.advance(120);
+    jobs.fail(1, lease(200).lease(), "", true, 130);
+    jobs.revive(1, 140);
+    long lease = lease(200).lease();
+    jobs.complete(1, lease, "", 150);
+    jobs.complete(1, lease, "", 150);
+    jobs.delete(1);
+
+    assertThat(String.join(", ", steps))
+        .isEqualTo(
+            "submitted READY, leased LEASED, extended LEASED, expired DELAYED, due READY, "
+                + "leased LEASED, failed DEAD, revived READY, leased LEASED, completed DONE, "
+                + "deleted DONE");
+  }
+
+  @Test
+  void shouldLogNoStepFromBeforeTheStart() {
+    List<String> lines = new ArrayList<>();
+    JobsMachine machine = new JobsMachine(100, lines::add);
+
+    machine.jobs.submit("q", "secret", THREE_ATTEMPTS, 99, 0);
+    machine.jobs.submit("q", "secret", THREE_ATTEMPTS, 100, 0);
+    machine.onTime(99);
+    machine.onTime(100);
+
+    assertThat(lines).containsExactly("job=2 due queue=q state=READY attempts=0 lease=0");
+  }
+
+  @Test
   void shouldBeDeterministicThroughSnapshots() {
-    TypedCheck<Command, Reply> check = StateMachineCheck.ofTyped(JobsMachine::new);
+    TypedCheck<Command, Reply> check =
+        StateMachineCheck.ofTyped(() -> new JobsMachine(0, line -> {}));
     for (Command command :
         List.of(
             new Command.Submit("q", "é", 0, 0, 2L, 100L),

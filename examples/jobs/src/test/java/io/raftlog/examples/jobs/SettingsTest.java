@@ -17,6 +17,7 @@ class SettingsTest {
   @Test
   void shouldReadTheFilesOfTheExample() throws IOException {
     assertThat(Settings.read(Path.of("local.properties")).member("n2").http()).hasPort(8082);
+    assertThat(Settings.read(Path.of("local.properties")).member("n2").admin()).endsWith(":7502");
     Settings compose = Settings.read(Path.of("compose.properties"));
     assertThat(compose.members()).hasSize(3);
     for (String id : compose.members().keySet()) {
