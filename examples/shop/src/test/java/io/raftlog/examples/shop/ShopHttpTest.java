@@ -8,7 +8,9 @@ import io.raftlog.StateOptions;
 import io.raftlog.examples.web.WebServer;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -20,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Scanner;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -209,6 +210,17 @@ class ShopHttpTest {
     }
   }
 
+  @Test
+  void shouldAnswerPipelinedRequests() throws Exception {
+    try (Socket socket = connect(SERVICES.get(0))) {
+      String request = "GET /carts/c0 HTTP/1.1\r\nHost: shop\r\n";
+      write(socket, (request + "\r\n").repeat(299) + request + "Connection: close\r\n\r\n");
+
+      String answers = new String(socket.getInputStream().readAllBytes(), UTF_8);
+      assertThat(answers.lines().filter(line -> line.contains(" 404 "))).hasSize(300);
+    }
+  }
+
   private static Socket connect(ShopService service) throws IOException {
     Socket socket = new Socket(loopback(), service.port());
     socket.setSoTimeout(40_000);
@@ -219,11 +231,13 @@ class ShopHttpTest {
     return InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
   }
 
-  /** Returns the whole answer, which ends with a line of JSON, or what came of it. */
+  /** Returns the status line and the body, which is one line of JSON. */
   private static String ask(Socket socket, String line) throws IOException {
     write(socket, line + " HTTP/1.1\r\nHost: shop\r\n\r\n");
-    Scanner answer = new Scanner(socket.getInputStream(), UTF_8).useDelimiter("}\n");
-    return answer.hasNext() ? answer.next() : "no answer: " + answer.ioException();
+    BufferedReader answer =
+        new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+    return answer.readLine()
+        + answer.lines().filter(text -> text.startsWith("{")).findFirst().orElse("");
   }
 
   private static void write(Socket socket, String text) throws IOException {

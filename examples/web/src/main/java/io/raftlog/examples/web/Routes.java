@@ -111,7 +111,16 @@ public final class Routes<S extends TypedStateMachine<C, Reply>, C> {
       http.response().putHeader("Allow", String.join(", ", byMethod.keySet()));
       throw new Refusal(405, "use one of " + byMethod.keySet());
     }
-    bodies.read(http, body -> run(http, action, body));
+    bodies.read(http, body -> whenWritable(http.response(), () -> run(http, action, body)));
+  }
+
+  /** Otherwise a client that sends requests, and reads no answers, would fill the memory. */
+  private static void whenWritable(HttpServerResponse response, Runnable then) {
+    if (response.writeQueueFull()) {
+      response.drainHandler(drained -> whenWritable(response.drainHandler(null), then));
+    } else {
+      then.run();
+    }
   }
 
   private static void run(RoutingContext http, Action action, byte[] body) {

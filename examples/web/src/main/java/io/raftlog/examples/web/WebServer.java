@@ -38,6 +38,9 @@ public final class WebServer implements AutoCloseable {
         new HttpServerOptions()
             .setIdleTimeout(TIMEOUT_SECONDS)
             .setHandle100ContinueAutomatically(true)
+            // The handler of these two breaks a connection with over 128 pipelined requests.
+            .setPerFrameWebSocketCompressionSupported(false)
+            .setPerMessageWebSocketCompressionSupported(false)
             .setHttp2ClearTextEnabled(false);
     try {
       port =
