@@ -14,8 +14,8 @@ import java.util.OptionalLong;
  * @param failures how often its handler has thrown
  * @param deadLetters the records that it has moved to the dead letters
  * @param blockedOffset the lowest offset that it cannot pass; see {@link RaftLog#skip}
- * @param problem why it cannot go on; empty unless it is blocked. Of a handler's exception it has
- *     only the class, since the message may quote a payload
+ * @param problem why it cannot go on; empty unless it is blocked or repeats a record. Of a
+ *     handler's exception it has only the class, since the message may quote a payload
  */
 public record ConsumerStatus(
     String name,
@@ -31,11 +31,11 @@ public record ConsumerStatus(
   public enum State {
     /** Owns no slice. */
     STANDBY,
-    /** Handles records, or waits for the next. */
+    /** Handles records, waits for the next, or repeats one that may become a dead letter. */
     ACTIVE,
     /**
-     * Repeats a record or a call of the log, waits for its dead letter log, or its handler has not
-     * returned for a minute.
+     * Repeats a record without a limit or a call of the log, waits for its dead letter log, or its
+     * handler has not returned for a minute.
      */
     BLOCKED,
     /** Has ended. */

@@ -117,6 +117,18 @@ class RepairCommandsTest {
   }
 
   @Test
+  void shouldFindNoProblemBetweenTheAttemptsBeforeADeadLetter() {
+    shell.ok("append orders bad");
+    Duration hour = Duration.ofHours(1);
+    ConsumerFeed feed =
+        consume(ConsumeOptions.DEFAULT.withBackoff(hour, hour).withDeadLetters("failed"));
+    until(() -> feed.status().blockedOffset().isPresent());
+
+    assertThat(shell.ok("status")).contains("Healthy").doesNotContain("skip");
+    assertThat(feed.status().problem()).contains("IllegalStateException");
+  }
+
+  @Test
   void shouldSeekToEachKindOfPlace() {
     shell.ok("append orders a b c");
     log.subscription("mails").join().close();

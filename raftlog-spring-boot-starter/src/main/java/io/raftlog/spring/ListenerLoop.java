@@ -102,10 +102,9 @@ final class ListenerLoop implements Runnable {
   private Activity activityOf(ConsumerStatus consumer) {
     return switch (consumer.state()) {
       case STANDBY, STOPPED -> new Activity(State.STANDBY, "");
-      case ACTIVE -> new Activity(State.ACTIVE, "");
-      case BLOCKED ->
+      case ACTIVE, BLOCKED ->
           new Activity(
-              State.RETRYING,
+              consumer.problem().isEmpty() ? State.ACTIVE : State.RETRYING,
               consumer.blockedOffset().isPresent()
                   ? calls.problemAt(consumer.blockedOffset().getAsLong(), consumer.problem())
                   : consumer.problem());

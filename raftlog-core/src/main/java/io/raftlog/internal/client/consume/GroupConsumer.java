@@ -384,7 +384,9 @@ final class GroupConsumer implements ConsumerFeed {
     Optional<Slice> blocked =
         slices.values().stream()
             .filter(slice -> slice.isBlocked() || isHung(slice))
-            .min(Comparator.comparingLong(slice -> slice.position));
+            .min(
+                Comparator.comparing(this::goesOnByItself)
+                    .thenComparingLong(slice -> slice.position));
     String why =
         blocked
             .map(
@@ -396,7 +398,7 @@ final class GroupConsumer implements ConsumerFeed {
     if (isEnding && slices.isEmpty()) {
       state = ConsumerStatus.State.STOPPED;
       why = "";
-    } else if (!why.isEmpty()) {
+    } else if (!problem.isEmpty() || blocked.filter(slice -> !goesOnByItself(slice)).isPresent()) {
       state = ConsumerStatus.State.BLOCKED;
     }
     return new ConsumerStatus(
@@ -409,6 +411,10 @@ final class GroupConsumer implements ConsumerFeed {
         0,
         blocked.stream().mapToLong(slice -> slice.position).findAny(),
         why.substring(0, Math.min(why.length(), MAX_PROBLEM_CHARS)));
+  }
+
+  private boolean goesOnByItself(Slice slice) {
+    return slice.isFailureBounded && !isHung(slice);
   }
 
   private boolean isHung(Slice slice) {

@@ -77,6 +77,10 @@ final class Slice {
 
   long failures;
   String problem = "";
+
+  /** Whether that failure ends by itself, at the latest as a dead letter. */
+  boolean isFailureBounded;
+
   boolean isPaused;
   long resumeNanos;
 
@@ -122,6 +126,7 @@ final class Slice {
     failures = offset == failedOffset ? failures + 1 : 1;
     failedOffset = offset;
     problem = why;
+    isFailureBounded = false;
   }
 
   boolean isBlocked() {

@@ -272,6 +272,7 @@ final class SliceWork {
     }
     slice.failed(first.offset(), failed.cause().getClass().getName());
     DeadLetters deadLetters = slice.deadLetters;
+    slice.isFailureBounded = deadLetters != null;
     if (deadLetters != null
         && (slice.failures >= call.options().attempts() || !failed.isWorthRetrying())) {
       giveUp(slice, deadLetters, first, failed.cause());
