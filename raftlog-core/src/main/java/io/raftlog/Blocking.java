@@ -152,6 +152,9 @@ final class Blocking {
       if (e.getCause() instanceof RaftLogException failure) {
         throw failure.rethrown();
       }
+      if (e.getCause() instanceof AccessRefusedException refusal) {
+        throw refusal;
+      }
       throw new CompletionException(e.getCause());
     }
   }

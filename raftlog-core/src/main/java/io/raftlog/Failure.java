@@ -92,7 +92,11 @@ public final class Failure {
     // future,
     // may be from the caller's code, which ran after the call had succeeded.
     boolean isRefused = cause.getClass() == IllegalArgumentException.class && !wasWrapped;
-    return isRefused || cause instanceof CommandSkippedException ? Effect.NONE : Effect.POSSIBLE;
+    return isRefused
+            || cause instanceof CommandSkippedException
+            || cause instanceof AccessRefusedException
+        ? Effect.NONE
+        : Effect.POSSIBLE;
   }
 
   private static Effect effectOf(RaftLogException.Fate fate) {

@@ -3,6 +3,7 @@ package io.raftlog;
 import io.raftlog.internal.backup.BackupTarget;
 import io.raftlog.internal.node.Node;
 import io.raftlog.internal.node.NodeConfig;
+import io.raftlog.spi.ClientAcceptor;
 import io.raftlog.spi.NodeObserver;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.Transport;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * RaftLog log = node.log("orders");
  * }</pre>
  */
-public final class RaftLogNode implements AutoCloseable {
+public final class RaftLogNode implements RaftLogs {
   private final Node node;
 
   private RaftLogNode(Node node) {
@@ -61,6 +62,7 @@ public final class RaftLogNode implements AutoCloseable {
    * @throws IllegalArgumentException when this node has no such log; {@code createLog} waits for
    *     one that was just created elsewhere
    */
+  @Override
   public RaftLog log(String logId) {
     return findLog(logId)
         .orElseThrow(
@@ -75,6 +77,7 @@ public final class RaftLogNode implements AutoCloseable {
    * @param logId the log's name
    * @return the log; empty if it does not exist, was deleted, or has not reached this node yet
    */
+  @Override
   public Optional<RaftLog> findLog(String logId) {
     return Optional.ofNullable(node.log(Objects.requireNonNull(logId, "log id must not be null")));
   }
@@ -135,6 +138,7 @@ public final class RaftLogNode implements AutoCloseable {
    *
    * @return their names, in order; a copy
    */
+  @Override
   public Set<String> logs() {
     return node.logIds();
   }
@@ -255,8 +259,36 @@ public final class RaftLogNode implements AutoCloseable {
    * @return removes the observer when it is closed, after a refresh in progress. Ends with the
    *     node, but not when the observer throws
    */
+  @Override
   public Feed observe(NodeObserver observer) {
     return node.observe(Objects.requireNonNull(observer, "observer must not be null"));
+  }
+
+  @Override
+  public Commands commands(String logId) {
+    return node.commands(log(logId).id());
+  }
+
+  /**
+   * Begins to serve {@linkplain RaftLogClient clients}. Blocks while it binds the address. Start
+   * the node's state machines first.
+   *
+   * <pre>{@code
+   * node.serveClients(NettyClients.listen("0.0.0.0:7600").tls(certificates), ClientAccess.ofFile(rules));
+   * }</pre>
+   *
+   * @param acceptor one that was never started; the endpoint closes it
+   * @param access who may do what; give all members the same
+   * @return the endpoint, which closes with the node
+   * @throws NodeStartException when it cannot listen; the node goes on
+   * @throws IllegalArgumentException when the acceptor's settings are unsafe
+   * @throws IllegalStateException when this node has an endpoint that is not closed
+   * @throws NodeClosedException when this node is closed
+   */
+  public ClientEndpoint serveClients(ClientAcceptor acceptor, ClientAccess access) {
+    return node.serveClients(
+        Objects.requireNonNull(acceptor, "acceptor must not be null"),
+        Objects.requireNonNull(access, "access must not be null"));
   }
 
   ClusterBackup backup(OutputStream out) throws IOException {
@@ -272,6 +304,7 @@ public final class RaftLogNode implements AutoCloseable {
    *
    * @return the id that was passed to the builder
    */
+  @Override
   public NodeId id() {
     return node.id();
   }
@@ -299,6 +332,7 @@ public final class RaftLogNode implements AutoCloseable {
    *
    * @return whether the node is alive
    */
+  @Override
   public boolean isAlive() {
     return node.isAlive();
   }
@@ -325,6 +359,7 @@ public final class RaftLogNode implements AutoCloseable {
    *
    * @return whether the node is ready
    */
+  @Override
   public boolean isReady() {
     return node.isReady();
   }

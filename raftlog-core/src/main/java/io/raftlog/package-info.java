@@ -5,6 +5,10 @@
  * <ul>
  *   <li><b>A node and its logs:</b> {@link RaftLogNode}, {@link NodeId}, {@link RaftLog}, {@link
  *       LogOptions}, {@link Retention}
+ *   <li><b>Clients:</b> {@link RaftLogClient}, {@link RaftLogs}, {@link Commands}, {@link
+ *       NamedQueries}
+ *   <li><b>Serving clients:</b> {@link ClientEndpoint}, {@link ClientAccess}, {@link ClientRights},
+ *       {@link AccessRefusedException}
  *   <li><b>Appending:</b> {@link Producer}, {@link Message}, {@link Header}, {@link AppendResult}
  *   <li><b>Reading:</b> {@link LogRecord}, {@link ReadOptions}, {@link Consistency}, {@link
  *       ReadResult}

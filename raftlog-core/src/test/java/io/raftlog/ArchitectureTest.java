@@ -50,13 +50,14 @@ class ArchitectureTest {
   private static final String TLS = API + ".tls";
   private static final String INTERNAL = API + ".internal.";
   private static final String WIRE = INTERNAL + "format.wire";
-  private static final String GENERATED = WIRE + ".proto";
+  private static final String REMOTE = INTERNAL + "remote..";
+  private static final String GENERATED = INTERNAL + ".proto..";
 
   /** The folders of {@code internal}. Each may depend only on the rows below its own. */
   private static final List<Set<String>> ROWS =
       List.of(
           Set.of("node"),
-          Set.of("backup"),
+          Set.of("backup", "remote"),
           Set.of("cluster", "client", "machine"),
           Set.of("replica"),
           Set.of("core"),
@@ -134,7 +135,7 @@ class ArchitectureTest {
   void shouldSeeTheClassesThatItChecks() {
     assertThat(OURS.contain(API + ".NodeId")).isTrue();
     assertThat(OURS.contain(INTERNAL + "format.entry.EntryLayout")).isTrue();
-    assertThat(OURS.contain(GENERATED + ".Header")).isTrue();
+    assertThat(OURS.contain(WIRE + ".proto.Header")).isTrue();
   }
 
   @Test
@@ -142,7 +143,7 @@ class ArchitectureTest {
     Set<String> javaBase = Object.class.getModule().getPackages();
     classes()
         .that()
-        .resideOutsideOfPackages(WIRE, GENERATED)
+        .resideOutsideOfPackages(WIRE, REMOTE, GENERATED)
         .should()
         .onlyDependOnClassesThat(
             are("in java.base, slf4j, jspecify or ours", c -> isCommon(javaBase, c)))
@@ -150,7 +151,7 @@ class ArchitectureTest {
         .check(OURS);
     classes()
         .that()
-        .resideInAnyPackage(WIRE, GENERATED)
+        .resideInAnyPackage(WIRE, REMOTE, GENERATED)
         .should()
         .onlyDependOnClassesThat(
             are(

@@ -2,6 +2,8 @@ package io.raftlog.memory;
 
 import io.raftlog.NodeId;
 import io.raftlog.NodeStartException;
+import io.raftlog.spi.ClientAcceptor;
+import io.raftlog.spi.ClientDialer;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.PeerConnection;
 import io.raftlog.spi.Transport;
@@ -16,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +77,7 @@ public final class MemoryNetwork {
   private final Map<NodeId, Endpoint> endpoints = new ConcurrentHashMap<>();
   private final Set<Link> cut = ConcurrentHashMap.newKeySet();
   private final Set<NodeId> isolated = ConcurrentHashMap.newKeySet();
+  private final MemoryClients clients = new MemoryClients(this::isCut);
 
   /** Creates a network without nodes. */
   public MemoryNetwork() {}
@@ -85,6 +89,25 @@ public final class MemoryNetwork {
    */
   public Transport transport() {
     return new MemoryTransport();
+  }
+
+  /**
+   * Creates the acceptor with which one node serves clients in this network.
+   *
+   * @return for {@link io.raftlog.RaftLogNode#serveClients}
+   */
+  public ClientAcceptor listen() {
+    return clients.acceptor();
+  }
+
+  /**
+   * Creates the transport of one client. {@link #isolate} and {@link #cut} take a client's id too.
+   *
+   * @param members the ids of the members to try, in this order; none for all, in any order
+   * @return for {@link io.raftlog.RaftLogClient.Builder#transport}
+   */
+  public ClientDialer dial(String... members) {
+    return clients.dialer(Stream.of(members).map(NodeId::new).toList());
   }
 
   /**

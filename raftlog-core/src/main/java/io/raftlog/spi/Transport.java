@@ -159,6 +159,16 @@ public interface Transport extends AutoCloseable {
   }
 
   /**
+   * Whether any host that reaches this transport can act as a member. Access rules for clients then
+   * protect nothing, unless a firewall shields the members. Called after {@link #start}.
+   *
+   * @return false if peers must prove who they are, or only this host can connect
+   */
+  default boolean admitsAnyHost() {
+    return !isInProcess();
+  }
+
+  /**
    * Stops listening, closes every connection and releases every thread that the transport created.
    * May drop queued frames. Blocks until that is done, a few seconds at most. After this method has
    * returned, the listener is not called, and the address can be bound again. Raftlog does not call

@@ -159,6 +159,12 @@ public final class NettyTransport implements Transport {
 
   /** The dates of the {@link Builder#tls(Certificates) certificates}, or none. */
   @Override
+  public boolean admitsAnyHost() {
+    RunningTransport current = running;
+    return settings.tls() == null && (current == null || !current.isOnLoopback());
+  }
+
+  @Override
   public List<CertificateStatus> certificates() {
     Tls tls = settings.tls();
     return tls == null ? List.of() : tls.certificates();

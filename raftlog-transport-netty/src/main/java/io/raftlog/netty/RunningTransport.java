@@ -135,6 +135,7 @@ final class RunningTransport {
   /** Whether the node listens on loopback without a {@code bindAddress} or a warning about it. */
   private volatile boolean loopbackOnly;
 
+  private volatile boolean isOnLoopback;
   private volatile Certificates.@Nullable Use renewals;
 
   private RunningTransport(TransportSettings settings, TransportContext context, LocalNode node) {
@@ -271,6 +272,7 @@ final class RunningTransport {
               + "; set a bindAddress",
           e.getCause());
     }
+    isOnLoopback = chosen.socket().getAddress().isLoopbackAddress();
     Address bound = Address.of(bind(wanted, chosen.socket()));
     node.log()
         .info(
@@ -287,6 +289,10 @@ final class RunningTransport {
     if (chosen.warning() != null) {
       node.log().warn(chosen.warning());
     }
+  }
+
+  boolean isOnLoopback() {
+    return isOnLoopback;
   }
 
   /** Binds the listening socket, and returns the address that it really has. */

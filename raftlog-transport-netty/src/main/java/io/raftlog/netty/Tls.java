@@ -120,9 +120,12 @@ final class Tls {
 
   /** Adds TLS to a connection that is to be dialed, before all other handlers. */
   void dial(Channel channel, Address peer) {
+    dial(channel, peer, contexts.forDialing());
+  }
+
+  static void dial(Channel channel, Address peer, SslContext context) {
     // Without host and port, the context could not check whose certificate it gets.
-    SslHandler handler =
-        contexts.forDialing().newHandler(channel.alloc(), peer.host(), peer.port());
+    SslHandler handler = context.newHandler(channel.alloc(), peer.host(), peer.port());
     if (!NETTY_CHECKS_HOSTS) {
       checkHost(handler.engine());
     }
@@ -155,7 +158,8 @@ final class Tls {
     add(channel, handler);
   }
 
-  private static void add(Channel channel, SslHandler handler) {
+  /** Adds a handler before all others. */
+  static void add(Channel channel, SslHandler handler) {
     // TLS needs no timeout of its own: the timer of the whole handshake covers this part too.
     handler.setHandshakeTimeoutMillis(0);
     channel.pipeline().addLast("tls", handler).addLast("close", new PromptClose(handler));

@@ -8,7 +8,6 @@ import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.ConsumerStatus;
 import io.raftlog.Feed;
-import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.LogStatus;
 import io.raftlog.Message;
@@ -30,16 +29,13 @@ import io.raftlog.internal.client.subscription.Offsets;
 import io.raftlog.internal.client.subscription.RecordSource;
 import io.raftlog.internal.client.subscription.Subscriptions;
 import io.raftlog.internal.format.entry.ControlRun;
-import io.raftlog.internal.format.entry.EntryDraft;
-import io.raftlog.internal.format.entry.EntryLayout;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.format.entry.SubscriptionId;
-import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.append.AppendCaller;
 import io.raftlog.internal.replica.log.ControlOutcome;
-import io.raftlog.internal.replica.memory.HeapShares;
 import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.replica.port.Probe;
 import io.raftlog.internal.replica.tables.Subscribed;
 import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.Futures;
@@ -56,7 +52,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Implements the API of one log: checks arguments, then calls the replica. Any thread. */
+/** Implements the API of one log: checks arguments, then calls its backend. Any thread. */
 public final class NodeLog implements RaftLog, ProducerLog {
 
   /** Pause before a producer repeats appends that were refused for want of room: 50 ms. */
@@ -64,11 +60,9 @@ public final class NodeLog implements RaftLog, ProducerLog {
 
   private final NodeId node;
   private final String id;
-  private final LogOptions options;
-  private final Replica replica;
+  private final LogBackend log;
   private final Subscriptions subscriptions;
   private final Callbacks callbacks;
-  private final HeapShares heap;
   private final NodeTimer timer;
   private final CapacityWaiters room;
   private final Consumers consumers;
@@ -84,30 +78,29 @@ public final class NodeLog implements RaftLog, ProducerLog {
 
   public NodeLog(
       NodeId node,
-      String id,
-      LogOptions options,
-      Replica replica,
+      LogBackend log,
       Subscriptions subscriptions,
       Callbacks callbacks,
-      HeapShares heap,
       NodeTimer timer,
       CapacityWaiters room,
       Consumers consumers) {
     this.node = node;
-    this.id = id;
-    this.options = options;
-    this.replica = replica;
+    this.id = log.logId();
+    this.log = log;
     this.subscriptions = subscriptions;
     this.callbacks = callbacks;
-    this.heap = heap;
     this.timer = timer;
     this.room = room;
     this.consumers = consumers;
-    this.offsets = new Offsets(replica, System::nanoTime);
-    this.positions = new PositionMover(replica, this::sendLater);
-    this.producers = new OpenProducers(replica, timer);
-    replica.appends().onRelease(room::freed);
+    this.offsets = new Offsets(log);
+    this.positions = new PositionMover(log, this::sendLater);
+    this.producers = new OpenProducers(log, timer);
+    log.onRelease(room::freed);
     positions.readPositions();
+  }
+
+  public LogBackend backend() {
+    return log;
   }
 
   @Override
@@ -160,7 +153,7 @@ public final class NodeLog implements RaftLog, ProducerLog {
 
   @Override
   public CompletableFuture<ControlOutcome> append(ControlRun run) {
-    return replica.appends().append(run);
+    return log.append(run);
   }
 
   @Override
@@ -171,19 +164,22 @@ public final class NodeLog implements RaftLog, ProducerLog {
       RecordBodies records,
       AppendCaller caller) {
     checkLimits(producer, firstSequence, records);
-    return replica.appends().tryAppend(producer, registration, firstSequence, records, caller);
+    return log.tryAppend(producer, registration, firstSequence, records, caller);
   }
 
   private CompletableFuture<AppendResult> appendUnregistered(
       String id, long firstSequence, RecordBodies records) {
     ProducerId producer = producerId(id);
     checkLimits(producer, firstSequence, records);
-    return replica.appends().append(producer, 0, firstSequence, records);
+    return log.append(producer, firstSequence, records);
   }
 
   @Override
   public void refused(RaftLogException cause) {
-    replica.appends().reportFailure(cause);
+    Probe probe = log.probe();
+    if (probe != null) {
+      probe.appendFailed(cause);
+    }
   }
 
   @Override
@@ -211,21 +207,21 @@ public final class NodeLog implements RaftLog, ProducerLog {
   }
 
   @Nullable BackpressureException refusalOfResults() {
-    return replica.appends().refusalOfResults();
+    return log.refusalOfResults();
   }
 
-  /** Ends the subscriptions, before the replica is dropped. */
+  /** Ends the subscriptions, before the log is dropped. */
   public void drop(RaftLogException failure) {
     dropped = failure;
     subscriptions.close(failure);
   }
 
   int maxBatchBytes() {
-    return options.maxBatchBytes();
+    return log.sizes().maxBatchBytes();
   }
 
   /**
-   * Called when the replica is closed. Lets waiting producers send at once: their appends fail now.
+   * Called when the backend is closed. Lets waiting producers send at once: their appends fail now.
    */
   public void closed() {
     producers.close();
@@ -234,40 +230,17 @@ public final class NodeLog implements RaftLog, ProducerLog {
 
   @Override
   public long maxInFlightBytes() {
-    return options.maxInFlightBytes();
+    return log.maxInFlightBytes();
   }
 
   @Override
   public long maxWaitingBytes() {
-    return heap.maxWaitingBytes(options);
+    return log.maxWaitingBytes();
   }
 
   @Override
   public void checkLimits(ProducerId producer, long firstSequence, RecordBodies records) {
-    if (records.count() == 0) {
-      throw new IllegalArgumentException("a list to append must have at least one payload");
-    }
-    if (firstSequence < 0 || firstSequence > Long.MAX_VALUE - records.count()) {
-      throw new IllegalArgumentException(
-          "sequence must be from 0 to 2^63 - 2, is "
-              + firstSequence
-              + (records.count() > 1 ? " for the first of " + records.count() : ""));
-    }
-    if (records.longest() > options.maxPayloadBytes()) {
-      throw new IllegalArgumentException(
-          "payload, with key and headers, has "
-              + records.longest()
-              + " bytes, maxPayloadBytes is "
-              + options.maxPayloadBytes());
-    }
-    long bytes = EntryLayout.HEADER_BYTES + EntryDraft.bytesFor(producer, records);
-    if (bytes > options.maxBatchBytes()) {
-      throw new IllegalArgumentException(
-          "the list needs "
-              + bytes
-              + " bytes as one batch, maxBatchBytes is "
-              + options.maxBatchBytes());
-    }
+    log.sizes().check(producer, firstSequence, records);
   }
 
   @Override
@@ -282,7 +255,7 @@ public final class NodeLog implements RaftLog, ProducerLog {
     if (offset < 0) {
       throw new IllegalArgumentException("offset must not be negative, is " + offset);
     }
-    return ObservedReads.read(replica, offset, readOptions, lease);
+    return ObservedReads.read(log, offset, readOptions, lease);
   }
 
   @Override
@@ -312,7 +285,7 @@ public final class NodeLog implements RaftLog, ProducerLog {
 
   @Override
   public List<SubscriptionStatus> subscriptions() {
-    return replica.positions().groupPositions().entrySet().stream()
+    return log.positions().groupPositions().entrySet().stream()
         .map(
             group ->
                 new SubscriptionStatus(group.getKey(), group.getValue(), lag(group.getValue())))
@@ -322,15 +295,14 @@ public final class NodeLog implements RaftLog, ProducerLog {
   @Override
   public ConsumerFeed consume(
       String name, ConsumeOptions consumeOptions, ConsumeHandler<? super LogRecord> handler) {
-    return consumers.add(
-        replica, subscriptionId(name), consumeOptions, Handling.ofRecords(handler));
+    return consumers.add(log, subscriptionId(name), consumeOptions, Handling.ofRecords(handler));
   }
 
   @Override
   public ConsumerFeed consumeBatches(
       String name, ConsumeOptions consumeOptions, ConsumeHandler<? super List<LogRecord>> handler) {
     return consumers.add(
-        replica,
+        log,
         subscriptionId(name),
         consumeOptions,
         new Handling(consumeOptions.maxBatch(), handler));
@@ -348,27 +320,27 @@ public final class NodeLog implements RaftLog, ProducerLog {
   @Override
   public CompletableFuture<Long> seek(String name, StartAt to) {
     Objects.requireNonNull(to, "the target must not be null");
-    return Futures.unwrapped(consumers.seeks(replica).move(subscriptionId(name), to));
+    return Futures.unwrapped(consumers.seeks(log).move(subscriptionId(name), to));
   }
 
   @Override
   public CompletableFuture<Void> skip(String name, long offset) {
-    return Futures.unwrapped(consumers.seeks(replica).skip(subscriptionId(name), offset));
+    return Futures.unwrapped(consumers.seeks(log).skip(subscriptionId(name), offset));
   }
 
   @Override
   public CompletableFuture<Void> removeSubscription(String name) {
-    return Futures.unwrapped(consumers.seeks(replica).remove(subscriptionId(name)));
+    return Futures.unwrapped(consumers.seeks(log).remove(subscriptionId(name)));
   }
 
   /** Whether the subscription has several slices, as far as this node knows. */
   boolean isSliced(SubscriptionId subscription) {
-    return replica.positions().slicesOf(subscription).size() > 1;
+    return log.positions().slicesOf(subscription).size() > 1;
   }
 
   /** The state of a subscription as this node knows it, or null. */
   @Nullable Subscribed subscribed(SubscriptionId subscription) {
-    return replica.positions().get(subscription);
+    return log.positions().get(subscription);
   }
 
   PositionMover positions() {
@@ -378,7 +350,7 @@ public final class NodeLog implements RaftLog, ProducerLog {
   /** How many offsets are committed from the first record on that a subscriber has yet to get. */
   long lag(long position) {
     long endOffset = endOffset(); // first: internal records may follow meanwhile
-    return Math.max(0, endOffset - replica.reader().afterInternal(position));
+    return Math.max(0, endOffset - log.afterInternal(position));
   }
 
   @Override
@@ -391,7 +363,7 @@ public final class NodeLog implements RaftLog, ProducerLog {
 
   /** The end offset of the records that this node knows to be committed. */
   long endOffset() {
-    return replica.reader().endOffset();
+    return log.endOffset();
   }
 
   Offsets offsets() {
@@ -446,49 +418,28 @@ public final class NodeLog implements RaftLog, ProducerLog {
     if (offset < 0) {
       throw new IllegalArgumentException("offset must not be negative, is " + offset);
     }
-    CompletableFuture<?> known =
-        offset > replica.positions().trimLimit() ? offsets.caughtUp() : offsets.awaitEnd(offset);
-    return Futures.unwrapped(known.thenCompose(end -> trimKnown(offset)));
-  }
-
-  private CompletableFuture<Long> trimKnown(long offset) {
-    long limit = replica.positions().trimLimit();
-    if (offset > limit) {
-      throw new IllegalStateException(
-          "log "
-              + id
-              + ": its state machine needs the records from offset "
-              + limit
-              + " on; run `raftlog machine snapshot "
-              + id
-              + "`, and trim before the offset that it prints");
-    }
-    return replica.trims().trimBefore(offset, System.nanoTime());
+    return log.trimBefore(offset);
   }
 
   @Override
   public CompletableFuture<Void> changeRetention(Retention retention) {
     Objects.requireNonNull(retention, "retention must not be null");
-    return Futures.unwrapped(
-        offsets
-            .caughtUp()
-            .thenCompose(end -> replica.trims().changeRetention(retention, System.nanoTime()))
-            .thenAccept(start -> {}));
+    return log.changeRetention(retention);
   }
 
   @Override
   public Retention retention() {
-    return replica.trims().retention();
+    return log.retention();
   }
 
   @Override
   public CompletableFuture<NodeId> transferLeadership(String... candidates) {
-    return new TransferCall(replica, List.of(candidates), timer::execute, this::complete).start();
+    return log.transferLeadership(List.of(candidates));
   }
 
   @Override
   public LogStatus status() {
-    return replica.status();
+    return log.status();
   }
 
   @Override
@@ -502,9 +453,9 @@ public final class NodeLog implements RaftLog, ProducerLog {
             listener);
     feed.whenDropped(() -> dropped);
     Runnable refresh = feed::refresh;
-    replica.statusListeners().add(refresh);
+    log.statusListeners().add(refresh);
     var unused =
-        feed.ended().whenComplete((closed, thrown) -> replica.statusListeners().remove(refresh));
+        feed.ended().whenComplete((closed, thrown) -> log.statusListeners().remove(refresh));
     feed.refresh();
     return feed;
   }

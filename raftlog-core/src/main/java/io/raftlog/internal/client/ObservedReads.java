@@ -2,7 +2,7 @@ package io.raftlog.internal.client;
 
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
-import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.client.port.LogPort;
 import io.raftlog.internal.replica.memory.ReadLease;
 import io.raftlog.internal.replica.port.Probe;
 import java.util.concurrent.CancellationException;
@@ -11,17 +11,16 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads from a replica, and reports the outcome to its observers. Any thread. */
+/** Reads from a log, and reports the outcome to its observers. Any thread. */
 public final class ObservedReads {
   private ObservedReads() {}
 
   /** Returns the reader's own future, so that the caller can cancel the read. */
   public static CompletableFuture<ReadResult> read(
-      Replica replica, long offset, ReadOptions options, @Nullable ReadLease lease) {
+      LogPort log, long offset, ReadOptions options, @Nullable ReadLease lease) {
     long calledNanos = System.nanoTime();
-    CompletableFuture<ReadResult> result =
-        replica.reader().read(offset, options, calledNanos, lease);
-    Probe probe = replica.appends().probe();
+    CompletableFuture<ReadResult> result = log.read(offset, options, lease);
+    Probe probe = log.probe();
     if (probe != null) {
       var unused =
           result.whenComplete(

@@ -1,15 +1,14 @@
 package io.raftlog.internal.client;
 
 import io.raftlog.Producer;
-import io.raftlog.internal.format.entry.LogSettings;
-import io.raftlog.internal.format.entry.Membership;
-import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.support.threads.NodeTimer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class OpenProducers {
   private static final int CHECKS_PER_EXPIRY = 4;
 
-  private final Replica replica;
+  private final LogBackend log;
   private final NodeTimer timer;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -30,8 +29,8 @@ final class OpenProducers {
   /** Ends the checks; null before the first producer. */
   private @Nullable Runnable endChecks;
 
-  OpenProducers(Replica replica, NodeTimer timer) {
-    this.replica = replica;
+  OpenProducers(LogBackend log, NodeTimer timer) {
+    this.log = log;
     this.timer = timer;
   }
 
@@ -41,13 +40,9 @@ final class OpenProducers {
     try {
       handles.add(handle);
       if (endChecks == null) {
-        // The expiry in force is that of the log's first leader, not that of this node's options.
-        Membership membership = replica.members().committed();
-        LogSettings settings =
-            membership == null ? replica.config().core().settings() : membership.settings();
-        long intervalNanos = Math.max(1, settings.producerExpiryNanos() / CHECKS_PER_EXPIRY);
+        long intervalNanos = Math.max(1, log.producerExpiryNanos() / CHECKS_PER_EXPIRY);
         endChecks = timer.repeat(this::check, intervalNanos);
-        replica.onProducerTurnover(this::renewThoseInForce);
+        log.onProducerTurnover(this::check);
       }
     } finally {
       lock.unlock();
@@ -57,18 +52,18 @@ final class OpenProducers {
 
   private void check() {
     try {
-      replica.tasks().execute(this::renewThoseInForce);
+      log.withRegistrations(this::renew);
     } catch (OutOfMemoryError e) {
       // The timer would never repeat a task that throws. The next check is still in time.
     }
   }
 
-  /** Loop thread. A renewal would bring back a producer that is forgotten, as a new one. */
-  private void renewThoseInForce() {
+  /** A renewal would bring back a producer that is forgotten, as a new one. */
+  private void renew(BiPredicate<ProducerId, Long> isInForce) {
     List<ProducerHandle> inForce;
     lock.lock();
     try {
-      inForce = handles.stream().filter(handle -> handle.isInForce(replica::registration)).toList();
+      inForce = handles.stream().filter(handle -> handle.isInForce(isInForce)).toList();
     } finally {
       lock.unlock();
     }

@@ -4,7 +4,6 @@ import io.raftlog.BackpressureException;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.internal.format.entry.SubscriptionId;
-import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.tables.Subscribed;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -32,39 +31,39 @@ final class PositionMover {
     }
   }
 
-  private final Replica replica;
+  private final LogBackend log;
   private final BiConsumer<Object, Runnable> later;
 
   /** The last owner of each subscription, until a claim or a move finds it fenced. */
   private final Map<SubscriptionId, Owner> owners = new ConcurrentHashMap<>();
 
   /**
-   * Follows a replica that has been recovered.
+   * Follows a log that has been recovered.
    *
    * @param later runs a task after a pause, once for all calls with the same key meanwhile
    */
-  PositionMover(Replica replica, BiConsumer<Object, Runnable> later) {
-    this.replica = replica;
+  PositionMover(LogBackend log, BiConsumer<Object, Runnable> later) {
+    this.log = log;
     this.later = later;
-    replica.reader().onInternalRecords(this::moveSoon);
+    log.onInternalRecords(this::moveSoon);
   }
 
   /** Learns of internal records at the recovered positions, so that they do not count as lag. */
   void readPositions() {
-    if (!replica.positions().hasMachine()) {
+    if (!log.positions().hasMachine()) {
       return;
     }
-    for (SubscriptionId id : replica.positions().ids()) {
-      Subscribed known = replica.positions().get(id);
+    for (SubscriptionId id : log.positions().ids()) {
+      Subscribed known = log.positions().get(id);
       if (known != null && !id.name().isInternal()) {
         var unused = read(known.position());
       }
     }
   }
 
-  /** A read leaves the internal records that it has passed in the replica's memory. */
+  /** A read leaves the internal records that it has passed in the backend's memory. */
   private CompletableFuture<ReadResult> read(long offset) {
-    return replica.reader().read(offset, ONE_RECORD, System.nanoTime());
+    return log.read(offset, ONE_RECORD, null);
   }
 
   void claimed(SubscriptionId id, SubscriptionHandle handle) {
@@ -75,7 +74,7 @@ final class PositionMover {
 
   /** To be called when a position or the log's end may have come to internal records. */
   void moveSoon() {
-    if (!owners.isEmpty() && replica.positions().hasMachine() && replica.status().isAlive()) {
+    if (!owners.isEmpty() && log.positions().hasMachine() && log.status().isAlive()) {
       later.accept(this, () -> owners.forEach(this::move));
     }
   }
@@ -87,8 +86,8 @@ final class PositionMover {
       return;
     }
     long position = known.position();
-    long endOffset = replica.reader().endOffset();
-    long next = replica.reader().afterInternal(position);
+    long endOffset = log.endOffset();
+    long next = log.afterInternal(position);
     if (next > position) {
       owner.handle.passInternal(next);
     } else if (position < endOffset && position != owner.readOffset) {

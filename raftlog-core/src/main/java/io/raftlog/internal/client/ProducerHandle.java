@@ -28,8 +28,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -158,9 +158,9 @@ final class ProducerHandle implements Producer {
                         : register(log, producer, outcome.inForce(), nonce)));
   }
 
-  /** Whether this handle may append, by the registration that is in force for each producer. */
-  boolean isInForce(ToLongFunction<ProducerId> registrations) {
-    return ended == null && registrations.applyAsLong(producer) == registration;
+  /** Whether this handle may append, by a test of its producer and registration. */
+  boolean isInForce(BiPredicate<ProducerId, Long> registrations) {
+    return ended == null && registrations.test(producer, registration);
   }
 
   /** Renews the registration, if nothing was appended since the last call. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * header, big-endian: u64 expiry, u32 most requests, u64 most bytes, and the id.
  */
 record Request(String id, long expiryNanos, int maxRequests, long maxBytes) {
-  private static final String HEADER = "raftlog.request";
+  private static final String HEADER = MachineLog.REQUEST_HEADER;
   private static final int FIXED_BYTES = 8 + 4 + 8;
   private static final int MAX_ID_BYTES = 255;
 

@@ -6,6 +6,7 @@ import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
 import io.raftlog.internal.client.NodeLog;
+import io.raftlog.internal.client.ReplicaBackend;
 import io.raftlog.internal.machine.MachineLog;
 import io.raftlog.internal.machine.ReplicatedMachine;
 import io.raftlog.internal.replica.Replica;
@@ -20,15 +21,17 @@ import org.jspecify.annotations.Nullable;
 /** The parts of one log that is open on this node. Any thread. */
 final class LocalLog {
   final NodeLog api;
+  final ReplicaBackend backend;
   final Replica replica;
   final LogOptions options;
   final ErasableLog storage;
   private final AtomicReference<@Nullable MachineThreads> machine = new AtomicReference<>();
   private volatile WeakReference<@Nullable StateMachine> lastState = new WeakReference<>(null);
 
-  LocalLog(NodeLog api, Replica replica, LogOptions options, ErasableLog storage) {
+  LocalLog(NodeLog api, ReplicaBackend backend, LogOptions options, ErasableLog storage) {
     this.api = api;
-    this.replica = replica;
+    this.backend = backend;
+    this.replica = backend.replica();
     this.options = options;
     this.storage = storage;
   }

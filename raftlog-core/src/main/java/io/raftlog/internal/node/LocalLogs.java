@@ -10,6 +10,7 @@ import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
 import io.raftlog.internal.client.CapacityWaiters;
 import io.raftlog.internal.client.NodeLog;
+import io.raftlog.internal.client.ReplicaBackend;
 import io.raftlog.internal.client.consume.Consumers;
 import io.raftlog.internal.client.subscription.Subscriptions;
 import io.raftlog.internal.cluster.LogHost;
@@ -18,6 +19,7 @@ import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.format.wire.WireCodec;
 import io.raftlog.internal.machine.ReplicatedMachine;
+import io.raftlog.internal.node.observe.EventSource;
 import io.raftlog.internal.node.observe.Observers;
 import io.raftlog.internal.node.schedule.Slot;
 import io.raftlog.internal.replica.Replica;
@@ -117,7 +119,14 @@ final class LocalLogs implements LogHost {
     this.consumers =
         new Consumers(
             new NodeConsumerPorts(
-                config.id(), subscriptions.threads(), callbacks, config.transport(), codec, this));
+                config.id(),
+                subscriptions.threads(),
+                callbacks,
+                (to, report) ->
+                    config
+                        .transport()
+                        .send(to, FrameRouter.reportFrame(codec, config.id(), to, report)),
+                logId -> Optional.ofNullable(byLogId(logId)).map(log -> log.api)));
     this.machines = new MachineWatch(timer);
     this.observers = new Observers(config.id());
     this.heap = new HeapShares(config.logs().values(), Runtime.getRuntime().maxMemory());
@@ -235,24 +244,22 @@ final class LocalLogs implements LogHost {
             heap.budget(),
             pauses(blockingReads));
     Replica replica = new Replica(settings, codec, ports, journal, System.nanoTime());
+    ReplicaBackend backend = new ReplicaBackend(replica, options, heap, timer, callbacks);
     NodeLog api =
         new NodeLog(
             config.id(),
-            settings.logId(),
-            options,
-            replica,
+            backend,
             subscriptions.some(),
             callbacks,
-            heap,
             timer,
             room.anotherLine(),
             consumers);
     prepare.accept(replica);
     loop.add(slot, replica);
     if (settings.isOfUser()) {
-      observers.opened(api, replica, journal);
+      observers.opened(api, EventSource.of(replica, journal));
     }
-    return new LocalLog(api, replica, options, storage);
+    return new LocalLog(api, backend, options, storage);
   }
 
   private ReplicaConfig replicaConfig(

@@ -1,7 +1,10 @@
 package io.raftlog.internal.node;
 
 import io.raftlog.CertificateStatus;
+import io.raftlog.ClientAccess;
+import io.raftlog.ClientEndpoint;
 import io.raftlog.ClusterBackup;
+import io.raftlog.Commands;
 import io.raftlog.Feed;
 import io.raftlog.LogBackup;
 import io.raftlog.LogOptions;
@@ -16,22 +19,18 @@ import io.raftlog.StateOptions;
 import io.raftlog.internal.backup.BackupTarget;
 import io.raftlog.internal.backup.LogExport;
 import io.raftlog.internal.backup.RunningBackup;
-import io.raftlog.internal.client.subscription.PooledDeliveries;
-import io.raftlog.internal.client.subscription.Subscriptions;
 import io.raftlog.internal.cluster.ClusterAgent;
 import io.raftlog.internal.cluster.ClusterContext;
 import io.raftlog.internal.cluster.catalog.Catalog;
 import io.raftlog.internal.format.entry.Member;
 import io.raftlog.internal.format.wire.WireCodec;
 import io.raftlog.internal.machine.MachineRemoval;
+import io.raftlog.internal.remote.serve.Endpoint;
 import io.raftlog.internal.replica.Replica;
-import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.NonBlockingThread;
-import io.raftlog.internal.support.threads.CallbackQueue;
 import io.raftlog.internal.support.threads.NodeThreads;
-import io.raftlog.internal.support.threads.NodeTimer;
 import io.raftlog.internal.support.threads.RoundThread;
-import io.raftlog.internal.support.threads.SharedCallbacks;
+import io.raftlog.spi.ClientAcceptor;
 import io.raftlog.spi.NodeObserver;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageException;
@@ -48,9 +47,8 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,29 +61,18 @@ import org.slf4j.LoggerFactory;
 public final class Node {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-  /** Most subscribers of a node that are called at the same time; others wait for a thread. */
-  private static final int MAX_DELIVERY_THREADS = 256;
-
-  /** How long a closing node waits for its consumers. */
-  private static final int CONSUMER_CLOSE_SECONDS = 3;
-
   private final NodeConfig config;
   private final NodeLoop loop;
   private final WireCodec codec = new WireCodec();
   private final LocalLogs logs;
-  private final NodeTimer timer;
+  private final ApiThreads threads;
 
   /** The two threads of the cluster's agent. */
   private final RoundThread agentThread;
 
   private final RoundThread reconcilerThread;
 
-  /** Null when the application has given an executor. */
-  private final @Nullable CallbackQueue ownCallbacks;
-
-  private final Callbacks callbacks;
-  private final PooledDeliveries deliveries;
-  private final Subscriptions subscriptions;
+  private final AtomicReference<@Nullable Endpoint> endpoint = new AtomicReference<>();
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /**
@@ -104,26 +91,13 @@ public final class Node {
   private Node(NodeConfig config) {
     this.config = config;
     this.loop = new NodeLoop(config.id(), config.transport()::send);
-    this.timer = new NodeTimer(config.id());
+    this.threads = new ApiThreads(config.id(), config.callbacks());
     this.agentThread =
         new RoundThread("raftlog-" + config.id() + "-cluster", () -> cluster().work());
     this.reconcilerThread =
         new RoundThread("raftlog-" + config.id() + "-reconciler", this::reconcile);
-    Executor given = config.callbacks();
-    if (given == null) {
-      CallbackQueue queue = new CallbackQueue(config.id(), timer::shutdown);
-      timer.repeat(() -> queue.watch(System.nanoTime()), CallbackQueue.WATCH_NANOS);
-      this.ownCallbacks = queue;
-      this.callbacks = queue;
-    } else {
-      SharedCallbacks shared = new SharedCallbacks(given);
-      timer.repeat(() -> shared.watch(System.nanoTime()), CallbackQueue.WATCH_NANOS);
-      this.ownCallbacks = null;
-      this.callbacks = shared;
-    }
-    this.deliveries = new PooledDeliveries(config.id(), MAX_DELIVERY_THREADS, timer);
-    this.subscriptions = new Subscriptions(deliveries);
-    this.logs = new LocalLogs(config, loop, codec, callbacks, subscriptions, timer);
+    this.logs =
+        new LocalLogs(config, loop, codec, threads.callbacks, threads.subscriptions, threads.timer);
   }
 
   /**
@@ -189,7 +163,7 @@ public final class Node {
             new TreeMap<>(config.logs()),
             config.transport(),
             logs,
-            callbacks,
+            threads.callbacks,
             System::nanoTime);
     cluster =
         new ClusterAgent(context, config.storage(), agentThread::wakeUp, reconcilerThread::wakeUp);
@@ -246,6 +220,36 @@ public final class Node {
 
   private ClusterAgent cluster() {
     return Objects.requireNonNull(cluster);
+  }
+
+  public Commands commands(String logId) {
+    return new LocalCommands(logs.require(logId));
+  }
+
+  /** See {@link io.raftlog.RaftLogNode#serveClients}. */
+  public ClientEndpoint serveClients(ClientAcceptor acceptor, ClientAccess access) {
+    Endpoint last = endpoint.get();
+    Endpoint next =
+        new Endpoint(new NodeHost(config, this, cluster(), logs, threads.timer), acceptor, access);
+    if ((last != null && !last.isClosed()) || !endpoint.compareAndSet(last, next)) {
+      throw new IllegalStateException(
+          "node " + id() + " serves clients already; close that endpoint first");
+    }
+    try {
+      checkOpen();
+      next.start(config.transport().admitsAnyHost());
+      checkOpen();
+      return next;
+    } catch (RuntimeException e) {
+      next.close();
+      throw e;
+    }
+  }
+
+  private void checkOpen() {
+    if (closed.get()) {
+      throw new NodeClosedException("node " + id() + " is closed");
+    }
   }
 
   /** Exports a log on the calling thread; see {@link LogBackup#export}. */
@@ -341,9 +345,7 @@ public final class Node {
         // Another thread closes it.
         NodeThreads.uninterruptibly(released::await);
       }
-      if (ownCallbacks != null) {
-        ownCallbacks.awaitEnd();
-      }
+      threads.awaitCallbacks();
     } finally {
       ended.countDown();
     }
@@ -351,7 +353,9 @@ public final class Node {
 
   private void closeFirst() {
     try {
-      closeConsumers();
+      Optional.ofNullable(endpoint.get()).ifPresent(Endpoint::close);
+      threads.endConsumers(
+          logs.consumers, new NodeClosedException("node " + config.id() + " is closed"));
       NodeThreads.uninterruptibly(agentThread::stop);
       cluster().close();
       NodeThreads.uninterruptibly(reconcilerThread::stop);
@@ -362,25 +366,6 @@ public final class Node {
     }
     logs.observers.close();
     LOG.info("node={} closed", config.id());
-  }
-
-  /** Lets consumers commit and hand their slices over, while the logs still run. */
-  private void closeConsumers() {
-    CountDownLatch done = new CountDownLatch(1);
-    var unused =
-        logs.consumers
-            .beginClose(new NodeClosedException("node " + config.id() + " is closed"))
-            .thenRun(done::countDown);
-    if (!NonBlockingThread.isCurrent()) {
-      NodeThreads.uninterruptibly(
-          () -> {
-            if (!done.await(CONSUMER_CLOSE_SECONDS, TimeUnit.SECONDS)) {
-              LOG.warn(
-                  "node={} closes before its consumers have returned and committed; their last records are handled again",
-                  config.id());
-            }
-          });
-    }
   }
 
   /** Waits until a call of {@link #close} is complete. */
@@ -398,15 +383,9 @@ public final class Node {
     closeQuietly("transport", config.transport());
     logs.endReads();
     closeQuietly("storage", config.storage());
-    subscriptions.close(
-        new NodeClosedException("node " + config.id() + " is closed; subscribe on another node"));
-    deliveries.shutdown();
-    logs.all().forEach(log -> log.api.closed());
-    if (ownCallbacks == null) {
-      timer.shutdown();
-    } else {
-      ownCallbacks.close(); // its last thread ends the timer
-    }
+    threads.release(
+        new NodeClosedException("node " + config.id() + " is closed; subscribe on another node"),
+        () -> logs.all().forEach(log -> log.api.closed()));
   }
 
   private void closeQuietly(String what, AutoCloseable closeable) {

@@ -4,28 +4,27 @@ import io.raftlog.NodeId;
 import io.raftlog.RaftLog;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
+import io.raftlog.internal.client.NodeLog;
 import io.raftlog.internal.client.ObservedReads;
 import io.raftlog.internal.client.consume.ConsumerPorts;
+import io.raftlog.internal.client.port.LogPort;
 import io.raftlog.internal.client.subscription.DeliveryThreads;
-import io.raftlog.internal.cluster.LogHost;
-import io.raftlog.internal.format.wire.WireCodec;
-import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.memory.ReadLease;
 import io.raftlog.internal.support.Callbacks;
-import io.raftlog.spi.Transport;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 
-/** Connects the consumers to a real node. Any thread. */
+/** Connects the consumers to a real node or client. Any thread. */
 record NodeConsumerPorts(
     NodeId self,
     DeliveryThreads threads,
     Callbacks callbacks,
-    Transport transport,
-    WireCodec codec,
-    LogHost logs)
+    BiConsumer<NodeId, ByteBuffer> reports,
+    Function<String, Optional<NodeLog>> logs)
     implements ConsumerPorts {
   @Override
   public long nonce() {
@@ -39,22 +38,22 @@ record NodeConsumerPorts(
 
   @Override
   public void send(NodeId to, ByteBuffer report) {
-    transport.send(to, FrameRouter.reportFrame(codec, self, to, report));
+    reports.accept(to, report);
   }
 
   @Override
-  public Optional<Replica> replica(String logId) {
-    return logs.replica(logId);
+  public Optional<LogPort> port(String logId) {
+    return logs.apply(logId).map(NodeLog::backend);
   }
 
   @Override
   public Optional<RaftLog> log(String logId) {
-    return logs.log(logId);
+    return logs.apply(logId).map(log -> log);
   }
 
   @Override
   public CompletableFuture<ReadResult> read(
-      Replica replica, long offset, ReadOptions options, ReadLease lease) {
-    return ObservedReads.read(replica, offset, options, lease);
+      LogPort log, long offset, ReadOptions options, ReadLease lease) {
+    return ObservedReads.read(log, offset, options, lease);
   }
 }

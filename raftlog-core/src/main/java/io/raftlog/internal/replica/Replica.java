@@ -178,6 +178,11 @@ public final class Replica {
     return applier.tables().registration(producer);
   }
 
+  /** The producers that the committed entries have left; loop thread only. */
+  public List<ProducerId> producers() {
+    return applier.tables().producers().ids();
+  }
+
   /** See {@link LogApplier#onProducerTurnover}; any thread. */
   public void onProducerTurnover(Runnable task) {
     applier.onProducerTurnover(task);

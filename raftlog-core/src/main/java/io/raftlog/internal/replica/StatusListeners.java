@@ -28,7 +28,8 @@ public final class StatusListeners {
     tasks.remove(task);
   }
 
-  void published(LogStatus before, LogStatus after) {
+  /** Runs the tasks if the status has changed. */
+  public void published(LogStatus before, LogStatus after) {
     if (!tasks.isEmpty() && isChange(before, after)) {
       tasks.forEach(Callbacks::run);
     }

@@ -1,14 +1,14 @@
 package io.raftlog.internal.client.consume;
 
 import io.raftlog.ConsumeOptions;
+import io.raftlog.internal.client.port.LogPort;
 import io.raftlog.internal.format.entry.SubscriptionId;
-import io.raftlog.internal.replica.Replica;
 import java.util.Objects;
 
 /** The arguments of one call of {@link io.raftlog.RaftLog#consume}. */
 record ConsumeCall(
     ConsumerPorts ports,
-    Replica replica,
+    LogPort log,
     SubscriptionId group,
     ConsumeOptions options,
     Handling handling) {
@@ -22,12 +22,11 @@ record ConsumeCall(
     }
     options
         .deadLetters()
-        .ifPresent(
-            target -> DeadLetters.check(replica.config().logId(), group, options.slices(), target));
+        .ifPresent(target -> DeadLetters.check(log.logId(), group, options.slices(), target));
   }
 
   String logId() {
-    return replica.config().logId();
+    return log.logId();
   }
 
   long nowNanos() {

@@ -4,8 +4,8 @@ import io.raftlog.NodeId;
 import io.raftlog.RaftLog;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
+import io.raftlog.internal.client.port.LogPort;
 import io.raftlog.internal.client.subscription.DeliveryThreads;
-import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.memory.ReadLease;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -27,14 +27,14 @@ public interface ConsumerPorts {
   /** Sends an encoded {@link Report}, which may be lost. */
   void send(NodeId to, ByteBuffer report);
 
-  Optional<Replica> replica(String logId);
+  Optional<LogPort> port(String logId);
 
   /** A log for dead letters. */
   Optional<RaftLog> log(String logId);
 
   /** Returns the reader's own future, which can be cancelled. */
   default CompletableFuture<ReadResult> read(
-      Replica replica, long offset, ReadOptions options, ReadLease lease) {
-    return replica.reader().read(offset, options, threads().nowNanos(), lease);
+      LogPort log, long offset, ReadOptions options, ReadLease lease) {
+    return log.read(offset, options, lease);
   }
 }

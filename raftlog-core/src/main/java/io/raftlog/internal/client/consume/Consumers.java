@@ -6,16 +6,20 @@ import io.raftlog.ConsumerStatus;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLogException;
+import io.raftlog.internal.client.port.LogPort;
 import io.raftlog.internal.client.subscription.DeliveryThreads;
 import io.raftlog.internal.format.entry.SubscriptionId;
-import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.port.ReplicaConfig;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -24,6 +28,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * may call; rounds run on the timer's thread, which owns the state.
  *
  * <p>Every node hears every report, so a new leader knows the owners and their leases at once. A
- * node on which no consumer is known has no ticks.
+ * node on which no consumer is known has no ticks. A client has one peer, the member that serves
+ * it, and never leads.
  */
 public final class Consumers {
   /**
@@ -49,6 +57,9 @@ public final class Consumers {
   /** How soon a new leader, an ended lease and a seek are noticed. */
   static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  /** How long a client's news wait, which bounds the work that a client can cause. */
+  private static final long GUEST_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
   /** A lease is renewed five times, so that it survives the loss of a report. */
   private static final int RENEWALS = 5;
 
@@ -58,11 +69,17 @@ public final class Consumers {
   /** A subscription on a log that this node leads in a term. */
   private record Group(String logId, long term, String name) {}
 
-  private record Member(NodeId node, Presence presence) {}
+  /** A consumer, and the node that reports it. */
+  private record Member(NodeId node, Report.Entry entry) {
+    Presence presence() {
+      return entry.presence();
+    }
+  }
 
   private final ConsumerPorts ports;
   private final DeliveryThreads threads;
   private final Peers peers;
+  private final Guests guests;
   private final long startNanos;
   private final Map<Long, GroupConsumer> own = new ConcurrentSkipListMap<>();
   private final AtomicInteger count = new AtomicInteger();
@@ -85,15 +102,16 @@ public final class Consumers {
     this.ports = ports;
     this.threads = ports.threads();
     this.peers = new Peers(ports, this::wakeUp);
+    this.guests = new Guests(ports, peers.session());
     this.startNanos = threads.nowNanos();
     this.renewedNanos = startNanos;
   }
 
   /** See {@link io.raftlog.RaftLog#consume}. */
   public ConsumerFeed add(
-      Replica replica, SubscriptionId group, ConsumeOptions options, Handling handling) {
+      LogPort log, SubscriptionId group, ConsumeOptions options, Handling handling) {
     GroupConsumer consumer =
-        new GroupConsumer(new ConsumeCall(ports, replica, group, options, handling), this::wakeUp);
+        new GroupConsumer(new ConsumeCall(ports, log, group, options, handling), this::wakeUp);
     if (count.incrementAndGet() > MAX_CONSUMERS) {
       count.decrementAndGet();
       throw new IllegalStateException(
@@ -108,22 +126,22 @@ public final class Consumers {
     if (cause != null) {
       consumer.fail(cause);
     }
-    consumer.tick(replica.status());
+    consumer.tick(log.status());
     wakeUp();
     return consumer;
   }
 
-  public Seeks seeks(Replica replica) {
-    return new Seeks(replica, ports);
+  public Seeks seeks(LogPort log) {
+    return new Seeks(log, ports);
   }
 
   /** See {@link io.raftlog.RaftLog#consumers}. */
   public List<ConsumerStatus> statuses(String logId) {
-    Stream<ConsumerStatus> here =
-        own.values().stream()
-            .filter(each -> each.presence().logId().equals(logId))
-            .map(GroupConsumer::status);
-    return Stream.concat(here, peers.statuses(logId, threads.nowNanos()))
+    Stream<Report.Entry> here =
+        own.values().stream().map(each -> new Report.Entry(each.presence(), each.status(), 0));
+    return members(Stream.concat(here, guests.live()).toList(), threads.nowNanos()).stream()
+        .filter(member -> member.presence().logId().equals(logId))
+        .map(member -> member.entry().status())
         .filter(status -> status.state() != ConsumerStatus.State.STOPPED)
         .sorted(Comparator.comparing(ConsumerStatus::name).thenComparing(ConsumerStatus::node))
         .toList();
@@ -148,18 +166,54 @@ public final class Consumers {
       GroupConsumer consumer = own.get(grant.consumer());
       if (consumer != null) {
         consumer.grant(grant, sinceNanos);
+      } else {
+        guests.grant(grant, sinceNanos, threads.nowNanos());
       }
     }
   }
 
+  /**
+   * Returns what takes the reports of a client's connection. It throws for a malformed report. Of
+   * those that wait for the timer, only the newest counts.
+   */
+  public Consumer<ByteBuffer> visit(Visitor visitor) {
+    AtomicReference<@Nullable Report> newest = new AtomicReference<>();
+    Set<Long> reported = new HashSet<>();
+    Runnable take =
+        () -> {
+          Report report = Objects.requireNonNull(newest.getAndSet(null));
+          if (guests.receive(visitor, report, reported, threads.nowNanos())) {
+            wakeUp(GUEST_NANOS);
+          }
+          reported.clear();
+          report.consumers().forEach(entry -> reported.add(entry.presence().id()));
+        };
+    return bytes -> {
+      Report report = Report.decode(visitor.client(), bytes);
+      Guests.check(report);
+      if (newest.getAndSet(report) == null) {
+        threads.executeLater(take, GUEST_NANOS);
+      }
+    };
+  }
+
+  /** On a client: ends a consumer that its member has refused. */
+  public void refuse(long id, RuntimeException cause) {
+    Optional.ofNullable(own.get(id)).ifPresent(consumer -> consumer.fail(cause));
+  }
+
   private void wakeUp() {
+    wakeUp(0);
+  }
+
+  private void wakeUp(long delayNanos) {
     if (!isWoken.getAndSet(true)) {
       threads.executeLater(
           () -> {
             isWoken.set(false);
             round();
           },
-          0);
+          delayNanos);
     }
   }
 
@@ -169,11 +223,11 @@ public final class Consumers {
     if (closed.isDone()) {
       return;
     }
-    Map<Replica, LogStatus> statuses = new HashMap<>();
-    own.values()
-        .forEach(each -> each.tick(statuses.computeIfAbsent(each.replica(), Replica::status)));
+    Map<LogPort, LogStatus> statuses = new HashMap<>();
+    own.values().forEach(each -> each.tick(statuses.computeIfAbsent(each.log(), LogPort::status)));
     if (threads.nowNanos() - roundNanos >= 0
-        || terms.entrySet().stream().anyMatch(log -> leadingTerm(log.getKey()) != log.getValue())) {
+        || terms.entrySet().stream()
+            .anyMatch(each -> leadingTerm(each.getKey()) != each.getValue())) {
       round();
     } else {
       planTick();
@@ -190,8 +244,8 @@ public final class Consumers {
   /** The term in which this node leads a log and knows its positions; 0 if it does not. */
   private long leadingTerm(String logId) {
     return ports
-        .replica(logId)
-        .map(Replica::status)
+        .port(logId)
+        .map(LogPort::status)
         .filter(status -> status.role() == LogStatus.Role.LEADER && status.caughtUp())
         .map(LogStatus::term)
         .orElse(0L);
@@ -203,10 +257,9 @@ public final class Consumers {
       return;
     }
     long now = threads.nowNanos();
-    List<Report.Entry> entries = ownEntries();
-    List<Member> members = new ArrayList<>();
-    entries.forEach(entry -> members.add(new Member(ports.self(), entry.presence())));
-    peers.forEachLive(now, (node, presence) -> members.add(new Member(node, presence)));
+    guests.expire(now);
+    List<Report.Entry> entries = Stream.concat(ownEntries().stream(), guests.live()).toList();
+    List<Member> members = members(entries, now);
 
     Map<String, List<Member>> byLog = groupBy(members, Presence::logId);
     Map<NodeId, List<Report.Grant>> grants = new HashMap<>();
@@ -216,11 +269,11 @@ public final class Consumers {
     byLog.forEach(
         (logId, ofLog) ->
             ports
-                .replica(logId)
+                .port(logId)
                 .ifPresent(
-                    replica -> {
-                      concerned.addAll(replica.members().peers());
-                      plan(replica, ofLog, nextPlans, grants);
+                    log -> {
+                      concerned.addAll(log.peers());
+                      plan(log, ofLog, nextPlans, grants);
                     }));
     plans = nextPlans;
 
@@ -230,14 +283,28 @@ public final class Consumers {
             .reduce(LONGEST_RENEWAL_NANOS, Math::min);
     boolean isRenewal = now - renewedNanos >= intervalNanos;
     renewedNanos = isRenewal ? now : renewedNanos;
-    roundNanos = peers.nextLeaseEnd(now, renewedNanos + intervalNanos);
+    roundNanos = guests.nextLeaseEnd(peers.nextLeaseEnd(now, renewedNanos + intervalNanos));
     peers.report(concerned, entries, grants, isRenewal, now);
     grant(grants.getOrDefault(ports.self(), List.of()), now);
-    if (closing != null && entries.isEmpty()) {
+    if (closing != null && entries.stream().allMatch(entry -> entry.attachment() != 0)) {
       closed.complete(null);
     } else {
       planTick();
     }
+  }
+
+  /** All live consumers. One whose client has moved counts where it is attached now. */
+  private List<Member> members(List<Report.Entry> here, long nowNanos) {
+    Map<Long, Member> byId = new LinkedHashMap<>();
+    BiConsumer<NodeId, Report.Entry> add =
+        (node, entry) ->
+            byId.merge(
+                entry.presence().id(),
+                new Member(node, entry),
+                (known, other) -> entry.attachment() > known.entry().attachment() ? other : known);
+    here.forEach(entry -> add.accept(ports.self(), entry));
+    peers.forEachLive(nowNanos, add);
+    return List.copyOf(byId.values());
   }
 
   private List<Report.Entry> ownEntries() {
@@ -248,7 +315,7 @@ public final class Consumers {
         own.remove(consumer.id());
         count.decrementAndGet();
       } else {
-        entries.add(new Report.Entry(consumer.presence(), status));
+        entries.add(new Report.Entry(consumer.presence(), status, 0));
       }
     }
     return entries;
@@ -263,19 +330,19 @@ public final class Consumers {
   }
 
   private void plan(
-      Replica replica,
+      LogPort log,
       List<Member> ofLog,
       Map<Group, SlicePlan> nextPlans,
       Map<NodeId, List<Report.Grant>> grants) {
-    long term = terms.getOrDefault(replica.config().logId(), 0L);
+    long term = terms.getOrDefault(log.logId(), 0L);
     if (term == 0) {
       return;
     }
-    boolean hasHeardAll = peers.hasHeard(replica.members().peers());
+    boolean hasHeardAll = peers.hasHeard(log.peers());
     groupBy(ofLog, Presence::name)
         .forEach(
             (name, members) -> {
-              Group group = new Group(replica.config().logId(), term, name);
+              Group group = new Group(log.logId(), term, name);
               SlicePlan plan = plans.getOrDefault(group, new SlicePlan());
               nextPlans.put(group, plan);
               List<Presence> live = members.stream().map(Member::presence).toList();
@@ -283,7 +350,7 @@ public final class Consumers {
                   plan.grants(
                       live,
                       slices ->
-                          replica.positions().get(SubscriptionId.of(name).slice(0, slices)) != null,
+                          log.positions().get(SubscriptionId.of(name).slice(0, slices)) != null,
                       hasHeardAll || threads.nowNanos() - startNanos >= live.get(0).leaseNanos());
               for (Member member : members) {
                 grants

@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DeadLetters {
   /** Matches every {@link #writerName}. */
-  private static final Pattern HOLD = Pattern.compile("(?s)dead-letters(-[0-9]+)?/[^/]+/.+");
+  private static final Pattern HOLD = Pattern.compile("(?s)dead-letters(?:-[0-9]+)?/([^/]+)/(.+)");
 
   private static final int MAX_EXCEPTION_CHARS = 1_000;
 
@@ -76,6 +78,14 @@ public final class DeadLetters {
   /** Whether a subscription marks a letter as unsettled. */
   public static boolean isHold(SubscriptionId id) {
     return HOLD.matcher(id.toString()).matches();
+  }
+
+  /**
+   * Whether a name is that of a producer or hold for dead letters, whose log and group pass a test.
+   */
+  public static boolean isOf(String name, BiPredicate<String, String> source) {
+    Matcher parts = HOLD.matcher(name);
+    return parts.matches() && source.test(parts.group(1), parts.group(2));
   }
 
   static void check(String logId, SubscriptionId group, int slices, String targetId) {

@@ -33,7 +33,7 @@ final class Delivery {
     List<LogRecord> records = chunk.records();
     for (int from = 0; from < records.size(); ) {
       long now = call.nowNanos();
-      if (slice.isRetired || now - leaseEnd.getAsLong() >= 0 || slice.isFenced(call.replica())) {
+      if (slice.isRetired || now - leaseEnd.getAsLong() >= 0 || slice.isFenced(call.log())) {
         slice.isRetired = true;
         return null;
       }

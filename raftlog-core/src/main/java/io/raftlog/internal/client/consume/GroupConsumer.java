@@ -1,5 +1,6 @@
 package io.raftlog.internal.client.consume;
 
+import io.raftlog.AccessRefusedException;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.ConsumerStatus;
 import io.raftlog.LogStatus;
@@ -9,8 +10,8 @@ import io.raftlog.ProducerFencedException;
 import io.raftlog.ReadOptions;
 import io.raftlog.SubscriptionFencedException;
 import io.raftlog.TooManySubscriptionsException;
+import io.raftlog.internal.client.port.LogPort;
 import io.raftlog.internal.format.entry.SubscriptionId;
-import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.port.LogDroppedException;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.support.Futures;
@@ -46,7 +47,7 @@ final class GroupConsumer implements ConsumerFeed {
 
   private static final long CLAIM_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
-  private static final int MAX_PROBLEM_CHARS = 400;
+  static final int MAX_PROBLEM_CHARS = 400;
 
   private final ConsumeCall call;
   private final long id;
@@ -66,6 +67,11 @@ final class GroupConsumer implements ConsumerFeed {
   private volatile ConsumerStatus status;
   private Report.Grant grant;
   private boolean isWilling;
+
+  /**
+   * Whether it has ever owned a slice. A refusal after that may be a passing mistake in the rules.
+   */
+  private boolean hasClaimed;
 
   /** The creation of the subscription, which all slices wait for. */
   private CompletableFuture<?> arranging = DONE;
@@ -96,8 +102,8 @@ final class GroupConsumer implements ConsumerFeed {
     return id;
   }
 
-  Replica replica() {
-    return call.replica();
+  LogPort log() {
+    return call.log();
   }
 
   Presence presence() {
@@ -159,11 +165,11 @@ final class GroupConsumer implements ConsumerFeed {
   }
 
   /** Notices what no event tells: the end of the lease, a seek, and the log's failure. */
-  void tick(LogStatus log) {
+  void tick(LogStatus logStatus) {
     tasks.execute(
         () -> {
-          if (!isAtRest(log)) {
-            run(() -> look(log));
+          if (!isAtRest(logStatus)) {
+            run(() -> look(logStatus));
           }
         });
   }
@@ -171,29 +177,28 @@ final class GroupConsumer implements ConsumerFeed {
   /**
    * Whether each granted slice is owned and waits for a record, so that a step would do nothing.
    */
-  private boolean isAtRest(LogStatus log) {
-    if (!log.caughtUp()
-        || !log.isAlive()
+  private boolean isAtRest(LogStatus logStatus) {
+    if (!logStatus.caughtUp()
+        || !logStatus.isAlive()
         || !isWilling
         || !problem.isEmpty()
         || !hasDeadLetterLog()) {
       return false;
     }
     for (Slice slice : slices.values()) {
-      if (!slice.isAtRest(call.replica())) {
+      if (!slice.isAtRest(call.log())) {
         return false;
       }
     }
     return granted().equals(presence.held()) && granted().cardinality() == slices.size();
   }
 
-  private void look(LogStatus log) {
-    if (!log.isAlive() && !isEnding) {
-      Throwable cause =
-          Futures.failureOf(call.replica().reader().readEnd(ReadOptions.DEFAULT, call.nowNanos()));
+  private void look(LogStatus logStatus) {
+    if (!logStatus.isAlive() && !isEnding) {
+      Throwable cause = Futures.failureOf(call.log().readEnd(ReadOptions.DEFAULT));
       Optional.ofNullable(cause).map(Futures::cause).ifPresent(this::fail);
     }
-    isWilling = (log.caughtUp() || !slices.isEmpty()) && hasDeadLetterLog();
+    isWilling = (logStatus.caughtUp() || !slices.isEmpty()) && hasDeadLetterLog();
     if (lazyCommits.isDue(call.nowNanos())) {
       slices.values().forEach(slice -> slice.isCommitDue = true);
     }
@@ -240,13 +245,13 @@ final class GroupConsumer implements ConsumerFeed {
     hasTakenOldSlices &= granted.get(0);
     for (Slice slice : slices.values()) {
       if (!granted.get(slice.grantedAs())
-          || (slice.generation != 0 && slice.isFenced(call.replica()))) {
+          || (slice.generation != 0 && slice.isFenced(call.log()))) {
         slice.isRetired = true;
       }
     }
     // Otherwise a skip or a seek could not free a slice whose handler never returns.
     slices.values().stream()
-        .filter(slice -> isHung(slice) && slice.isFenced(call.replica()))
+        .filter(slice -> isHung(slice) && slice.isFenced(call.log()))
         .forEach(work::abandon);
     work.advance(slices.values());
     slices.values().removeIf(slice -> work.tryRelease(slice, isEnding));
@@ -264,12 +269,12 @@ final class GroupConsumer implements ConsumerFeed {
 
   /** A grant of an earlier leader lets slices stay, but the present one may have other plans. */
   private boolean mayClaim() {
-    return call.nowNanos() - nextClaimNanos >= 0 && call.replica().status().term() <= grant.term();
+    return call.nowNanos() - nextClaimNanos >= 0 && call.log().status().term() <= grant.term();
   }
 
   private void claim(int[] missing) {
     int count = call.options().slices();
-    PositionTable positions = call.replica().positions();
+    PositionTable positions = call.log().positions();
     List<SubscriptionId> stored = positions.slicesOf(call.group());
     if (slices.values().stream().anyMatch(slice -> slice.count != count)) {
       return;
@@ -277,8 +282,7 @@ final class GroupConsumer implements ConsumerFeed {
     if (stored.isEmpty() || stored.size() == count) {
       if (stored.isEmpty() && arranging.isDone()) {
         arranging =
-            new Seeks(call.replica(), call.ports())
-                .create(call.group(), count, call.options().start());
+            new Seeks(call.log(), call.ports()).create(call.group(), count, call.options().start());
       }
       CompletableFuture<?> exists = stored.isEmpty() ? arranging : DONE;
       IntStream.of(missing).forEach(index -> claim(index, count, Slice.ENDLESS, exists));
@@ -299,8 +303,7 @@ final class GroupConsumer implements ConsumerFeed {
           0,
           count,
           Slice.ENDLESS,
-          new Seeks(call.replica(), call.ports())
-              .divide(call.group(), count, call.options().start()));
+          new Seeks(call.log(), call.ports()).divide(call.group(), count, call.options().start()));
     } else {
       hasTakenOldSlices = true;
       IntStream.range(0, oldCount)
@@ -311,7 +314,13 @@ final class GroupConsumer implements ConsumerFeed {
   private void claim(int index, int count, long endOffset, CompletableFuture<?> exists) {
     Slice slice = new Slice(call.group(), index, count, endOffset);
     slices.put(index, slice);
-    work.claim(slice, exists, () -> problem = "");
+    work.claim(
+        slice,
+        exists,
+        () -> {
+          problem = "";
+          hasClaimed = true;
+        });
   }
 
   /** Handles the failure of a call that a slice needs, after which the slice is claimed again. */
@@ -321,9 +330,10 @@ final class GroupConsumer implements ConsumerFeed {
       return;
     }
     if (cause instanceof TooManySubscriptionsException
+        || (cause instanceof AccessRefusedException && !hasClaimed)
         || cause instanceof OffsetOutOfRangeException) {
       fail(cause);
-    } else if (!isEnding && call.replica().status().isAlive()) {
+    } else if (!isEnding && call.log().status().isAlive()) {
       warn(cause.toString());
     }
   }

@@ -1,6 +1,5 @@
 package io.raftlog.internal.client.consume;
 
-import io.raftlog.ConsumerStatus;
 import io.raftlog.NodeId;
 import io.raftlog.internal.support.Nanos;
 import java.util.HashMap;
@@ -14,7 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * Exchanges reports with the other nodes, and keeps the last one of each. Owned by the timer's
- * thread; any thread may ask for {@link #statuses}.
+ * thread; any thread may call {@link #forEachLive}.
  */
 final class Peers {
   private record Heard(Report report, long nanos) {
@@ -77,22 +76,17 @@ final class Peers {
         .reduce(latestNanos, Nanos::earlier);
   }
 
+  long session() {
+    return session;
+  }
+
   boolean hasHeard(List<NodeId> peers) {
     return heard.keySet().containsAll(peers);
   }
 
   /** Passes on the consumers of other nodes whose leases have not ended. */
-  void forEachLive(long nowNanos, BiConsumer<NodeId, Presence> action) {
-    heard.forEach(
-        (node, last) ->
-            last.live(nowNanos).forEach(entry -> action.accept(node, entry.presence())));
-  }
-
-  Stream<ConsumerStatus> statuses(String logId, long nowNanos) {
-    return heard.values().stream()
-        .flatMap(last -> last.live(nowNanos))
-        .filter(entry -> entry.presence().logId().equals(logId))
-        .map(Report.Entry::status);
+  void forEachLive(long nowNanos, BiConsumer<NodeId, Report.Entry> action) {
+    heard.forEach((node, last) -> last.live(nowNanos).forEach(entry -> action.accept(node, entry)));
   }
 
   /**

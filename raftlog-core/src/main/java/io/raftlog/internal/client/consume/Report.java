@@ -8,6 +8,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -19,7 +20,8 @@ import java.util.stream.LongStream;
  * @param session differs for each start of the sender
  * @param stampNanos the sender's steady clock, which orders the reports of a session
  * @param echo the receiver's last report that the sender has; leases count from its stamp
- * @param consumers all of the sender's
+ * @param consumers all of the sender's, and those of its clients. If a client has one, the instance
+ *     and the attachment of each follow the grants
  * @param grants for all of the receiver's consumers on logs that the sender leads
  */
 record Report(long session, long stampNanos, Echo echo, List<Entry> consumers, List<Grant> grants) {
@@ -28,7 +30,29 @@ record Report(long session, long stampNanos, Echo echo, List<Entry> consumers, L
     static final Echo NONE = new Echo(0, 0);
   }
 
-  record Entry(Presence presence, ConsumerStatus status) {}
+  /**
+   * One consumer.
+   *
+   * @param attachment of a client's consumer, the number of the client's connection, which grows
+   *     when the client moves; 0 for a member's own
+   */
+  record Entry(Presence presence, ConsumerStatus status, long attachment) {
+    Entry of(NodeId instance, long newAttachment) {
+      return new Entry(
+          presence,
+          new ConsumerStatus(
+              status.name(),
+              instance,
+              status.state(),
+              status.slices(),
+              status.handled(),
+              status.failures(),
+              status.deadLetters(),
+              status.blockedOffset(),
+              status.problem()),
+          newAttachment);
+    }
+  }
 
   /** The slices that a consumer may own, by the leader of a term. */
   record Grant(long consumer, long term, BitSet slices) {}
@@ -43,21 +67,35 @@ record Report(long session, long stampNanos, Echo echo, List<Entry> consumers, L
               out.writeLong(echo.stampNanos());
               Fields.writeList(consumers, Report::writeEntry, out);
               Fields.writeList(grants, Report::writeGrant, out);
+              if (consumers.stream().anyMatch(entry -> entry.attachment() != 0)) {
+                for (Entry entry : consumers) {
+                  out.writeUTF(entry.status().node().value());
+                  out.writeLong(entry.attachment());
+                }
+              }
             }));
   }
 
   static Report decode(NodeId from, ByteBuffer bytes) {
-    return Fields.decode(
-        bytes,
-        in ->
-            new Report(
-                in.readLong(),
-                in.readLong(),
-                new Echo(in.readLong(), in.readLong()),
-                Fields.readList(in, entry -> readEntry(from, entry)),
-                Fields.readList(
-                    in,
-                    grant -> new Grant(grant.readLong(), grant.readLong(), readSlices(grant)))));
+    return Fields.decode(bytes, in -> read(from, in));
+  }
+
+  private static Report read(NodeId from, DataInputStream in) throws IOException {
+    long session = in.readLong();
+    long stampNanos = in.readLong();
+    Echo echo = new Echo(in.readLong(), in.readLong());
+    List<Entry> entries = Fields.readList(in, entry -> readEntry(from, entry));
+    List<Grant> grants =
+        Fields.readList(
+            in, grant -> new Grant(grant.readLong(), grant.readLong(), readSlices(grant)));
+    if (in.available() == 0) {
+      return new Report(session, stampNanos, echo, entries, grants);
+    }
+    List<Entry> named = new ArrayList<>();
+    for (Entry entry : entries) {
+      named.add(entry.of(new NodeId(in.readUTF()), in.readLong()));
+    }
+    return new Report(session, stampNanos, echo, named, grants);
   }
 
   private static void writeEntry(Entry entry, DataOutputStream out) throws IOException {
@@ -106,7 +144,8 @@ record Report(long session, long stampNanos, Echo echo, List<Entry> consumers, L
             in.readLong(),
             in.readLong(),
             LongStream.of(in.readLong()).filter(offset -> offset >= 0).findAny(),
-            in.readUTF()));
+            in.readUTF()),
+        0);
   }
 
   private static void writeGrant(Grant grant, DataOutputStream out) throws IOException {

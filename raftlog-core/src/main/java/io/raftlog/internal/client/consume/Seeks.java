@@ -1,19 +1,16 @@
 package io.raftlog.internal.client.consume;
 
-import io.raftlog.BackpressureException;
-import io.raftlog.NodeId;
 import io.raftlog.OffsetOutOfRangeException;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.ReadOptions;
 import io.raftlog.StartAt;
 import io.raftlog.TooManySubscriptionsException;
+import io.raftlog.internal.client.port.LogPort;
 import io.raftlog.internal.client.subscription.Offsets;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.ControlRun.Seek.Mode;
 import io.raftlog.internal.format.entry.SubscriptionId;
-import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.log.ControlOutcome;
-import io.raftlog.internal.replica.port.FeatureLevels;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.replica.tables.Subscribed;
 import java.util.List;
@@ -22,15 +19,13 @@ import java.util.function.LongSupplier;
 
 /** Creates, moves and removes whole subscriptions of one log. Any thread. */
 public final class Seeks {
-  private final Replica replica;
+  private final LogPort log;
   private final Offsets offsets;
-  private final LongSupplier clock;
   private final LongSupplier nonces;
 
-  Seeks(Replica replica, ConsumerPorts ports) {
-    this.replica = replica;
-    this.clock = ports.threads()::nowNanos;
-    this.offsets = new Offsets(replica, clock);
+  Seeks(LogPort log, ConsumerPorts ports) {
+    this.log = log;
+    this.offsets = new Offsets(log);
     this.nonces = ports::nonce;
   }
 
@@ -49,14 +44,14 @@ public final class Seeks {
         .thenCompose(slices -> ownersOf(group, slices, offset))
         .thenCompose(
             slices -> {
-              if (slices.stream().noneMatch(id -> replica.positions().positionOf(id) == offset)) {
+              if (slices.stream().noneMatch(id -> log.positions().positionOf(id) == offset)) {
                 throw new IllegalStateException(
                     "subscription \""
                         + group
                         + "\" does not stand at a record with offset "
                         + offset
                         + ", so nothing was skipped; its position is "
-                        + replica.positions().groupPositions().get(group.toString()));
+                        + log.positions().groupPositions().get(group.toString()));
               }
               return seek(group, Mode.SKIP, 0, offset);
             });
@@ -65,13 +60,11 @@ public final class Seeks {
   /** The slice of a record; all slices if the record cannot be read, and none if there is none. */
   private CompletableFuture<List<SubscriptionId>> ownersOf(
       SubscriptionId group, List<SubscriptionId> slices, long offset) {
-    if (offset < 0 || offset >= replica.reader().endOffset()) {
+    if (offset < 0 || offset >= log.endOffset()) {
       return CompletableFuture.completedFuture(List.of());
     }
     int count = slices.size();
-    return replica
-        .reader()
-        .read(offset, ReadOptions.DEFAULT.withMaxRecords(1), clock.getAsLong())
+    return log.read(offset, ReadOptions.DEFAULT.withMaxRecords(1), null)
         .thenApply(
             result ->
                 result.records().stream()
@@ -87,13 +80,11 @@ public final class Seeks {
   }
 
   private CompletableFuture<Void> removeKnown(SubscriptionId group) {
-    Subscribed plain = replica.positions().get(group);
+    Subscribed plain = log.positions().get(group);
     if (plain == null) {
       return slicesOf(group).isEmpty() ? done() : seek(group, Mode.REMOVE, 0, 0);
     }
-    return replica
-        .appends()
-        .append(new ControlRun.Removal(group, plain.generation()))
+    return log.append(new ControlRun.Removal(group, plain.generation()))
         .thenCompose(outcome -> outcome.isDone() ? done() : removeKnown(group));
   }
 
@@ -101,9 +92,7 @@ public final class Seeks {
   CompletableFuture<Void> divide(SubscriptionId group, int slices, StartAt start) {
     return offsets
         .of(start)
-        .thenCompose(
-            offset ->
-                seek(group, Mode.SLICE, slices, Math.min(offset, replica.reader().endOffset())));
+        .thenCompose(offset -> seek(group, Mode.SLICE, slices, Math.min(offset, log.endOffset())));
   }
 
   /** Creates a group at a start, unless it exists. */
@@ -129,18 +118,12 @@ public final class Seeks {
 
   /** Uses only runs that every version has. If another creation comes first, that one holds. */
   private CompletableFuture<Void> createPlain(SubscriptionId group, StartAt start, long offset) {
-    return replica
-        .appends()
-        .append(new ControlRun.Claim(group, 0, nonces.getAsLong(), offset))
+    return log.append(new ControlRun.Claim(group, 0, nonces.getAsLong(), offset))
         .thenCompose(
             outcome -> {
               checkFits(group, outcome);
               return outcome.isDone() && isOvertaken(start, offset)
-                  ? replica
-                      .appends()
-                      .append(
-                          new ControlRun.Position(
-                              group, outcome.inForce(), replica.reader().startOffset()))
+                  ? log.append(new ControlRun.Position(group, outcome.inForce(), log.startOffset()))
                       .thenAccept(moved -> {})
                   : done();
             });
@@ -148,13 +131,12 @@ public final class Seeks {
 
   /** Follows a trim that has overtaken a move to the earliest record. */
   private CompletableFuture<Long> settle(SubscriptionId group, StartAt to, long offset) {
-    long lowest =
-        replica.positions().groupPositions().getOrDefault(group.toString(), Long.MAX_VALUE);
+    long lowest = log.positions().groupPositions().getOrDefault(group.toString(), Long.MAX_VALUE);
     return isOvertaken(to, lowest) ? move(group, to) : CompletableFuture.completedFuture(offset);
   }
 
   private boolean isOvertaken(StartAt start, long offset) {
-    return start.kind() == StartAt.Kind.EARLIEST && offset < replica.reader().startOffset();
+    return start.kind() == StartAt.Kind.EARLIEST && offset < log.startOffset();
   }
 
   private CompletableFuture<List<SubscriptionId>> existing(SubscriptionId group) {
@@ -165,7 +147,7 @@ public final class Seeks {
               List<SubscriptionId> slices = slicesOf(group);
               if (slices.isEmpty()) {
                 throw new IllegalArgumentException(
-                    "log " + replica.config().logId() + " has no subscription \"" + group + "\"");
+                    "log " + log.logId() + " has no subscription \"" + group + "\"");
               }
               return slices;
             });
@@ -176,8 +158,8 @@ public final class Seeks {
         .of(to)
         .thenApply(
             offset -> {
-              long startOffset = replica.reader().startOffset();
-              long endOffset = replica.reader().endOffset();
+              long startOffset = log.startOffset();
+              long endOffset = log.endOffset();
               if (offset > endOffset) {
                 throw new OffsetOutOfRangeException(offset, startOffset, endOffset);
               }
@@ -190,22 +172,10 @@ public final class Seeks {
 
   /** Tries again when another seek of the log has come first. */
   private CompletableFuture<Void> seek(SubscriptionId group, Mode mode, int slices, long position) {
-    Subscribed last = replica.positions().get(SubscriptionId.SEEKS);
-    List<NodeId> older =
-        last == null ? replica.members().peersBelow(FeatureLevels.SEEKS) : List.of();
-    if (!older.isEmpty()) {
-      return CompletableFuture.failedFuture(
-          new BackpressureException(
-              "log "
-                  + replica.config().logId()
-                  + ": the first seek, skip or subscription with slices waits until all members are known to run a version that has them. Nothing was changed; start or update "
-                  + older
-                  + ", then retry"));
-    }
+    Subscribed last = log.positions().get(SubscriptionId.SEEKS);
     long replaces = last == null ? 0 : last.generation();
-    return replica
-        .appends()
-        .append(new ControlRun.Seek(replaces, nonces.getAsLong(), group, mode, slices, position))
+    return log.append(
+            new ControlRun.Seek(replaces, nonces.getAsLong(), group, mode, slices, position))
         .thenCompose(
             outcome -> {
               checkFits(group, outcome);
@@ -220,7 +190,7 @@ public final class Seeks {
   }
 
   private List<SubscriptionId> slicesOf(SubscriptionId group) {
-    return replica.positions().slicesOf(group);
+    return log.positions().slicesOf(group);
   }
 
   private static CompletableFuture<Void> done() {

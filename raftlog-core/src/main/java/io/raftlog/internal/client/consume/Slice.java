@@ -1,8 +1,8 @@
 package io.raftlog.internal.client.consume;
 
 import io.raftlog.LogRecord;
+import io.raftlog.internal.client.port.LogPort;
 import io.raftlog.internal.format.entry.SubscriptionId;
-import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.tables.Subscribed;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -140,8 +140,8 @@ final class Slice {
     }
   }
 
-  boolean isAtRest(Replica replica) {
-    return work == Work.NONE && takesRecords() && position == committed && !isFenced(replica);
+  boolean isAtRest(LogPort log) {
+    return work == Work.NONE && takesRecords() && position == committed && !isFenced(log);
   }
 
   boolean takesRecords() {
@@ -153,8 +153,8 @@ final class Slice {
   }
 
   /** Whether this node knows of a later claim, a seek or a removal. Any thread. */
-  boolean isFenced(Replica replica) {
-    Subscribed known = replica.positions().get(id);
+  boolean isFenced(LogPort log) {
+    Subscribed known = log.positions().get(id);
     return known == null || known.generation() != generation;
   }
 }

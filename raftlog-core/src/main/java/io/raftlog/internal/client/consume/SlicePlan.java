@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class SlicePlan {
-  private static final long NOBODY = 0;
+  private static final long NO_CONSUMER = 0;
 
   /** The slices of each consumer. */
   static final class Shares {
@@ -76,7 +76,7 @@ final class SlicePlan {
     for (int slice = 0; slice < targets.length; slice++) {
       Presence owner = ownerOf(slice, takers);
       if (owner == null) {
-        targets[slice] = NOBODY;
+        targets[slice] = NO_CONSUMER;
         free.set(slice);
       } else {
         give(slice, owner, shares);

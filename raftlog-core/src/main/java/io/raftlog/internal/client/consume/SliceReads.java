@@ -49,7 +49,7 @@ final class SliceReads {
 
     Read(long from) {
       this.from = from;
-      this.result = call.ports().read(call.replica(), from, READ, lease);
+      this.result = call.ports().read(call.log(), from, READ, lease);
     }
 
     boolean serves(Slice slice) {

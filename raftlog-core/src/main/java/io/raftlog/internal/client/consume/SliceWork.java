@@ -104,7 +104,7 @@ final class SliceWork {
   }
 
   private CompletableFuture<ControlOutcome> appendClaim(Slice slice) {
-    Subscribed known = call.replica().positions().get(slice.id);
+    Subscribed known = call.log().positions().get(slice.id);
     return known == null || slice.isRetired
         ? CompletableFuture.failedFuture(fenced())
         : append(new ControlRun.Claim(slice.id, known.generation(), call.ports().nonce(), 0));
@@ -115,8 +115,7 @@ final class SliceWork {
   }
 
   private CompletableFuture<ControlOutcome> append(ControlRun run) {
-    return call.replica()
-        .appends()
+    return call.log()
         .append(run)
         .thenApply(
             outcome -> {
@@ -188,7 +187,7 @@ final class SliceWork {
     }
     slice.isCommitDue = false; // first: a delivery sets it after the position
     long position = slice.position;
-    if (position <= slice.committed || slice.isFenced(call.replica())) {
+    if (position <= slice.committed || slice.isFenced(call.log())) {
       return false;
     }
     slice.isCommitting = true;
@@ -310,10 +309,7 @@ final class SliceWork {
   void readFailed(Slice slice, Throwable cause) {
     OnTrimmed onTrimmed = call.options().onTrimmed();
     if (cause instanceof OffsetTrimmedException trimmed && onTrimmed != OnTrimmed.FAIL) {
-      long next =
-          onTrimmed == OnTrimmed.EARLIEST
-              ? trimmed.startOffset()
-              : call.replica().reader().endOffset();
+      long next = onTrimmed == OnTrimmed.EARLIEST ? trimmed.startOffset() : call.log().endOffset();
       LOG.warn("{} skips trimmed records: from={} to={}", call.label(), slice.cursor, next);
       slice.cursor = next;
       slice.isCommitDue = true;
@@ -324,7 +320,7 @@ final class SliceWork {
       return;
     }
     slice.failed(slice.cursor, cause.toString());
-    if (call.replica().status().isAlive()) {
+    if (call.log().status().isAlive()) {
       LOG.warn(
           "{} offset={} cannot be read, and is tried again: {}",
           call.label(),

@@ -5,31 +5,27 @@ import io.raftlog.OffsetOutOfRangeException;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.StartAt;
-import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.client.port.LogPort;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 
 /** Finds offsets of one log, and waits until this node knows them. Any thread. */
 public final class Offsets {
   private static final ReadOptions LINEARIZABLE =
       ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE);
 
-  private final Replica replica;
-  private final LongSupplier clock;
+  private final LogPort log;
 
-  /** Takes the steady clock. */
-  public Offsets(Replica replica, LongSupplier clock) {
-    this.replica = replica;
-    this.clock = clock;
+  public Offsets(LogPort log) {
+    this.log = log;
   }
 
   /** The offset of a start, as far as this node knows the log. */
   public CompletableFuture<Long> of(StartAt start) {
     return switch (start.kind()) {
-      case EARLIEST -> CompletableFuture.completedFuture(replica.reader().startOffset());
-      case LATEST -> CompletableFuture.completedFuture(replica.reader().endOffset());
+      case EARLIEST -> log.currentEnd().thenApply(end -> log.startOffset());
+      case LATEST -> log.currentEnd();
       case OFFSET -> CompletableFuture.completedFuture(start.offset());
       case TIME -> at(start.time().orElseThrow());
     };
@@ -37,7 +33,7 @@ public final class Offsets {
 
   /** See {@link io.raftlog.RaftLog#offsetAt}. */
   public CompletableFuture<Long> at(Instant time) {
-    return replica.reader().offsetAt(firstMilliNotBefore(time));
+    return log.offsetAt(firstMilliNotBefore(time));
   }
 
   private static long firstMilliNotBefore(Instant time) {
@@ -57,7 +53,7 @@ public final class Offsets {
    * may have read further on another node while this one lags.
    */
   public CompletableFuture<?> awaitEnd(long offset) {
-    return offset <= replica.reader().endOffset()
+    return offset <= log.endOffset()
         ? CompletableFuture.completedFuture(offset)
         : readEnd(LINEARIZABLE)
             .thenAccept(
@@ -81,11 +77,10 @@ public final class Offsets {
    * </ol>
    */
   public CompletableFuture<?> caughtUp() {
-    return readEnd(
-        LINEARIZABLE.withTimeout(Duration.ofNanos(replica.config().appendTimeoutNanos())));
+    return readEnd(LINEARIZABLE.withTimeout(Duration.ofNanos(log.appendTimeoutNanos())));
   }
 
   public CompletableFuture<ReadResult> readEnd(ReadOptions readOptions) {
-    return replica.reader().readEnd(readOptions, clock.getAsLong());
+    return log.readEnd(readOptions);
   }
 }

@@ -1,10 +1,12 @@
 package io.raftlog.internal.format.entry;
 
+import io.raftlog.Header;
 import io.raftlog.Message;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
@@ -127,6 +129,49 @@ public final class RecordBodies {
       to.putInt(body.length).putInt(crcs[i]);
       to.put((byte) (i == 0 ? attributes : attributes | EntryLayout.CONTINUES_LIST)).put(body);
     }
+  }
+
+  /** The records as one atomic list, in an array of their own. */
+  public byte[] encode() {
+    ByteBuffer to = ByteBuffer.allocate(Math.toIntExact(encodedBytes()));
+    put(to);
+    return to.array();
+  }
+
+  /**
+   * Copies records that a client has encoded, from position to limit.
+   *
+   * @param maySend whether a client may send a header of this name
+   * @throws MalformedEntryException when the bytes are not intact records
+   * @throws IllegalArgumentException when a header is refused
+   */
+  public static RecordBodies parse(ByteBuffer encoded, Predicate<String> maySend) {
+    int end = encoded.limit();
+    for (int at = encoded.position(); at < end; ) {
+      int room = end - at - EntryLayout.RECORD_HEADER_BYTES;
+      if (room < 0 || encoded.getInt(at) < 0 || encoded.getInt(at) > room) {
+        throw new MalformedEntryException("malformed record at byte " + at);
+      }
+      at += EntryLayout.RECORD_HEADER_BYTES + encoded.getInt(at);
+    }
+    RecordBodies records = decode(encoded, encoded.position(), end);
+    int at = encoded.position();
+    for (int i = 0; i < records.count(); i++) {
+      byte[] body = records.bodies.get(i);
+      if (encoded.getInt(at + EntryLayout.RECORD_CRC) != records.crcs[i]) {
+        throw new MalformedEntryException("wrong checksum of the record at byte " + at);
+      }
+      if (records.isStructured(i)) {
+        for (Header header : StructuredBody.decode(ByteBuffer.wrap(body)).headers()) {
+          if (header.name().isEmpty() || !maySend.test(header.name())) {
+            throw new IllegalArgumentException(
+                "a client may not send the header \"" + header.name() + "\"");
+          }
+        }
+      }
+      at += EntryLayout.RECORD_HEADER_BYTES + body.length;
+    }
+    return records;
   }
 
   boolean isStructured(int number) {

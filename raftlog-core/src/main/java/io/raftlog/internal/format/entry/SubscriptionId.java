@@ -61,6 +61,16 @@ public record SubscriptionId(ProducerId name) implements Subject {
     return parts.length == 3 ? of(parts[2]) : this;
   }
 
+  /** Which slice of its group this is, from 0. */
+  public int sliceIndex() {
+    return equals(group()) ? 0 : Integer.parseInt(toString().split("/", 3)[1]);
+  }
+
+  /** How many slices its group has. */
+  public int sliceCount() {
+    return equals(group()) ? 1 : Integer.parseInt(toString().split("/", 3)[0].substring(1));
+  }
+
   @Override
   public String toString() {
     return name.toString();

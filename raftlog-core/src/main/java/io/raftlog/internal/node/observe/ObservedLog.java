@@ -5,8 +5,6 @@ import io.raftlog.LogStatus;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogException;
 import io.raftlog.ReadOptions;
-import io.raftlog.internal.replica.Replica;
-import io.raftlog.internal.replica.log.Journal;
 import io.raftlog.internal.replica.port.Probe;
 import io.raftlog.spi.AppendTiming;
 import io.raftlog.spi.LogObserver;
@@ -17,7 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Passes a replica's events to its observers, and catches their exceptions. Events come from any
+ * Passes a log's events to its observers, and catches their exceptions. Events come from any
  * thread. Observers are added, refreshed and removed under the lock of {@link Observers}.
  *
  * <p>Each event has a loop of its own, since a lambda could fail for lack of memory outside the
@@ -25,25 +23,23 @@ import java.util.Objects;
  */
 final class ObservedLog implements Probe {
   private final RaftLog log;
-  private final Replica replica;
-  private final Journal journal;
+  private final EventSource events;
   private final ObserverFailures failures;
   private final Sampler sampler = new Sampler();
   private final Runnable statusListener;
   private final Map<Feed, LogObserver> observers = new HashMap<>();
   private volatile LogObserver[] targets = {};
 
-  ObservedLog(RaftLog log, Replica replica, Journal journal, ObserverFailures failures) {
+  ObservedLog(RaftLog log, EventSource events, ObserverFailures failures) {
     this.log = log;
-    this.replica = replica;
-    this.journal = journal;
+    this.events = events;
     this.failures = failures;
     this.statusListener = () -> statusChanged(log.status());
   }
 
   void add(Feed feed, NodeObserver source) {
     try {
-      LogObserver observer = source.opened(log, () -> replica.reader().usage(replica.appends()));
+      LogObserver observer = source.opened(log, events.usage());
       observers.put(feed, Objects.requireNonNull(observer, "opened() must not return null"));
     } catch (Throwable e) {
       failures.report(log.id(), e);
@@ -51,7 +47,7 @@ final class ObservedLog implements Probe {
     }
     connect();
     if (observers.size() == 1) {
-      replica.statusListeners().add(statusListener);
+      events.statusListeners().add(statusListener);
     }
   }
 
@@ -62,7 +58,7 @@ final class ObservedLog implements Probe {
     }
     connect();
     if (observers.isEmpty()) {
-      replica.statusListeners().remove(statusListener);
+      events.statusListeners().remove(statusListener);
     }
     try {
       observer.closed();
@@ -74,8 +70,7 @@ final class ObservedLog implements Probe {
   private void connect() {
     targets = observers.values().toArray(LogObserver[]::new);
     Probe probe = observers.isEmpty() ? null : this;
-    replica.appends().observe(probe);
-    journal.observe(probe);
+    events.probes().accept(probe);
   }
 
   @Override
@@ -95,7 +90,7 @@ final class ObservedLog implements Probe {
 
   @Override
   public long writingNanos() {
-    return journal.writingNanos();
+    return events.writingNanos().getAsLong();
   }
 
   @Override

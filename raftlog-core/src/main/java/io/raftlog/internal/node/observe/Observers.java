@@ -5,8 +5,6 @@ import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
-import io.raftlog.internal.replica.Replica;
-import io.raftlog.internal.replica.log.Journal;
 import io.raftlog.internal.support.RateLimit;
 import io.raftlog.internal.support.threads.RoundThread;
 import io.raftlog.spi.NodeObserver;
@@ -42,10 +40,10 @@ public final class Observers {
   }
 
   /** Adds a log that was opened. */
-  public void opened(RaftLog log, Replica replica, Journal journal) {
+  public void opened(RaftLog log, EventSource events) {
     locked(
         () -> {
-          ObservedLog added = new ObservedLog(log, replica, journal, failures);
+          ObservedLog added = new ObservedLog(log, events, failures);
           logs.put(log.id(), added);
           observations.forEach(observation -> added.add(observation, observation.observer));
         });

@@ -105,6 +105,11 @@ public final class HeapShares {
     return Math.max(MIN_FOLLOWER_BYTES, Math.min(MAX_FOLLOWER_BYTES, share));
   }
 
+  /** Most bytes of appends in flight on all logs. */
+  public long inFlightBytes() {
+    return inFlightBytes;
+  }
+
   /** Most bytes that one producer may hold while its log has no room for them. */
   public long maxWaitingBytes(LogOptions options) {
     return Math.min(options.maxInFlightBytes(), inFlightBytesOfOne);

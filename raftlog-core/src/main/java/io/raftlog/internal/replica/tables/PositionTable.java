@@ -3,10 +3,12 @@ package io.raftlog.internal.replica.tables;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,11 @@ public final class PositionTable {
   }
 
   private final Map<SubscriptionId, Subscribed> subscriptions;
+
+  /** Count the applied runs, and those that changed more than a position. Local: not encoded. */
+  private final AtomicLong changes = new AtomicLong();
+
+  private final AtomicLong ownerChanges = new AtomicLong();
 
   /** An empty table. */
   public PositionTable() {
@@ -220,6 +227,28 @@ public final class PositionTable {
     } else {
       subscriptions.remove(id);
     }
+    changes.incrementAndGet();
+    ownerChanges.addAndGet(run instanceof ControlRun.Position ? 0 : 1);
+  }
+
+  /** Grows after each applied run. */
+  public long changes() {
+    return changes.get();
+  }
+
+  /** Grows after each claim, seek and removal. */
+  public long ownerChanges() {
+    return ownerChanges.get();
+  }
+
+  /** A copy of all subscriptions. */
+  public Map<SubscriptionId, Subscribed> all() {
+    return new HashMap<>(subscriptions);
+  }
+
+  /** Sets the state of a subscription. Only for a client's copy of a table. */
+  public void put(SubscriptionId subscription, Subscribed state) {
+    subscriptions.put(subscription, state);
   }
 
   private void apply(
@@ -253,7 +282,7 @@ public final class PositionTable {
                 known.generation(), known.nonce(), Math.min(known.position(), position)));
   }
 
-  /** Removes a subscription. Only for a table that no replica uses yet. */
+  /** Removes a subscription. Only for a table that no replica uses. */
   public void drop(SubscriptionId subscription) {
     subscriptions.remove(subscription);
   }

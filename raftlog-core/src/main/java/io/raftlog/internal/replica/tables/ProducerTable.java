@@ -205,6 +205,11 @@ public final class ProducerTable {
     state.nonce = nonce;
   }
 
+  /** A copy of the ids of all known producers. */
+  public List<ProducerId> ids() {
+    return List.copyOf(producers.keySet());
+  }
+
   /** Whether a producer is known. */
   public boolean knows(ProducerId producer) {
     return producers.containsKey(producer);

@@ -85,6 +85,11 @@ public final class NodeThreads {
     return pool("raftlog-" + node + "-catch-up", 1, MAX_WAITING_READS);
   }
 
+  /** Asks the application about the tokens of clients, four at a time. */
+  public static ThreadPoolExecutor accessChecks(NodeId node, int maxWaiting) {
+    return pool(mayBlock("raftlog-" + node + "-access"), 4, maxWaiting);
+  }
+
   /** Saves and loads the snapshots of one state machine. */
   public static ThreadPoolExecutor snapshots(String machine) {
     return pool(mayBlock(machine + "-snapshots"), 1, Integer.MAX_VALUE);

@@ -37,7 +37,8 @@ class ConsumeGoldenTest {
                         8,
                         9,
                         OptionalLong.of(10),
-                        "why"))),
+                        "why"),
+                    0)),
             List.of(new Report.Grant(11, 12, held)));
 
     GoldenBytes.assertGolden(
@@ -46,6 +47,22 @@ class ConsumeGoldenTest {
         "A new field goes to the end, where released nodes ignore it.");
     assertThat(Report.decode(from, ByteBuffer.wrap(GoldenBytes.read("note/consumers"))))
         .isEqualTo(report);
+  }
+
+  @Test
+  void shouldNameAClientAfterTheFieldsThatEarlierVersionsRead() {
+    NodeId from = new NodeId("n1");
+    byte[] golden = GoldenBytes.read("note/consumers");
+    Report own = Report.decode(from, ByteBuffer.wrap(golden));
+    List<Report.Entry> guests = List.of(own.consumers().get(0).of(new NodeId("c7"), 3));
+    Report report = new Report(1, 2, own.echo(), guests, own.grants());
+    byte[] behind = {0, 2, 'c', '7', 0, 0, 0, 0, 0, 0, 0, 3};
+
+    ByteBuffer expected =
+        ByteBuffer.allocate(golden.length + behind.length).put(golden).put(behind).flip();
+
+    assertThat(report.encode()).isEqualTo(expected);
+    assertThat(Report.decode(from, expected)).isEqualTo(report);
   }
 
   @Test

@@ -53,7 +53,7 @@ public final class ConsumerMutants {
                   "a handler is called after its node knows of a seek",
                   "a fenced owner works beside the next one",
                   DELIVERY,
-                  " || slice.isFenced(call.replica())",
+                  " || slice.isFenced(call.log())",
                   ""),
               Mutant.of(
                   "a seek does not fence",

@@ -122,7 +122,8 @@ final class Group {
     Handling handling =
         new Handling(random.pick(List.of(1, 1, 3, 100)), records -> handle(process, log, records));
     note("consume", process, count + " slices");
-    ConsumerFeed feed = process.consumers.add(log, id, options, handling);
+    ConsumerFeed feed =
+        process.consumers.add(process.consumerPorts.port(log), id, options, handling);
     instances.add(new Instance(process, count, feed));
     var unused =
         feed.ended()
@@ -164,7 +165,7 @@ final class Group {
 
   /** A seek may follow at once, and so meet the claims that the first one has caused. */
   private void seek(NodeProcess process, Replica log) {
-    Seeks calls = process.consumers.seeks(log);
+    Seeks calls = process.consumers.seeks(process.consumerPorts.port(log));
     if (random.chance(0.15)) {
       order(process, Mode.REMOVE, calls.remove(id).thenApply(done -> 0L));
     } else {
@@ -188,7 +189,11 @@ final class Group {
                 order(
                     process,
                     Mode.SKIP,
-                    process.consumers.seeks(log).skip(id, offset).thenApply(done -> offset)));
+                    process
+                        .consumers
+                        .seeks(process.consumerPorts.port(log))
+                        .skip(id, offset)
+                        .thenApply(done -> offset)));
   }
 
   private void order(NodeProcess process, Mode mode, CompletableFuture<Long> future) {

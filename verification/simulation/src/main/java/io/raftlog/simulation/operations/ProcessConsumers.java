@@ -5,6 +5,8 @@ import io.raftlog.RaftLog;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.internal.client.consume.ConsumerPorts;
+import io.raftlog.internal.client.port.LogPort;
+import io.raftlog.internal.client.port.ReplicaPort;
 import io.raftlog.internal.client.subscription.DeliveryThreads;
 import io.raftlog.internal.node.FrameRouter;
 import io.raftlog.internal.replica.Replica;
@@ -70,8 +72,12 @@ final class ProcessConsumers implements ConsumerPorts, DeliveryThreads {
   }
 
   @Override
-  public Optional<Replica> replica(String logId) {
-    return process.logs.replica(logId);
+  public Optional<LogPort> port(String logId) {
+    return process.logs.replica(logId).map(this::port);
+  }
+
+  LogPort port(Replica replica) {
+    return new ReplicaPort(replica, this::nowNanos);
   }
 
   @Override
@@ -82,9 +88,9 @@ final class ProcessConsumers implements ConsumerPorts, DeliveryThreads {
   /** Reads few records, so that the slices of a consumer drift apart. */
   @Override
   public CompletableFuture<ReadResult> read(
-      Replica replica, long offset, ReadOptions options, ReadLease lease) {
+      LogPort log, long offset, ReadOptions options, ReadLease lease) {
     ReadOptions fewer = options.withMaxRecords((int) random.between(1, maxRead));
-    return ConsumerPorts.super.read(replica, offset, fewer, lease);
+    return ConsumerPorts.super.read(log, offset, fewer, lease);
   }
 
   @Override

@@ -1,0 +1,95 @@
+package io.raftlog.internal.node;
+
+import io.raftlog.NodeClosedException;
+import io.raftlog.NodeId;
+import io.raftlog.internal.client.consume.Consumers;
+import io.raftlog.internal.client.subscription.PooledDeliveries;
+import io.raftlog.internal.client.subscription.Subscriptions;
+import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.NonBlockingThread;
+import io.raftlog.internal.support.threads.CallbackQueue;
+import io.raftlog.internal.support.threads.NodeThreads;
+import io.raftlog.internal.support.threads.NodeTimer;
+import io.raftlog.internal.support.threads.SharedCallbacks;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The threads on which a node or a client calls its application, and its timer. Any thread. */
+final class ApiThreads {
+  private static final Logger LOG = LoggerFactory.getLogger(ApiThreads.class);
+
+  /** Most subscribers that are called at the same time; others wait for a thread. */
+  private static final int MAX_DELIVERY_THREADS = 256;
+
+  /** How long closing waits for the consumers. */
+  private static final int CONSUMER_CLOSE_SECONDS = 3;
+
+  final NodeTimer timer;
+  final Callbacks callbacks;
+  final Subscriptions subscriptions;
+
+  private final NodeId id;
+  private final PooledDeliveries deliveries;
+
+  /** Null when the application has given an executor. */
+  private final @Nullable CallbackQueue ownCallbacks;
+
+  ApiThreads(NodeId id, @Nullable Executor given) {
+    this.id = id;
+    this.timer = new NodeTimer(id);
+    if (given == null) {
+      CallbackQueue queue = new CallbackQueue(id, timer::shutdown);
+      timer.repeat(() -> queue.watch(System.nanoTime()), CallbackQueue.WATCH_NANOS);
+      this.ownCallbacks = queue;
+      this.callbacks = queue;
+    } else {
+      SharedCallbacks shared = new SharedCallbacks(given);
+      timer.repeat(() -> shared.watch(System.nanoTime()), CallbackQueue.WATCH_NANOS);
+      this.ownCallbacks = null;
+      this.callbacks = shared;
+    }
+    this.deliveries = new PooledDeliveries(id, MAX_DELIVERY_THREADS, timer);
+    this.subscriptions = new Subscriptions(deliveries);
+  }
+
+  /** Lets consumers commit and hand their slices over, while the logs still run. Blocks. */
+  void endConsumers(Consumers consumers, NodeClosedException cause) {
+    CountDownLatch done = new CountDownLatch(1);
+    var unused = consumers.beginClose(cause).thenRun(done::countDown);
+    if (!NonBlockingThread.isCurrent()) {
+      NodeThreads.uninterruptibly(
+          () -> {
+            if (!done.await(CONSUMER_CLOSE_SECONDS, TimeUnit.SECONDS)) {
+              LOG.warn(
+                  "node={} closes before its consumers have returned and committed; their last records are handled again",
+                  id);
+            }
+          });
+    }
+  }
+
+  /**
+   * Ends the subscriptions, then runs a task that may still complete futures, and ends the threads.
+   */
+  void release(NodeClosedException cause, Runnable lastCalls) {
+    subscriptions.close(cause);
+    deliveries.shutdown();
+    lastCalls.run();
+    if (ownCallbacks == null) {
+      timer.shutdown();
+    } else {
+      ownCallbacks.close(); // its last thread ends the timer
+    }
+  }
+
+  /** Waits for a while until the callbacks have run. */
+  void awaitCallbacks() {
+    if (ownCallbacks != null) {
+      ownCallbacks.awaitEnd();
+    }
+  }
+}

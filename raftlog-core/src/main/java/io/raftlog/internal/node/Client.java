@@ -1,0 +1,235 @@
+package io.raftlog.internal.node;
+
+import io.raftlog.Commands;
+import io.raftlog.Feed;
+import io.raftlog.NodeClosedException;
+import io.raftlog.NodeId;
+import io.raftlog.RaftLog;
+import io.raftlog.internal.client.CapacityWaiters;
+import io.raftlog.internal.client.NodeLog;
+import io.raftlog.internal.client.consume.Consumers;
+import io.raftlog.internal.node.observe.EventSource;
+import io.raftlog.internal.node.observe.Observers;
+import io.raftlog.internal.remote.call.MemberLink;
+import io.raftlog.internal.remote.call.RemoteLog;
+import io.raftlog.internal.support.NonBlockingThread;
+import io.raftlog.internal.support.threads.NodeThreads;
+import io.raftlog.spi.ClientDialer;
+import io.raftlog.spi.NodeObserver;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a client: its link to a member, its threads, and the handles of its logs. Any thread. */
+public final class Client {
+  private static final long CLOSE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long CLOSE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+  private record Open(NodeLog api, RemoteLog remote) {}
+
+  private final NodeId id;
+  private final ApiThreads threads;
+  private final MemberLink link;
+  private final Consumers consumers;
+  private final Observers observers;
+  private final CapacityWaiters room = new CapacityWaiters();
+  private final Map<String, Open> logs = new ConcurrentHashMap<>();
+  private final AtomicBoolean isClosed = new AtomicBoolean();
+  private final CountDownLatch released = new CountDownLatch(1);
+
+  /** Guards {@link #observed}. Observers may block, so no caller of {@link #log} waits for it. */
+  private final ReentrantLock observing = new ReentrantLock();
+
+  private final Map<String, Open> observed = new HashMap<>();
+  private volatile boolean hasObservers;
+
+  private Client(MemberLink.Config config, @Nullable Executor callbacks) {
+    this.id = config.client();
+    this.threads = new ApiThreads(id, callbacks);
+    this.observers = new Observers(id);
+    this.link = new MemberLink(config, threads.callbacks, threads.timer, this::consumers);
+    this.consumers =
+        new Consumers(
+            new NodeConsumerPorts(
+                id,
+                threads.subscriptions.threads(),
+                threads.callbacks,
+                (member, report) -> link.report(report),
+                this::find));
+  }
+
+  /** Starts a client. Does not wait for a member. */
+  public static Client start(
+      NodeId id,
+      String clusterId,
+      Supplier<String> token,
+      ClientDialer dialer,
+      @Nullable Executor callbacks) {
+    Client client = new Client(new MemberLink.Config(id, clusterId, token, dialer), callbacks);
+    try {
+      client.link.start();
+      return client;
+    } catch (RuntimeException | Error e) {
+      client.threads.release(
+          new NodeClosedException("client " + id + " has not started"), () -> {});
+      throw e;
+    }
+  }
+
+  private Consumers consumers() {
+    return consumers;
+  }
+
+  public NodeId id() {
+    return id;
+  }
+
+  public RaftLog log(String logId) {
+    return open(logId).api();
+  }
+
+  public Commands commands(String logId) {
+    return open(logId).remote();
+  }
+
+  public Optional<RaftLog> findLog(String logId) {
+    return find(logId).map(log -> log);
+  }
+
+  /** A log that is served counts too: the member's list of names may be a moment behind. */
+  private Optional<NodeLog> find(String logId) {
+    Open known = logs.get(logId);
+    if (known != null && known.remote().ended().isEmpty() && known.remote().status().formed()) {
+      return Optional.of(known.api());
+    }
+    return link.logIds().contains(logId) ? Optional.of(open(logId).api()) : Optional.empty();
+  }
+
+  public Set<String> logIds() {
+    return link.logIds();
+  }
+
+  /** A log that was deleted gets a new handle. */
+  private Open open(String logId) {
+    Open known = logs.get(logId);
+    if (known != null && (known.remote().ended().isEmpty() || isClosed.get())) {
+      return known;
+    }
+    Open opened =
+        logs.compute(logId, (same, old) -> old == null || old.equals(known) ? create(logId) : old);
+    observeSoon();
+    return opened;
+  }
+
+  private Open create(String logId) {
+    CompletableFuture<Void> deleted = new CompletableFuture<>();
+    RemoteLog remote = link.open(logId, () -> deleted.complete(null));
+    Open open =
+        new Open(
+            new NodeLog(
+                id,
+                remote,
+                threads.subscriptions.some(),
+                threads.callbacks,
+                threads.timer,
+                room.anotherLine(),
+                consumers),
+            remote);
+    var unused = deleted.thenRunAsync(() -> drop(open), threads.callbacks);
+    return open;
+  }
+
+  private void drop(Open log) {
+    logs.remove(log.api().id(), log);
+    log.remote().ended().ifPresent(log.api()::drop);
+    log.api().closed();
+    observeSoon();
+  }
+
+  public Feed observe(NodeObserver observer) {
+    hasObservers = true;
+    observePresentLogs();
+    return observers.add(observer);
+  }
+
+  private void observeSoon() {
+    if (hasObservers) {
+      threads.subscriptions.threads().execute(this::observePresentLogs);
+    }
+  }
+
+  private void observePresentLogs() {
+    observing.lock();
+    try {
+      for (Open old : List.copyOf(observed.values())) {
+        if (!old.equals(logs.get(old.api().id()))) {
+          observed.remove(old.api().id());
+          observers.removed(old.api().id());
+        }
+      }
+      logs.forEach(
+          (logId, open) -> {
+            if (observed.putIfAbsent(logId, open) == null) {
+              RemoteLog remote = open.remote();
+              observers.opened(
+                  open.api(),
+                  new EventSource(
+                      remote::usage, remote.statusListeners(), remote::observe, () -> 0));
+            }
+          });
+    } finally {
+      observing.unlock();
+    }
+  }
+
+  public Optional<NodeId> member() {
+    return link.member();
+  }
+
+  public Optional<String> problem() {
+    return link.problem();
+  }
+
+  public boolean isAlive() {
+    return !isClosed.get();
+  }
+
+  /** See {@link io.raftlog.RaftLogClient#close}. */
+  public void close() {
+    if (isClosed.compareAndSet(false, true)) {
+      try {
+        closeFirst();
+      } finally {
+        released.countDown();
+      }
+    } else if (!NonBlockingThread.isCurrent()) {
+      NodeThreads.uninterruptibly(released::await);
+    }
+    threads.awaitCallbacks();
+  }
+
+  private void closeFirst() {
+    NodeClosedException cause = new NodeClosedException("client " + id + " is closed");
+    threads.endConsumers(consumers, cause);
+    long deadline = System.nanoTime() + CLOSE_WAIT_NANOS;
+    while (link.awaitsWrites() && System.nanoTime() - deadline < 0) {
+      LockSupport.parkNanos(CLOSE_POLL_NANOS);
+    }
+    consumers.close();
+    link.close(cause);
+    threads.release(cause, () -> logs.values().forEach(log -> log.api().closed()));
+    observers.close();
+  }
+}

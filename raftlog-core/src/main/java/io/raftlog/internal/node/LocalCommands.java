@@ -1,0 +1,59 @@
+package io.raftlog.internal.node;
+
+import io.raftlog.Answer;
+import io.raftlog.Commands;
+import io.raftlog.NamedQueries;
+import io.raftlog.NoLeaderException;
+import io.raftlog.ReadOptions;
+import io.raftlog.Replicated;
+import io.raftlog.StateMachine;
+import io.raftlog.internal.support.Futures;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Calls the state machine that runs on one of this node's logs at the time. Any thread. */
+record LocalCommands(LocalLog log) implements Commands {
+  @Override
+  public CompletableFuture<Answer> submit(byte[] command) {
+    return call(machine -> machine.submit(command));
+  }
+
+  @Override
+  public CompletableFuture<Answer> submit(String requestId, byte[] command) {
+    return call(machine -> machine.submit(requestId, command));
+  }
+
+  @Override
+  public CompletableFuture<byte[]> ask(String name, byte[] arguments, ReadOptions options) {
+    Objects.requireNonNull(name, "name must not be null");
+    byte[] own = arguments.clone();
+    return call(machine -> machine.query(options, state -> answer(state, name, own)));
+  }
+
+  private static byte[] answer(StateMachine state, String name, byte[] arguments) {
+    if (state instanceof NamedQueries queries) {
+      return Objects.requireNonNull(queries.answer(name, arguments), "the query has returned null");
+    }
+    throw new IllegalArgumentException(
+        "there is no query \"" + name + "\": the state machine does not implement NamedQueries");
+  }
+
+  private <T> CompletableFuture<T> call(Function<Replicated<?>, CompletableFuture<T>> call) {
+    Optional<Replicated<?>> machine = log.machine().flatMap(MachineThreads::machine);
+    if (machine.isPresent()) {
+      return call.apply(machine.get());
+    }
+    Throwable over = Futures.failureOf(log.backend.readEnd(ReadOptions.DEFAULT));
+    return CompletableFuture.failedFuture(
+        over != null
+            ? over
+            : new NoLeaderException(
+                "log "
+                    + log.api.id()
+                    + ": node "
+                    + log.replica.config().core().self()
+                    + " runs no state machine on it; nothing was done"));
+  }
+}

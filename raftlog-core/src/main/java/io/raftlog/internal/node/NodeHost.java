@@ -1,0 +1,51 @@
+package io.raftlog.internal.node;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.client.consume.Consumers;
+import io.raftlog.internal.cluster.ClusterAgent;
+import io.raftlog.internal.remote.serve.Host;
+import io.raftlog.internal.support.threads.NodeTimer;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Connects the endpoint for clients to a real node. Any thread. */
+record NodeHost(NodeConfig config, Node node, ClusterAgent cluster, LocalLogs logs, NodeTimer timer)
+    implements Host {
+  @Override
+  public NodeId id() {
+    return config.id();
+  }
+
+  @Override
+  public String clusterId() {
+    return config.clusterId();
+  }
+
+  @Override
+  public boolean isMember() {
+    return cluster.isAlive();
+  }
+
+  @Override
+  public Set<String> logIds() {
+    return node.logIds();
+  }
+
+  @Override
+  public Optional<Log> log(String logId) {
+    return Optional.ofNullable(logs.byLogId(logId))
+        .filter(log -> log.replica.config().isOfUser())
+        .map(log -> new Log(log.backend, new LocalCommands(log)));
+  }
+
+  @Override
+  public CompletableFuture<?> catchUp() {
+    return cluster.logs().catchUp();
+  }
+
+  @Override
+  public Consumers consumers() {
+    return logs.consumers;
+  }
+}

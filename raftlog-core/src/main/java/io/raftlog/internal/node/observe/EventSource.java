@@ -1,0 +1,35 @@
+package io.raftlog.internal.node.observe;
+
+import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.StatusListeners;
+import io.raftlog.internal.replica.log.Journal;
+import io.raftlog.internal.replica.port.Probe;
+import io.raftlog.spi.LogUsage;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where the events of one log come from: a replica, or a client's connection.
+ *
+ * @param probes takes the port to the observers, or null when there is none any more
+ * @param writingNanos see {@link Probe#writingNanos}
+ */
+public record EventSource(
+    Supplier<LogUsage> usage,
+    StatusListeners statusListeners,
+    Consumer<@Nullable Probe> probes,
+    LongSupplier writingNanos) {
+
+  public static EventSource of(Replica replica, Journal journal) {
+    return new EventSource(
+        () -> replica.reader().usage(replica.appends()),
+        replica.statusListeners(),
+        probe -> {
+          replica.appends().observe(probe);
+          journal.observe(probe);
+        },
+        journal::writingNanos);
+  }
+}

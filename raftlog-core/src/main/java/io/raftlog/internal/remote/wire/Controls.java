@@ -1,0 +1,152 @@
+package io.raftlog.internal.remote.wire;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.raftlog.AppendOutcomeUnknownException;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.remote.proto.Control;
+import io.raftlog.internal.remote.proto.Controlled;
+import io.raftlog.internal.replica.log.ControlOutcome;
+import io.raftlog.internal.replica.tables.PositionTable;
+import java.util.Map;
+import java.util.Objects;
+
+/** Converts control runs and their outcomes. Any thread. */
+public final class Controls {
+  private static final Map<ControlRun.Seek.Mode, Control.Kind> SEEKS =
+      Map.of(
+          ControlRun.Seek.Mode.MOVE, Control.Kind.SEEK_MOVE,
+          ControlRun.Seek.Mode.SKIP, Control.Kind.SEEK_SKIP,
+          ControlRun.Seek.Mode.SLICE, Control.Kind.SEEK_SLICE,
+          ControlRun.Seek.Mode.REMOVE, Control.Kind.SEEK_REMOVE);
+
+  private Controls() {}
+
+  public static Control encode(ControlRun run) {
+    Control.Builder control = Control.newBuilder();
+    if (run instanceof ControlRun.Registration registration) {
+      control.setKind(Control.Kind.REGISTER).setName(registration.producer().toString());
+      return control.setGeneration(registration.replaces()).setNonce(registration.nonce()).build();
+    }
+    if (run instanceof ControlRun.Seek seek) {
+      control
+          .setKind(Objects.requireNonNull(SEEKS.get(seek.mode())))
+          .setName(seek.group().toString());
+      control.setGeneration(seek.replaces()).setNonce(seek.nonce());
+      return control.setSlices(seek.slices()).setPosition(seek.position()).build();
+    }
+    SubscriptionId id = ((ControlRun.OfSubscription) run).subscription();
+    control.setName(id.group().toString()).setSlice(id.sliceIndex()).setSlices(id.sliceCount());
+    if (run instanceof ControlRun.Claim claim) {
+      control.setKind(Control.Kind.CLAIM).setGeneration(claim.replaces()).setNonce(claim.nonce());
+      return control.setPosition(claim.position()).build();
+    }
+    if (run instanceof ControlRun.Position commit) {
+      control
+          .setKind(Control.Kind.COMMIT)
+          .setGeneration(commit.generation())
+          .setPosition(commit.position());
+      return control
+          .setResults(UnsafeByteOperations.unsafeWrap(commit.records().duplicate().rewind()))
+          .build();
+    }
+    return control
+        .setKind(Control.Kind.REMOVE)
+        .setGeneration(((ControlRun.Removal) run).generation())
+        .build();
+  }
+
+  /**
+   * Makes the run of a request, without its results. It never names one of raftlog's own ids.
+   *
+   * @param endOffset the log's end, which no position may pass
+   * @throws IllegalArgumentException for a run that no member would make
+   */
+  public static ControlRun decode(Control control, long endOffset) {
+    SubscriptionId group = SubscriptionId.of(control.getName());
+    long generation = control.getGeneration();
+    long position = control.getPosition();
+    check(generation >= 0, "generation");
+    check(position >= 0 && position <= endOffset, "position");
+    return switch (control.getKind()) {
+      case REGISTER -> new ControlRun.Registration(group.name(), generation, nonce(control));
+      case CLAIM -> {
+        check(
+            generation > 0 || control.getSlices() == 1, "generation"); // only a seek creates slices
+        yield new ControlRun.Claim(slice(group, control), generation, nonce(control), position);
+      }
+      case COMMIT -> {
+        check(generation > 0, "generation");
+        check(control.getResults().isEmpty() || control.getSlices() == 1, "results");
+        yield new ControlRun.Position(slice(group, control), generation, position);
+      }
+      case REMOVE -> {
+        check(generation > 0 && control.getSlices() == 1, "generation");
+        yield new ControlRun.Removal(group, generation);
+      }
+      case SEEK_MOVE -> seek(group, ControlRun.Seek.Mode.MOVE, 0, control);
+      case SEEK_REMOVE -> seek(group, ControlRun.Seek.Mode.REMOVE, 0, control);
+      case SEEK_SKIP -> {
+        check(position < endOffset, "position");
+        yield seek(group, ControlRun.Seek.Mode.SKIP, 0, control);
+      }
+      case SEEK_SLICE -> {
+        check(group.canHave(control.getSlices()), "slices");
+        yield seek(group, ControlRun.Seek.Mode.SLICE, control.getSlices(), control);
+      }
+      case KIND_UNSPECIFIED, UNRECOGNIZED ->
+          throw new UnsupportedOperationException("the member does not know this call; update it");
+    };
+  }
+
+  private static ControlRun seek(
+      SubscriptionId group, ControlRun.Seek.Mode mode, int slices, Control control) {
+    return new ControlRun.Seek(
+        control.getGeneration(), nonce(control), group, mode, slices, control.getPosition());
+  }
+
+  private static SubscriptionId slice(SubscriptionId group, Control control) {
+    int slices = control.getSlices();
+    check(group.canHave(slices) && control.getSlice() >= 0 && control.getSlice() < slices, "slice");
+    return group.slice(control.getSlice(), slices);
+  }
+
+  private static long nonce(Control control) {
+    check(control.getNonce() > 0, "nonce");
+    return control.getNonce();
+  }
+
+  private static void check(boolean isValid, String field) {
+    if (!isValid) {
+      throw new IllegalArgumentException("the " + field + " of a control request is out of range");
+    }
+  }
+
+  public static Controlled encodeOutcome(ControlOutcome outcome) {
+    return Controlled.newBuilder()
+        .setOutcome(
+            switch (outcome.answer()) {
+              case DONE -> Controlled.Outcome.DONE;
+              case FULL -> Controlled.Outcome.FULL;
+              case FENCED, NEXT -> Controlled.Outcome.FENCED;
+            })
+        .setInForce(outcome.inForce())
+        .setNext(outcome.next())
+        .setLastOffset(outcome.lastOffset())
+        .build();
+  }
+
+  public static ControlOutcome decodeOutcome(Controlled controlled) {
+    PositionTable.Answer answer =
+        switch (controlled.getOutcome()) {
+          case DONE -> PositionTable.Answer.DONE;
+          case FULL -> PositionTable.Answer.FULL;
+          case FENCED -> PositionTable.Answer.FENCED;
+          case OUTCOME_UNSPECIFIED, UNRECOGNIZED ->
+              throw new AppendOutcomeUnknownException(
+                  "this client does not know the member's answer; update it");
+        };
+    return new ControlOutcome(
+        answer, controlled.getInForce(), controlled.getNext(), controlled.getLastOffset());
+  }
+}

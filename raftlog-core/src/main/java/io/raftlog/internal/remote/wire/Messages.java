@@ -1,0 +1,163 @@
+package io.raftlog.internal.remote.wire;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
+import io.raftlog.Consistency;
+import io.raftlog.Header;
+import io.raftlog.LogRecord;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.remote.proto.Conditions;
+import io.raftlog.internal.remote.proto.Records;
+import io.raftlog.internal.remote.proto.Stored;
+import io.raftlog.internal.replica.read.LogReader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Converts frames, read options and records. Any thread. */
+public final class Messages {
+  /** The version of the protocol. */
+  public static final int PROTOCOL = 1;
+
+  /** What a request may have beside a batch, in bytes. */
+  public static final int REQUEST_OVERHEAD_BYTES = 64 << 10;
+
+  /** About the most bytes of appends that one connection has under way for one log: 4 MiB. */
+  public static final int WINDOW_BYTES = 4 << 20;
+
+  /** Most bytes of records in a reply, as in a member's own read. The first may exceed that. */
+  public static final int MAX_READ_BYTES = 4 << 20;
+
+  /** What a record takes beside its bytes: about the size of its objects in the client. */
+  private static final int RECORD_OVERHEAD_BYTES = 16;
+
+  private Messages() {}
+
+  /**
+   * Parses a frame, whose bytes the message then shares.
+   *
+   * @throws MalformedEntryException when the frame is no such message
+   */
+  public static <T> T parse(byte[] frame, Parser<T> parser) {
+    CodedInputStream in = share(frame).newCodedInput();
+    in.enableAliasing(true);
+    try {
+      return parser.parseFrom(in);
+    } catch (IOException e) {
+      throw new MalformedEntryException("a frame is not a message of client.proto");
+    }
+  }
+
+  /** Wraps an array that is never changed again. */
+  public static ByteString share(byte[] bytes) {
+    return UnsafeByteOperations.unsafeWrap(bytes);
+  }
+
+  /** The conditions of a read, of whose times some has passed. */
+  public static Conditions conditions(ReadOptions options, long passedNanos) {
+    long waitNanos = LogReader.nanos(options.waitFor());
+    Conditions.Builder conditions =
+        Conditions.newBuilder()
+            .setLinearizable(options.consistency() == Consistency.LINEARIZABLE)
+            .setTimeoutNanos(Math.max(1, LogReader.nanos(options.timeout()) - passedNanos))
+            .setWaitNanos(waitNanos == 0 ? 0 : Math.max(1, waitNanos - passedNanos))
+            .setAtLeast(options.atLeast());
+    Duration staleness = options.maxStaleness();
+    if (staleness != null) {
+      conditions.setMaxStalenessNanos(LogReader.nanos(staleness));
+    }
+    return conditions.build();
+  }
+
+  /** Throws {@link IllegalArgumentException} for values that read options refuse. */
+  public static ReadOptions options(Conditions conditions) {
+    return new ReadOptions(
+        1,
+        conditions.getLinearizable() ? Consistency.LINEARIZABLE : Consistency.LOCAL,
+        Duration.ofNanos(conditions.getTimeoutNanos()),
+        Duration.ofNanos(conditions.getWaitNanos()),
+        conditions.getAtLeast(),
+        conditions.hasMaxStalenessNanos()
+            ? Duration.ofNanos(conditions.getMaxStalenessNanos())
+            : null);
+  }
+
+  /**
+   * The first records of a result, up to about a number of bytes. They share the result's bytes.
+   */
+  public static Records records(ReadResult result, int maxBytes) {
+    Records.Builder records =
+        Records.newBuilder()
+            .setNextOffset(result.nextOffset())
+            .setStartOffset(result.startOffset())
+            .setEndOffset(result.endOffset());
+    long bytes = 0;
+    String producer = null;
+    for (LogRecord record : result.records()) {
+      if (bytes > 0 && bytes >= maxBytes) {
+        return records.setNextOffset(record.offset()).build();
+      }
+      Stored stored = stored(record, !record.producerId().equals(producer));
+      records.addRecords(stored);
+      bytes += stored.getSerializedSize() + RECORD_OVERHEAD_BYTES;
+      producer = record.producerId();
+    }
+    return records.build();
+  }
+
+  private static Stored stored(LogRecord record, boolean namesProducer) {
+    Stored.Builder stored =
+        Stored.newBuilder()
+            .setOffset(record.offset())
+            .setTimestamp(record.timestamp())
+            .setSequence(record.sequence())
+            .setPayload(UnsafeByteOperations.unsafeWrap(record.payload()));
+    if (namesProducer) {
+      stored.setProducer(record.producerId());
+    }
+    ByteBuffer key = record.key();
+    if (key != null) {
+      stored.setKey(UnsafeByteOperations.unsafeWrap(key));
+    }
+    for (Header header : record.headers()) {
+      stored.addHeaders(
+          Stored.Header.newBuilder()
+              .setName(header.name())
+              .setValue(UnsafeByteOperations.unsafeWrap(header.value())));
+    }
+    return stored.build();
+  }
+
+  public static ReadResult result(Records records) {
+    List<LogRecord> found = new ArrayList<>(records.getRecordsCount());
+    String producer = "";
+    for (Stored stored : records.getRecordsList()) {
+      producer = stored.hasProducer() ? stored.getProducer() : producer;
+      found.add(
+          new LogRecord(
+              stored.getOffset(),
+              stored.getTimestamp(),
+              producer,
+              stored.getSequence(),
+              stored.hasKey() ? view(stored.getKey()) : null,
+              stored.getHeadersCount() == 0
+                  ? List.of()
+                  : stored.getHeadersList().stream()
+                      .map(h -> new Header(h.getName(), view(h.getValue())))
+                      .toList(),
+              view(stored.getPayload())));
+    }
+    return new ReadResult(
+        found, records.getNextOffset(), records.getStartOffset(), records.getEndOffset());
+  }
+
+  private static ByteBuffer view(ByteString bytes) {
+    return bytes.asReadOnlyByteBuffer().slice();
+  }
+}

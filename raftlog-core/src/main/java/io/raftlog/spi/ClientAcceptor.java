@@ -1,0 +1,32 @@
+package io.raftlog.spi;
+
+import io.raftlog.NodeId;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * Accepts the connections of clients on a member; see {@link io.raftlog.RaftLogNode#serveClients}.
+ * It has one thread, or acts so: it calls all receivers, and runs all tasks, one at a time. Tasks
+ * run in order, and never inside {@link #execute}. After {@link #close} they are dropped.
+ */
+public interface ClientAcceptor extends Executor, AutoCloseable {
+  /**
+   * Begins to listen. Called once; blocks.
+   *
+   * @param member the node that serves the clients
+   * @param membersAreOpen whether any host that reaches the members' own port can act as a member;
+   *     see {@link Transport#admitsAnyHost}
+   * @param receivers makes the receiver of each new connection
+   * @return the address that it listens on
+   * @throws io.raftlog.NodeStartException when it cannot listen; nothing is left open
+   * @throws IllegalArgumentException when its settings are unsafe
+   */
+  String start(
+      NodeId member,
+      boolean membersAreOpen,
+      Function<ClientChannel, ClientChannel.Receiver> receivers);
+
+  /** Closes all connections, after the tasks that it has, and stops listening. Blocks briefly. */
+  @Override
+  void close();
+}

@@ -1,0 +1,163 @@
+package io.raftlog;
+
+import static io.raftlog.ServedCluster.LOG;
+import static io.raftlog.ServedCluster.thrownBy;
+import static io.raftlog.TestCluster.SOON;
+import static io.raftlog.TestCluster.bytes;
+import static io.raftlog.TestCluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.raftlog.ClientRights.Action;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What a principal may not do. */
+class ClientAccessTest {
+  private static final ClientRights BILLING =
+      ClientRights.of("billing")
+          .allow(Action.READ, LOG)
+          .allow(Action.APPEND, LOG, "billing-*")
+          .allow(Action.SUBSCRIBE, LOG, "billing-*");
+
+  private final ServedCluster cluster =
+      new ServedCluster(TestCluster.calm().maxProducers(16).build());
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private RaftLogClient clientWith(ClientRights rights) {
+    cluster.rights.put(rights.principal(), rights);
+    return cluster.client("c1", rights.principal());
+  }
+
+  private static void assertRefused(CompletableFuture<?> call, String because) {
+    assertThat(thrownBy(call))
+        .isInstanceOf(AccessRefusedException.class)
+        .hasMessageContaining(because);
+  }
+
+  @Test
+  void shouldRefuseAnUnknownTokenUntilItIsKnown() {
+    RaftLogClient client = cluster.client("c1", "billing");
+
+    assertRefused(client.log(LOG).read(0), "does not know the token");
+
+    cluster.rights.put("billing", BILLING);
+    await().atMost(SOON).until(client::isReady);
+    assertThat(get(client.log(LOG).read(0)).records()).isEmpty();
+  }
+
+  @Test
+  void shouldRefuseWhatNoRuleAllows() {
+    RaftLog member = cluster.node("n1").log(LOG);
+    Producer theirs = get(member.producer("shop"));
+    Subscription their = get(member.subscription("mails"));
+    get(theirs.append(bytes("first")));
+    RaftLogClient client = clientWith(BILLING);
+    RaftLog log = client.log(LOG);
+
+    assertRefused(log.producer("shop"), "allow append orders shop");
+    assertRefused(log.append("shop", 1, bytes("x")), "allow append orders shop");
+    assertRefused(log.subscription("mails"), "allow subscribe orders mails");
+    assertRefused(log.seek("mails", StartAt.latest()), "allow subscribe orders mails");
+    assertRefused(log.removeSubscription("mails"), "allow subscribe orders mails");
+    assertRefused(log.consume("mails", record -> {}).ended(), "may not consume");
+    assertRefused(log.trimBefore(1), "allow trim orders");
+    assertRefused(client.commands(LOG).submit(bytes("x")), "allow submit orders");
+    assertRefused(
+        client.commands(LOG).ask("q", bytes(""), ReadOptions.DEFAULT), "allow ask orders q");
+    assertRefused(client.log("other").read(0), "no right on log other");
+
+    get(theirs.append(bytes("second")));
+    get(their.commit(2));
+    TestCluster.assertAppended(2, get(get(log.producer("billing-1")).append(bytes("own"))));
+  }
+
+  @Test
+  void shouldShowAWriterNeitherRecordsNorSubscriptions() {
+    get(cluster.node("n1").log(LOG).subscription("secret"));
+    RaftLog log = clientWith(ClientRights.of("writer").allow(Action.APPEND, LOG, "w")).log(LOG);
+
+    get(get(log.producer("w")).append(bytes("x")));
+
+    assertRefused(log.read(0), "allow read orders");
+    assertThat(log.subscriptions()).isEmpty();
+  }
+
+  @Test
+  void shouldTakeAnAppendOnAMachinesLogForACommand() {
+    ServedCluster.MEMBERS.forEach(
+        id -> cluster.node(id).replicated(LOG, () -> new Ledger(line -> {})));
+    get(cluster.node("n1").commands(LOG).submit(bytes("first")));
+    Message forged = Message.of(bytes("x")).withHeader("raftlog.request", new byte[30]);
+
+    assertRefused(
+        clientWith(BILLING).log(LOG).append("billing-1", 0, bytes("x")), "allow submit orders");
+    assertThat(thrownBy(cluster.client("c2").log(LOG).append("p", 0, forged)))
+        .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void shouldNotLetClientsOnAllMembersEvictAMembersProducer() {
+    RaftLog member = cluster.node("n1").log(LOG);
+    get(member.append("own", 0, bytes("first")));
+    List<CompletableFuture<AppendResult>> flood = new ArrayList<>();
+
+    for (String id : ServedCluster.MEMBERS) {
+      RaftLog log = cluster.client("of-" + id, ServedCluster.TOKEN, id).log(LOG);
+      IntStream.range(0, 30).forEach(i -> flood.add(log.append(id + "-" + i, 0, bytes("x"))));
+    }
+
+    assertThat(
+            flood.stream()
+                .map(ServedCluster::thrownBy)
+                .filter(AccessRefusedException.class::isInstance))
+        .hasSizeBetween(75, 79);
+    assertThat(get(member.append("own", 1, bytes("second"))).outcome())
+        .isEqualTo(AppendResult.Outcome.APPENDED);
+  }
+
+  @Test
+  void shouldKeepAPrincipalWithinItsQuotas() {
+    RaftLog log = clientWith(BILLING.withMaxProducers(1).withMaxSubscriptions(3)).log(LOG);
+    get(log.producer("billing-1"));
+    get(log.subscription("billing-1"));
+
+    assertRefused(log.producer("billing-2"), "max-producers");
+    assertRefused(
+        log.consume("billing-2", ConsumeOptions.DEFAULT.withSlices(3), record -> {}).ended(),
+        "max-subscriptions");
+    get(log.producer("billing-1"));
+    get(log.subscription("billing-1"));
+  }
+
+  @Test
+  void shouldLetAConsumerWriteItsOwnDeadLetters() {
+    RaftLog letters = get(cluster.node("n1").createLog("failed"));
+    RaftLogClient client =
+        clientWith(
+            BILLING.allow(Action.READ, "failed").allow(Action.APPEND, "failed", "billing-*"));
+    get(client.log(LOG).append("billing-1", 0, bytes("bad")));
+
+    var unused =
+        client
+            .log(LOG)
+            .consume(
+                "billing-mails",
+                ConsumeOptions.DEFAULT.withAttempts(1).withDeadLetters("failed"),
+                record -> {
+                  throw new IOException("bad record");
+                });
+
+    await().atMost(SOON).until(() -> letters.status().endOffset() == 1);
+    assertRefused(client.log("failed").producer("dead-letters/orders/mails"), "allow append");
+  }
+}

@@ -1,0 +1,254 @@
+package io.raftlog;
+
+import static io.raftlog.ServedCluster.LOG;
+import static io.raftlog.ServedCluster.thrownBy;
+import static io.raftlog.TestCluster.SOON;
+import static io.raftlog.TestCluster.bytes;
+import static io.raftlog.TestCluster.failure;
+import static io.raftlog.TestCluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What a client promises when it loses its member. */
+class ClientMovesTest {
+  private final ServedCluster cluster = new ServedCluster(TestCluster.CALM);
+  private final RaftLogClient client = cluster.client("c1");
+  private final RaftLog log = client.log(LOG);
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  /** From now on n1 gets the client's requests, but its replies are lost. */
+  private void loseReplies() {
+    await().atMost(SOON).until(client::isReady);
+    cluster.network.cut(new NodeId("n1"), client.id());
+  }
+
+  private void awaitInLog(int records) {
+    await().atMost(SOON).until(() -> cluster.payloads("n2").size() == records);
+  }
+
+  @Test
+  void shouldAppendOnceAndInOrderWhileMembersComeAndGo() throws InterruptedException {
+    Producer producer = get(log.producer("p"));
+    List<CompletableFuture<AppendResult>> appends = new ArrayList<>();
+
+    for (int i = 0; i < 6_000; i++) {
+      byte[] payload = bytes("r" + i);
+      appends.add(producer.whenRoom(() -> producer.append(payload)));
+      if (i % 1_000 == 999) {
+        await().atMost(SOON).pollDelay(Duration.ZERO).until(() -> client.member().isPresent());
+        String member = client.member().orElseThrow().value();
+        cluster.stopServing(member);
+        cluster.serve(member);
+        await().atMost(SOON).until(() -> !client.member().equals(Optional.of(new NodeId(member))));
+      }
+    }
+
+    assertThat(appends.stream().map(append -> get(append).offset()).toList())
+        .isEqualTo(LongStream.range(0, 6_000).boxed().toList());
+    assertThat(cluster.payloads("n1"))
+        .isEqualTo(IntStream.range(0, 6_000).mapToObj(i -> "r" + i).toList());
+  }
+
+  @Test
+  void shouldReportItsOwnFirstAttemptAsAppended() {
+    get(log.append("p", 0, bytes("first")));
+    loseReplies();
+
+    AppendResult result = get(log.append("p", 1, bytes("second")));
+
+    TestCluster.assertAppended(1, result);
+    assertThat(client.member()).contains(new NodeId("n2"));
+    assertThat(ServedCluster.text(get(log.read(1)).records().get(0))).isEqualTo("second");
+    assertThat(cluster.payloads("n3")).containsExactly("first", "second");
+  }
+
+  @Test
+  void shouldNotSayNotAppendedOfARecordThatIsInTheLog() {
+    Producer producer = get(log.producer("p"));
+    cluster.stopServing("n2");
+    cluster.stopServing("n3");
+    loseReplies();
+    CompletableFuture<AppendResult> append = producer.append(bytes("in doubt"));
+    awaitInLog(1);
+
+    get(cluster.node("n2").log(LOG).producer("p"));
+    cluster.serve("n2");
+
+    failure(append, AppendOutcomeUnknownException.class);
+    assertThat(Failure.of(thrownBy(producer.append(bytes("fenced")))).effect())
+        .isEqualTo(Failure.Effect.NONE);
+    assertThat(cluster.payloads("n3")).containsExactly("in doubt");
+  }
+
+  @Test
+  void shouldNotSayFencedOfResultsThatAreInTheLog() {
+    get(log.append("p", 0, bytes("input")));
+    Subscription subscription = get(log.subscription("s"));
+    cluster.stopServing("n2");
+    cluster.stopServing("n3");
+    loseReplies();
+    CompletableFuture<Void> commit = subscription.commit(1, List.of(Message.of(bytes("result"))));
+    awaitInLog(2);
+
+    get(cluster.node("n2").log(LOG).subscription("s"));
+    cluster.serve("n2");
+
+    failure(commit, AppendOutcomeUnknownException.class);
+  }
+
+  @Test
+  void shouldKeepAFencedProducerFencedOnTheNextMember() {
+    Producer old = get(log.producer("p"));
+    Producer successor = get(cluster.node("n3").log(LOG).producer("p"));
+
+    cluster.stopServing("n1");
+    await().atMost(SOON).until(() -> client.member().equals(Optional.of(new NodeId("n2"))));
+
+    failure(old.append(bytes("old")), ProducerFencedException.class);
+    TestCluster.assertAppended(0, get(successor.append(bytes("new"))));
+  }
+
+  @Test
+  void shouldNotReadFromAMemberThatLacksItsWrites() {
+    await().atMost(SOON).until(client::isReady);
+    cluster.network.cut(new NodeId("n1"), new NodeId("n2"));
+    cluster.network.cut(new NodeId("n3"), new NodeId("n2"));
+    get(log.append("p", 0, bytes("mine")));
+
+    cluster.stopServing("n1");
+
+    assertThat(get(log.read(0)).records()).hasSize(1);
+    assertThat(client.member()).contains(new NodeId("n3"));
+  }
+
+  @Test
+  void shouldKeepItsSlicesWhenItsMemberDies() {
+    Queue<String> handled = new ConcurrentLinkedQueue<>();
+    ConsumeOptions options = ConsumeOptions.DEFAULT.withSlices(4).withLease(Duration.ofMinutes(1));
+    ConsumerFeed own =
+        log.consume("mails", options, record -> handled.add(ServedCluster.text(record)));
+    RaftLog member = cluster.node("n3").log(LOG);
+    ConsumerFeed other =
+        member.consume("mails", options, record -> handled.add(ServedCluster.text(record)));
+    await()
+        .atMost(SOON)
+        .until(() -> own.status().slices().size() == 2 && other.status().slices().size() == 2);
+
+    cluster.node("n1").close();
+    get(log.append("p", 0, Stream.of("a", "b", "c", "d").map(TestCluster::bytes).toList()));
+
+    await()
+        .atMost(SOON)
+        .untilAsserted(() -> assertThat(handled).containsExactlyInAnyOrder("a", "b", "c", "d"));
+    assertThat(member.consumers())
+        .extracting(status -> status.node().value())
+        .containsExactly("c1", "n3");
+    client.close();
+    await().atMost(SOON).until(() -> own.status().state() == ConsumerStatus.State.STOPPED);
+  }
+
+  @Test
+  void shouldGiveTheSlicesOfASilentClientToAnotherAfterItsLease() {
+    ConsumeOptions options = ConsumeOptions.DEFAULT.withLease(Duration.ofSeconds(2));
+    ConsumerFeed first = log.consume("mails", options, record -> {});
+    await().atMost(SOON).until(() -> first.status().state() == ConsumerStatus.State.ACTIVE);
+    ConsumerFeed second = cluster.client("c2").log(LOG).consume("mails", options, record -> {});
+
+    cluster.network.isolate(client.id());
+
+    await().atMost(SOON).until(() -> second.status().state() == ConsumerStatus.State.ACTIVE);
+    await().atMost(SOON).until(() -> first.status().state() != ConsumerStatus.State.ACTIVE);
+  }
+
+  @Test
+  void shouldRepeatOnlyACommandWithARequestId() {
+    ServedCluster.MEMBERS.forEach(id -> cluster.node(id).replicated(LOG, Counter::new));
+    Commands commands = client.commands(LOG);
+    get(commands.submit(bytes("first")));
+    loseReplies();
+
+    CompletableFuture<Answer> plain = commands.submit(bytes("plain"));
+    CompletableFuture<Answer> named = commands.submit("request-1", bytes("named"));
+
+    failure(plain, AppendOutcomeUnknownException.class);
+    assertThat(get(named).value()).containsExactly(3);
+    assertThat(get(commands.ask("count", new byte[0], ReadOptions.DEFAULT))).containsExactly(3);
+    assertThat(thrownBy(commands.ask("other", new byte[0], ReadOptions.DEFAULT)))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessage("no query other");
+  }
+
+  @Test
+  void shouldEndTheHandlesOfALogThatWasReplacedMeanwhile() {
+    get(cluster.node("n1").createLog("topic"));
+    RaftLog old = client.log("topic");
+    get(old.append("p", 0, bytes("old")));
+    Feed feed = old.subscribe(StartAt.earliest(), record -> {});
+    cluster.network.isolate(client.id());
+    get(cluster.node("n1").deleteLog("topic"));
+    get(cluster.node("n1").createLog("topic"));
+
+    cluster.network.heal();
+
+    assertThat(failure(feed.ended(), LogFailedException.class).reason())
+        .isEqualTo(LogFailedException.Reason.LOG_DELETED);
+    failure(old.append("p", 1, bytes("late")), LogFailedException.class);
+    TestCluster.assertAppended(0, get(client.log("topic").append("p", 0, bytes("new"))));
+  }
+
+  @Test
+  void shouldSayAtOnceThatThereIsNoSuchLog() {
+    assertThat(thrownBy(client.log("ordres").append("p", 0, bytes("lost"))))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("has no log \"ordres\"");
+    await().atMost(SOON).until(client::isReady);
+    assertThat(client.logs()).containsExactly(LOG);
+  }
+
+  private static final class Counter implements StateMachine, NamedQueries {
+    private byte count;
+
+    @Override
+    public byte[] apply(LogRecord command) {
+      return new byte[] {++count};
+    }
+
+    @Override
+    public byte[] answer(String name, byte[] arguments) {
+      if (!name.equals("count")) {
+        throw new IllegalArgumentException("no query " + name);
+      }
+      return new byte[] {count};
+    }
+
+    @Override
+    public void save(DataOutputStream out) throws IOException {
+      out.writeByte(count);
+    }
+
+    @Override
+    public void load(DataInputStream in) throws IOException {
+      count = in.readByte();
+    }
+  }
+}

@@ -1,0 +1,107 @@
+package io.raftlog;
+
+import static io.raftlog.TestCluster.SOON;
+import static io.raftlog.TestCluster.get;
+import static org.awaitility.Awaitility.await;
+
+import io.raftlog.memory.MemoryNetwork;
+import io.raftlog.memory.MemoryStorage;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Three members in memory that serve clients, and their clients. */
+final class ServedCluster implements AutoCloseable {
+  static final String TOKEN = "token-of-the-tests";
+  static final String LOG = "orders";
+  static final List<String> MEMBERS = List.of("n1", "n2", "n3");
+
+  final MemoryNetwork network = new MemoryNetwork();
+
+  /** The rights of each token; may be changed at any time. */
+  final Map<String, ClientRights> rights = new ConcurrentHashMap<>();
+
+  private final Map<String, RaftLogNode> nodes = new LinkedHashMap<>();
+  private final Map<String, ClientEndpoint> endpoints = new LinkedHashMap<>();
+  private final List<RaftLogClient> clients = new ArrayList<>();
+
+  ServedCluster(LogOptions options) {
+    rights.put(TOKEN, ClientRights.of("tests").allowAll("*"));
+    for (String id : MEMBERS) {
+      nodes.put(
+          id,
+          RaftLogNode.builder(id)
+              .cluster("test")
+              .members("n1=a,n2=b,n3=c")
+              .transport(network.transport())
+              .storage(new MemoryStorage())
+              .log(LOG, options)
+              .start());
+      serve(id);
+    }
+    await().atMost(SOON).until(() -> nodes.values().stream().allMatch(RaftLogNode::isReady));
+  }
+
+  void serve(String id) {
+    endpoints.put(
+        id,
+        node(id).serveClients(network.listen(), token -> Optional.ofNullable(rights.get(token))));
+  }
+
+  void stopServing(String id) {
+    endpoints.get(id).close();
+  }
+
+  RaftLogNode node(String id) {
+    return nodes.get(id);
+  }
+
+  /** A client that begins with n1, and goes on with n2 and n3. */
+  RaftLogClient client(String id) {
+    return client(id, TOKEN, "n1", "n2", "n3");
+  }
+
+  RaftLogClient client(String id, String token, String... members) {
+    RaftLogClient client =
+        RaftLogClient.builder()
+            .id(id)
+            .cluster("test")
+            .token(token)
+            .transport(network.dial(members))
+            .start();
+    clients.add(client);
+    return client;
+  }
+
+  /** The payloads of all records, as a member has them. */
+  List<String> payloads(String member) {
+    ReadOptions all =
+        ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE).withMaxRecords(100_000);
+    return get(node(member).log(LOG).read(0, all)).records().stream()
+        .map(ServedCluster::text)
+        .toList();
+  }
+
+  static String text(LogRecord record) {
+    return new String(record.payloadBytes(), StandardCharsets.UTF_8);
+  }
+
+  static Throwable thrownBy(CompletableFuture<?> future) {
+    return get(future.handle((value, thrown) -> thrown));
+  }
+
+  @Override
+  public void close() {
+    network.heal();
+    clients.forEach(RaftLogClient::close);
+    nodes.values().stream()
+        .map(node -> CompletableFuture.runAsync(node::close, task -> new Thread(task).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+}

@@ -1,0 +1,334 @@
+package io.raftlog.netty;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.raftlog.spi.ClientChannel;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One connection between a client and a member: frames, each after its length as four bytes. Any
+ * thread may send and close; the event loop owns the rest. Frames that are sent while the loop is
+ * busy share one write.
+ */
+// Netty's futures may be ignored: a failure closes the connection, and that is handled.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class ClientConnection extends ChannelInboundHandlerAdapter implements ClientChannel {
+  /** The largest buffer for the socket, and the largest frame that needs no {@link LargeFrames}. */
+  static final int CHUNK_BYTES = 64 << 10;
+
+  private final ClientLoop loop;
+  private final LargeFrames largeFrames;
+  private final Consumer<String> onFault;
+  private final Queue<byte[]> unsent = new ConcurrentLinkedQueue<>();
+  private final AtomicLong unsentBytes = new AtomicLong();
+  private final AtomicBoolean isWriteDue = new AtomicBoolean();
+  private final ArrayDeque<ByteBuf> unread = new ArrayDeque<>();
+  private volatile String remote;
+  private volatile int maxFrameBytes;
+  private volatile boolean isClosed;
+  private @Nullable Channel channel;
+
+  /** Null before the start, and after its last call. */
+  private @Nullable Receiver receiver;
+
+  /** How many bytes of the first unsent frame are written; -1 before its length. */
+  private int written = -1;
+
+  private int length;
+  private int lengthBytes;
+  private byte @Nullable [] frame;
+  private int filled;
+  private boolean hasHeard;
+
+  /** Takes a listener for bytes or behaviour of the other end that close the connection. */
+  ClientConnection(
+      ClientLoop loop,
+      LargeFrames largeFrames,
+      String remote,
+      int maxFrameBytes,
+      Consumer<String> onFault) {
+    this.loop = loop;
+    this.largeFrames = largeFrames;
+    this.remote = remote;
+    this.maxFrameBytes = maxFrameBytes;
+    this.onFault = onFault;
+  }
+
+  /** Called once, before the connection gets its socket. */
+  void begin(Receiver newReceiver) {
+    receiver = newReceiver;
+    loop.connections.add(this);
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext ctx) {
+    channel = ctx.channel();
+    if (isClosed) {
+      ctx.channel().close();
+    }
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext ctx) {
+    write();
+  }
+
+  // ---- sending
+
+  @Override
+  public void send(byte[] bytes) {
+    if (!isClosed) {
+      unsentBytes.addAndGet(Integer.BYTES + (long) bytes.length);
+      unsent.add(bytes);
+      if (!isWriteDue.get() && !isWriteDue.getAndSet(true)) {
+        loop.execute(this::write);
+      }
+    }
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+    if (ctx.channel().isWritable()) {
+      loop.execute(this::write);
+    }
+  }
+
+  private void write() {
+    isWriteDue.set(false);
+    Channel socket = channel;
+    if (socket == null || !socket.isActive() || unsent.isEmpty()) {
+      return;
+    }
+    try {
+      while (socket.isWritable() && !unsent.isEmpty()) {
+        ByteBuf chunk = socket.alloc().ioBuffer((int) Math.min(CHUNK_BYTES, unsentBytes.get()));
+        long counted = fill(chunk);
+        socket.write(chunk).addListener(done -> written(counted, done.cause()));
+      }
+      socket.flush();
+    } catch (OutOfMemoryError e) {
+      fail("there is no memory for its bytes: " + e);
+    }
+  }
+
+  /** Returns the bytes as {@link Receiver#onWritten} counts them. */
+  private long fill(ByteBuf chunk) {
+    long counted = 0;
+    for (byte[] next = unsent.peek(); next != null; next = unsent.peek()) {
+      if (written < 0) {
+        if (chunk.writableBytes() < Integer.BYTES) {
+          break;
+        }
+        chunk.writeInt(next.length);
+        counted += FRAME_OVERHEAD_BYTES;
+        written = 0;
+      }
+      int part = Math.min(next.length - written, chunk.writableBytes());
+      chunk.writeBytes(next, written, part);
+      counted += part;
+      written += part;
+      if (written < next.length) {
+        break;
+      }
+      unsent.remove();
+      written = -1;
+    }
+    unsentBytes.addAndGet(-chunk.readableBytes());
+    return counted;
+  }
+
+  private void written(long bytes, @Nullable Throwable failure) {
+    if (failure != null) {
+      loop.execute(() -> failed(failure)); // a failed handshake fails the writes before it is told
+    } else if (receiver != null) {
+      receiver.onWritten(bytes);
+    }
+  }
+
+  // ---- receiving
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    unread.add((ByteBuf) message);
+    read();
+  }
+
+  /** Goes on reading, now that there is memory for the frame. */
+  void resume() {
+    loop.execute(
+        () -> {
+          Optional.ofNullable(channel).ifPresent(socket -> socket.config().setAutoRead(true));
+          read();
+        });
+  }
+
+  private void read() {
+    try {
+      for (ByteBuf in = unread.peek(); in != null; in = unread.peek()) {
+        Receiver to = receiver;
+        if (to == null || isClosed || (!in.isReadable() && !isFrameDue())) {
+          unread.remove().release();
+        } else if (!readPart(in, to)) {
+          return;
+        }
+      }
+      if (frame != null && receiver != null) {
+        receiver.onProgress();
+      }
+    } catch (OutOfMemoryError e) {
+      fail("there is no memory for its frame: " + e);
+    }
+  }
+
+  private boolean isFrameDue() {
+    return lengthBytes == Integer.BYTES && frame == null;
+  }
+
+  /** Returns false if reading cannot go on now. */
+  private boolean readPart(ByteBuf in, Receiver to) {
+    if (lengthBytes < Integer.BYTES) {
+      length = length << Byte.SIZE | in.readUnsignedByte();
+      lengthBytes++;
+      return true;
+    }
+    if (frame == null) {
+      if (length < 0 || length > maxFrameBytes) {
+        fail(misfit());
+        return false;
+      }
+      if (length > CHUNK_BYTES && !largeFrames.tryHold(this, length)) {
+        Objects.requireNonNull(channel).config().setAutoRead(false);
+        return false;
+      }
+      frame = new byte[length];
+    }
+    byte[] whole = frame;
+    int part = Math.min(length - filled, in.readableBytes());
+    in.readBytes(whole, filled, part);
+    filled += part;
+    if (filled == length) {
+      if (length > CHUNK_BYTES) {
+        largeFrames.release(this);
+      }
+      frame = null;
+      filled = 0;
+      length = 0;
+      lengthBytes = 0;
+      hasHeard = true;
+      to.onFrame(whole);
+    }
+    return true;
+  }
+
+  /** A record of TLS begins with a type from 20 to 23, and the version 3. */
+  private String misfit() {
+    int type = length >>> 24;
+    return type >= 20 && type <= 23 && (length >>> 16 & 0xff) == 3
+        ? "the other end speaks TLS, and this end does not"
+        : "the other end does not speak the protocol for clients, or its frame is too long: "
+            + Integer.toUnsignedString(length)
+            + " bytes, limit "
+            + maxFrameBytes;
+  }
+
+  @Override
+  public void limitFrames(int maxBytes) {
+    maxFrameBytes = Math.min(maxBytes, MAX_FRAME_BYTES);
+  }
+
+  // ---- the end
+
+  @Override
+  public String remote() {
+    return remote;
+  }
+
+  void name(String resolved) {
+    remote = resolved;
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+    if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
+      failed(handshake.cause());
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    failed(cause);
+  }
+
+  private void failed(Throwable cause) {
+    SSLException ofTls = Tls.failureIn(cause);
+    if (ofTls != null) {
+      fail("TLS has failed: " + Tls.reason(ofTls));
+    } else if (cause instanceof IOException) {
+      lost();
+    } else {
+      fail(cause.toString());
+    }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext ctx) {
+    lost();
+  }
+
+  private void lost() {
+    end(
+        remote
+            + " has closed the connection"
+            + (hasHeard
+                ? ""
+                : " without an answer; check that this is the port for clients, and that both ends use TLS or neither"));
+  }
+
+  /** Closes the connection for a reason that is worth a log line. */
+  void fail(String why) {
+    if (!isClosed) {
+      onFault.accept(why);
+    }
+    end(remote + ": " + why);
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    loop.execute(this::closeNow);
+  }
+
+  void closeNow() {
+    write();
+    end("the connection was closed here");
+  }
+
+  /** Closes the connection, and tells the receiver. */
+  void end(String reason) {
+    isClosed = true;
+    Receiver last = receiver;
+    receiver = null;
+    unsent.clear();
+    unread.forEach(ByteBuf::release);
+    unread.clear();
+    largeFrames.release(this);
+    loop.connections.remove(this);
+    Optional.ofNullable(channel).ifPresent(Channel::close);
+    if (last != null) {
+      last.onClosed(reason);
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package io.raftlog.netty;
+
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.util.concurrent.Future;
+import io.raftlog.NodeId;
+import io.raftlog.netty.loop.LoopThreads;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** The one thread of an acceptor or a dialer, and its connections. Any thread may call it. */
+// Netty's futures may be ignored: the threads are joined instead.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class ClientLoop implements Executor {
+  private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+  final IoBackend backend;
+  final EventLoop loop;
+  final Set<ClientConnection> connections = ConcurrentHashMap.newKeySet();
+
+  /** The acceptor's socket; null on a client. */
+  volatile @Nullable Channel listening;
+
+  private final AtomicBoolean isClosed = new AtomicBoolean();
+  private final LoopThreads threads;
+  private final EventLoopGroup group;
+
+  ClientLoop(NodeId self) {
+    NettyVersion.check();
+    backend = IoBackend.best();
+    threads = new LoopThreads("raftlog-" + self + "-clients-");
+    group = backend.newLoops(1, threads);
+    loop = group.next();
+  }
+
+  /** Each connection gets two reads of 64 KiB in a round, so that none holds up the others. */
+  static void configure(SocketChannel channel) {
+    channel
+        .config()
+        .setTcpNoDelay(true)
+        .setRecvByteBufAllocator(
+            new AdaptiveRecvByteBufAllocator(512, 2 << 10, ClientConnection.CHUNK_BYTES)
+                .maxMessagesPerRead(2))
+        .setWriteBufferWaterMark(
+            new WriteBufferWaterMark(
+                ClientConnection.CHUNK_BYTES, 4 * ClientConnection.CHUNK_BYTES));
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    try {
+      loop.execute(task);
+    } catch (RejectedExecutionException closed) {
+      // Tasks are dropped after the close.
+    }
+  }
+
+  /** Sends what is queued, and closes all sockets. Blocks, unless the loop itself calls. */
+  void close() {
+    if (isClosed.getAndSet(true)) {
+      return;
+    }
+    long deadlineNanos = System.nanoTime() + CLOSE_NANOS;
+    Future<?> closed =
+        loop.submit(
+            () -> {
+              Optional.ofNullable(listening).ifPresent(Channel::close);
+              connections.forEach(ClientConnection::closeNow);
+            });
+    if (!threads.isCurrent()) {
+      closed.awaitUninterruptibly(CLOSE_NANOS, TimeUnit.NANOSECONDS);
+    }
+    group.shutdownGracefully(0, CLOSE_NANOS, TimeUnit.NANOSECONDS);
+    if (!threads.isCurrent()) {
+      threads.join(deadlineNanos);
+    }
+  }
+}

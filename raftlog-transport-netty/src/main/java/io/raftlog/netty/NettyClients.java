@@ -1,0 +1,77 @@
+package io.raftlog.netty;
+
+import io.netty.util.NetUtil;
+import io.raftlog.netty.address.Address;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Connects clients to members over TCP, on a port of its own. Beyond loopback both ends need TLS,
+ * in which only the member shows a certificate: a client proves itself by its token.
+ *
+ * <pre>{@code
+ * node.serveClients(NettyClients.listen("0.0.0.0:7600").tls(certificates), access);
+ *
+ * RaftLogClient.builder().transport(NettyClients.dial("orders:7600").tls(Path.of("ca.crt")))
+ * }</pre>
+ */
+public final class NettyClients {
+  private NettyClients() {}
+
+  /**
+   * Prepares a member's side.
+   *
+   * @param address {@code host:port} to listen on; port 0 takes a free one
+   * @return for {@link io.raftlog.RaftLogNode#serveClients}
+   * @throws IllegalArgumentException when the address is malformed
+   */
+  public static NettyAcceptor listen(String address) {
+    String text = address.strip();
+    boolean takesAnyPort = text.endsWith(":0");
+    Address parsed = parse(takesAnyPort ? text + "1" : text, address);
+    return new NettyAcceptor(takesAnyPort ? new Address(parsed.host(), 0) : parsed);
+  }
+
+  /**
+   * Prepares a client's side. It tries the addresses in turn, from a random one on. A name is
+   * resolved again each time, and may stand for several members or a load balancer.
+   *
+   * @param addresses one or more of {@code host:port}; each may also be a list with commas
+   * @return for {@link io.raftlog.RaftLogClient.Builder#transport}
+   * @throws IllegalArgumentException when there is no address, or one is malformed
+   */
+  public static NettyDialer dial(String... addresses) {
+    List<Address> parsed =
+        Stream.of(String.join(",", addresses).split("[,\\s]+", -1))
+            .filter(text -> !text.isEmpty())
+            .map(text -> parse(text, text))
+            .distinct()
+            .toList();
+    if (parsed.isEmpty()) {
+      throw new IllegalArgumentException("a client needs the address of a member, as host:port");
+    }
+    return new NettyDialer(parsed);
+  }
+
+  private static Address parse(String text, String given) {
+    try {
+      return Address.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("address \"" + given + "\" " + e.getMessage(), e);
+    }
+  }
+
+  /** Whether an address stays on this host, judging by its text. */
+  static boolean isLoopback(Address address) {
+    try {
+      return address.isLiteral()
+          ? InetAddress.getByAddress(NetUtil.createByteArrayFromIpAddressString(address.host()))
+              .isLoopbackAddress()
+          : address.host().equalsIgnoreCase("localhost");
+    } catch (UnknownHostException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,191 @@
+package io.raftlog.netty;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.raftlog.NodeId;
+import io.raftlog.netty.address.Address;
+import io.raftlog.netty.address.DialProblem;
+import io.raftlog.netty.address.HostLookup;
+import io.raftlog.netty.address.HostResolver;
+import io.raftlog.spi.ClientChannel;
+import io.raftlog.spi.ClientDialer;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's way to the members, with one thread of its own; made by {@link NettyClients#dial}. Set
+ * its options on one thread, before the start.
+ */
+// Netty's futures may be ignored: a failure ends the connection, and that is handled.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class NettyDialer implements ClientDialer {
+  private record Running(ClientLoop loop, ExecutorService lookups) {}
+
+  private final List<Address> addresses;
+  private final AtomicInteger turn =
+      new AtomicInteger(ThreadLocalRandom.current().nextInt(1 << 16));
+  private final AtomicReference<@Nullable Running> running = new AtomicReference<>();
+  private @Nullable Supplier<SslContext> context;
+  private boolean isPlain;
+
+  NettyDialer(List<Address> addresses) {
+    this.addresses = addresses;
+  }
+
+  /**
+   * Encrypts, and trusts the authorities in a file. The file is read again for each connection.
+   *
+   * @param authorities certificates in PEM. A member's certificate must name the host that is
+   *     dialed
+   * @return this dialer
+   * @throws IllegalArgumentException when the file cannot be read, or has no certificate
+   */
+  public NettyDialer tls(Path authorities) {
+    var unused = trusting(authorities);
+    context = () -> trusting(authorities);
+    return this;
+  }
+
+  /**
+   * Encrypts with a context of the application.
+   *
+   * @param forClient from {@code SslContextBuilder.forClient}
+   * @return this dialer
+   * @throws IllegalArgumentException when it is a server's context
+   */
+  public NettyDialer tls(SslContext forClient) {
+    if (!forClient.isClient()) {
+      throw new IllegalArgumentException("tls needs a context from SslContextBuilder.forClient()");
+    }
+    context = () -> forClient;
+    return this;
+  }
+
+  private static SslContext trusting(Path authorities) {
+    try {
+      return SslContextBuilder.forClient()
+          .trustManager(new ByteArrayInputStream(Files.readAllBytes(authorities)))
+          .build();
+    } catch (IOException | IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "cannot read certificates in PEM from " + authorities + ": " + e, e);
+    }
+  }
+
+  /**
+   * Allows plain TCP beyond loopback, for a network that encrypts by itself. Whoever can read the
+   * traffic gets the token.
+   *
+   * @return this dialer
+   */
+  public NettyDialer withoutTls() {
+    isPlain = true;
+    return this;
+  }
+
+  @Override
+  public void start(NodeId client) {
+    if (context == null && !isPlain && !addresses.stream().allMatch(NettyClients::isLoopback)) {
+      throw new IllegalArgumentException(
+          "the client would send its token to "
+              + addresses
+              + " in plain text; set tls(...), or withoutTls() if the network encrypts");
+    }
+    if (running.get() != null) {
+      throw new IllegalStateException("a dialer starts once; make a new one");
+    }
+    running.set(
+        new Running(
+            new ClientLoop(client),
+            Executors.newCachedThreadPool(HostResolver.daemons("raftlog-" + client + "-dns-"))));
+  }
+
+  @Override
+  public ClientChannel dial(ClientChannel.Receiver receiver) {
+    Running on = Objects.requireNonNull(running.get(), "the dialer has not started");
+    int number = turn.getAndIncrement() & Integer.MAX_VALUE;
+    Address address = addresses.get(number % addresses.size());
+    ClientConnection connection =
+        new ClientConnection(
+            on.loop(),
+            new LargeFrames(Long.MAX_VALUE),
+            address.toString(),
+            ClientChannel.MAX_FRAME_BYTES,
+            why -> {});
+    connection.begin(receiver);
+    on.lookups().execute(() -> resolve(on.loop(), connection, address, number / addresses.size()));
+    return connection;
+  }
+
+  /** Blocks. The hosts of a name are sorted, since a name server may shuffle them. */
+  private void resolve(ClientLoop loop, ClientConnection connection, Address address, int round) {
+    try {
+      InetAddress[] hosts = HostLookup.JDK.addressesOf(address.host());
+      Arrays.sort(hosts, Comparator.comparing(InetAddress::getHostAddress));
+      SslContext tls = context == null ? null : context.get();
+      loop.execute(() -> connect(loop, connection, address, hosts[round % hosts.length], tls));
+    } catch (UnknownHostException | RuntimeException e) {
+      loop.execute(() -> connection.end(DialProblem.describe(e, address, null)));
+    }
+  }
+
+  private static void connect(
+      ClientLoop loop,
+      ClientConnection connection,
+      Address address,
+      InetAddress host,
+      @Nullable SslContext tls) {
+    InetSocketAddress target = new InetSocketAddress(host, address.port());
+    connection.name(Address.of(target).toString());
+    new Bootstrap()
+        .group(loop.loop)
+        .channelFactory(loop.backend.sockets())
+        .handler(
+            new ChannelInitializer<SocketChannel>() {
+              @Override
+              protected void initChannel(SocketChannel channel) {
+                ClientLoop.configure(channel);
+                if (tls != null) {
+                  Tls.dial(channel, address, tls);
+                }
+                channel.pipeline().addLast(connection);
+              }
+            })
+        .connect(target)
+        .addListener(
+            done -> {
+              if (!done.isSuccess()) {
+                loop.execute(
+                    () -> connection.end(DialProblem.describe(done.cause(), address, host)));
+              }
+            });
+  }
+
+  @Override
+  public void close() {
+    Running on = running.get();
+    if (on != null) {
+      on.lookups().shutdownNow();
+      on.loop().close();
+    }
+  }
+}
