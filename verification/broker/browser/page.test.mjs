@@ -87,6 +87,7 @@ try {
 
   for (const node of nodes.filter((other) => other !== leader).slice(0, 2)) process.kill(node.pid, 'SIGKILL');
   await see('#health', 'No majority · 2 of 5');
+  assert.equal(await page.locator('#source').textContent(), 'Waiting for a majority…');
   await page.emulateMedia({ colorScheme: 'dark' });
   await picture('no-majority');
   assert.deepEqual(errors, []);

@@ -84,7 +84,7 @@ function render() {
   note('leader', summary, leader ? 'good' : 'warn');
   byId('nodes').replaceChildren(...nodes.map((node) => nodeCard(node, leader)));
   renderTopics();
-  follow();
+  follow(up.length > nodes.length / 2);
 }
 
 function nodeCard({ id, status, up }, leader) {
@@ -157,10 +157,11 @@ function choose(topic) {
 }
 
 /** Keeps one stream open, and resumes it on another node when its node fails. */
-function follow() {
+function follow(hasMajority) {
   const listed = view.topics.find((topic) => topic.topicId === feed?.topicId);
   if (!listed) return;
   if (byId('pause').checked) return disconnect('Paused');
+  if (!hasMajority) return disconnect('Waiting for a majority…');
   if (feed.stream && !statuses.get(feed.url)) disconnect('Reconnecting…');
   if (feed.stream) return;
   const offset = Math.max(feed.offset, Number(listed.startOffset), listed.endOffset - MAX_ROWS);

@@ -42,14 +42,20 @@ public final class Broker implements AutoCloseable {
   private final Topics topics;
   private final Subscriptions subscriptions;
   private final Pushes pushes;
+  private final Budget budget;
   private final Map<String, String> urls;
 
   /** Starts a node with the catalog's log. The URLs, by node id, are told to clients. */
   public Broker(RaftLogNode.Builder node, AllowList allowed, Map<String, String> urls) {
+    this(node, allowed, urls, new Budget(Runtime.getRuntime().maxMemory() / 4));
+  }
+
+  Broker(RaftLogNode.Builder node, AllowList allowed, Map<String, String> urls, Budget budget) {
     this.urls = urls;
+    this.budget = budget;
     store = new Store(node.log(CATALOG, logOptions(Retention.NEEDED)).start());
-    topics = new Topics(store);
-    subscriptions = new Subscriptions(store, topics, allowed);
+    topics = new Topics(store, budget);
+    subscriptions = new Subscriptions(store, topics, allowed, budget);
     pushes = new Pushes(subscriptions, allowed, threads);
     threads.execute(this::keepUp);
   }
@@ -72,6 +78,11 @@ public final class Broker implements AutoCloseable {
 
   public Subscriptions subscriptions() {
     return subscriptions;
+  }
+
+  /** Returns the bytes of the batches that this node is delivering. */
+  public int deliveryBytes() {
+    return budget.takenBytes();
   }
 
   /** Returns what this node knows, without asking another. */

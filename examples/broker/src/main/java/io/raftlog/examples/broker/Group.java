@@ -1,7 +1,6 @@
 package io.raftlog.examples.broker;
 
 import io.raftlog.StateMachine;
-import io.raftlog.examples.broker.proto.Batch;
 import io.raftlog.examples.broker.proto.GroupStatus;
 import io.raftlog.examples.broker.proto.Outcome;
 import io.raftlog.examples.broker.proto.Receipt;
@@ -123,11 +122,13 @@ final class Group {
         .toList();
   }
 
-  /** Whether the lease of a batch still runs for one of its messages. */
-  boolean isLeased(Batch batch) {
-    long from = batch.getMessages(0).getOffset();
-    return open.subMap(from, from + batch.getMessagesCount()).values().stream()
-        .anyMatch(message -> message.lease() == batch.getReceipt().getLease() && !message.isDue());
+  /** Whether the receipt's lease still runs for one of its offsets. */
+  boolean isLeased(Receipt receipt) {
+    return receipt.getOffsetsList().stream()
+        .map(open::get)
+        .anyMatch(
+            message ->
+                message != null && message.lease() == receipt.getLease() && !message.isDue());
   }
 
   void endLeases(long nowMillis) {

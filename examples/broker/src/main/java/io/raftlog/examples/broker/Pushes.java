@@ -73,10 +73,8 @@ final class Pushes {
             .build();
     try {
       while (!Thread.interrupted()) {
-        Batch batch = subscriptions.pullFor(subscription.getPushUrl(), pull);
-        if (batch.hasReceipt()) {
-          deliver(subscription, batch);
-        }
+        subscriptions.deliver(
+            subscription.getPushUrl(), pull, batch -> deliver(subscription, batch));
       }
     } catch (InterruptedException | RuntimeException e) {
       LOG.debug("a pusher stopped until the next upkeep: {}", Refusal.of(e).reason());
@@ -84,6 +82,9 @@ final class Pushes {
   }
 
   private void deliver(Subscription subscription, Batch batch) throws InterruptedException {
+    if (!batch.hasReceipt()) {
+      return;
+    }
     String problem;
     try {
       int status = post(subscription, batch);

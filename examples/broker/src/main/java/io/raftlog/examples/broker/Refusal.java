@@ -47,7 +47,7 @@ public final class Refusal extends RuntimeException {
       return refusal;
     }
     if (failure instanceof RaftLogException known) {
-      return new Refusal(codeOf(known), String.valueOf(known.getMessage()));
+      return translate(known);
     }
     if (Failure.of(failure).retry() == Failure.Retry.LATER) {
       return new Refusal(Code.UNAVAILABLE, "no result in time; a change may still be applied");
@@ -56,16 +56,32 @@ public final class Refusal extends RuntimeException {
     return new Refusal(Code.INTERNAL, "internal error; see the node's log");
   }
 
-  private static Code codeOf(RaftLogException failure) {
-    if (failure instanceof SequenceGapException
-        || failure instanceof SequenceReusedException
-        || failure instanceof UnknownProducerException) {
-      return Code.FAILED_PRECONDITION;
+  /** Uses words of its own, because raftlog's messages advise a Java programmer. */
+  private static Refusal translate(RaftLogException failure) {
+    if (failure instanceof SequenceGapException gap) {
+      return new Refusal(
+          Code.FAILED_PRECONDITION, "the producer's next sequence is " + gap.expectedSequence());
+    }
+    if (failure instanceof SequenceReusedException reused) {
+      return new Refusal(
+          Code.FAILED_PRECONDITION,
+          "this sequence belongs to the message at offset "
+              + reused.offset()
+              + "; use the next sequence, or another producer");
+    }
+    if (failure instanceof UnknownProducerException) {
+      return new Refusal(
+          Code.FAILED_PRECONDITION, "the producer is new or forgotten; begin with sequence 0");
     }
     if (failure instanceof OffsetOutOfRangeException || failure instanceof OffsetTrimmedException) {
-      return Code.OUT_OF_RANGE;
+      return new Refusal(Code.OUT_OF_RANGE, "the offset is deleted, or beyond the end");
     }
-    return failure instanceof BackpressureException ? Code.RESOURCE_EXHAUSTED : Code.UNAVAILABLE;
+    if (failure instanceof BackpressureException) {
+      return new Refusal(Code.RESOURCE_EXHAUSTED, "this node is overloaded, or disks are full");
+    }
+    return new Refusal(
+        Code.UNAVAILABLE,
+        "no result (" + failure.getClass().getSimpleName() + "); a change may still be applied");
   }
 
   public Code code() {

@@ -14,6 +14,8 @@ import io.raftlog.examples.broker.proto.Settled;
 import io.raftlog.examples.broker.proto.Subscription;
 import io.raftlog.examples.broker.proto.SubscriptionName;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -25,11 +27,13 @@ public final class Subscriptions {
   private final Store store;
   private final Topics topics;
   private final AllowList allowed;
+  private final Budget budget;
 
-  Subscriptions(Store store, Topics topics, AllowList allowed) {
+  Subscriptions(Store store, Topics topics, AllowList allowed, Budget budget) {
     this.store = store;
     this.topics = topics;
     this.allowed = allowed;
+    this.budget = budget;
   }
 
   public Subscription subscribe(Subscription given) {
@@ -49,12 +53,17 @@ public final class Subscriptions {
     return Empty.getDefaultInstance();
   }
 
-  public Batch pull(PullRequest request) throws InterruptedException {
-    return pullFor("", request);
+  /** Sends one batch, which is empty if no message came in time. */
+  public void pull(PullRequest request, Sink sink) throws InterruptedException {
+    deliver("", request, sink);
   }
 
-  /** Leases a batch of a subscription with this push address, which is empty for consumers. */
-  Batch pullFor(String pushUrl, PullRequest given) throws InterruptedException {
+  /**
+   * Leases and sends a batch of a subscription with this push address, which is empty for
+   * consumers. Returns the receipt with the batch's offsets, if the batch had messages.
+   */
+  Optional<Receipt> deliver(String pushUrl, PullRequest given, Sink sink)
+      throws InterruptedException {
     PullRequest request = Limits.checked(given);
     long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(request.getWaitSeconds());
     TopicLog topic = topicOf(request, pushUrl);
@@ -62,18 +71,36 @@ public final class Subscriptions {
     while (true) {
       Predicate<Catalog> hasWork = hasWork(request, topic, end);
       // The query keeps idle consumers from writing to the log. The command decides.
-      Batch batch =
-          store.queryLocally(hasWork::test)
-              ? lease(request, topic, pushUrl)
-              : topic.emptyBatch().build();
+      if (store.queryLocally(hasWork::test)) {
+        try (Budget.Share share = budget.take(request.getMaxMessages())) {
+          Batch batch = lease(request, topic, pushUrl, share);
+          if (batch.hasReceipt()) {
+            return Optional.of(send(batch, sink));
+          }
+        }
+      }
       long leftNanos = deadlineNanos - System.nanoTime();
-      if (batch.hasReceipt() || leftNanos <= 0) {
-        return batch;
+      if (leftNanos <= 0) {
+        sink.send(topic.emptyBatch().build());
+        return Optional.empty();
       }
       Duration left = Duration.ofNanos(leftNanos);
       Store.awaitAny(store.when(hasWork, left), topic.whenPublished(end, left));
       end = topic.log().status().endOffset();
     }
+  }
+
+  private Receipt send(Batch batch, Sink sink) throws InterruptedException {
+    try {
+      sink.send(batch);
+    } catch (InterruptedException e) {
+      // The consumer is gone. The others need not wait until its lease ends.
+      nack(batch.getReceipt());
+      throw e;
+    }
+    Receipt.Builder receipt = batch.getReceipt().toBuilder();
+    batch.getMessagesList().forEach(message -> receipt.addOffsets(message.getOffset()));
+    return receipt.build();
   }
 
   private TopicLog topicOf(PullRequest request, String pushUrl) {
@@ -94,8 +121,9 @@ public final class Subscriptions {
     return catalog.group(request.getTopic(), topic.topic().getTopicId(), request.getSubscription());
   }
 
-  private Batch lease(PullRequest request, TopicLog topic, String pushUrl) {
-    Outcome leased = store.submit(topic.command().setLease(request).setPushUrl(pushUrl));
+  private Batch lease(PullRequest request, TopicLog topic, String pushUrl, Budget.Share share) {
+    PullRequest.Builder affordable = request.toBuilder().setMaxMessages(share.messages);
+    Outcome leased = store.submit(topic.command().setLease(affordable).setPushUrl(pushUrl));
     if (leased.getOffsetsCount() == 0) {
       return topic.emptyBatch().build();
     }
@@ -106,11 +134,13 @@ public final class Subscriptions {
             .setLease(leased.getLease())
             .build();
     try {
-      return topic
-          .read(leased.getOffsets(0), leased.getOffsetsCount())
-          .setReceipt(receipt)
-          .setAttempt(leased.getAttempt())
-          .build();
+      Batch.Builder batch = topic.read(leased.getOffsets(0), leased.getOffsetsCount(), share);
+      List<Long> tooMuch =
+          leased.getOffsetsList().subList(batch.getMessagesCount(), leased.getOffsetsCount());
+      if (!tooMuch.isEmpty()) {
+        nack(receipt.toBuilder().addAllOffsets(tooMuch).build());
+      }
+      return batch.setReceipt(receipt).setAttempt(leased.getAttempt()).build();
     } catch (Refusal e) {
       nack(receipt);
       if (e.code() != OUT_OF_RANGE) {
@@ -133,29 +163,26 @@ public final class Subscriptions {
     Batch empty = topicOf(Limits.checked(pull), "").emptyBatch().build();
     sink.send(empty);
     while (true) {
-      Batch batch = pull(pull);
-      if (!batch.hasReceipt()) {
-        sink.send(batch);
+      Optional<Receipt> receipt = deliver("", pull, sink);
+      if (receipt.isEmpty()) {
         continue;
       }
       try {
-        sink.send(batch);
         if (request.getAutoAck()) {
-          ack(batch.getReceipt());
+          ack(receipt.get());
         }
-        while (!awaitEndOfLease(batch)) {
+        while (!awaitEndOfLease(receipt.get())) {
           sink.send(empty);
         }
       } catch (InterruptedException e) {
-        // The consumer is gone. The others need not wait until its lease ends.
-        nack(batch.getReceipt());
+        nack(receipt.get());
         throw e;
       }
     }
   }
 
-  private boolean awaitEndOfLease(Batch batch) throws InterruptedException {
-    Predicate<Catalog> ended = catalog -> !catalog.group(batch.getReceipt()).isLeased(batch);
+  private boolean awaitEndOfLease(Receipt receipt) throws InterruptedException {
+    Predicate<Catalog> ended = catalog -> !catalog.group(receipt).isLeased(receipt);
     Store.awaitAny(store.when(ended, Sink.IDLE));
     return store.query(ended::test);
   }

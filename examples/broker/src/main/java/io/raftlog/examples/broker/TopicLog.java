@@ -27,24 +27,32 @@ record TopicLog(Topic topic, RaftLog log) {
     return log.read(offset, ReadOptions.DEFAULT.withMaxRecords(1).withWaitFor(limit));
   }
 
-  /** Reads a number of messages; fewer only at the end of the topic. */
-  Batch.Builder read(long offset, int count) {
+  /** Reads a number of messages; fewer at the end of the topic, or if the share is full. */
+  Batch.Builder read(long offset, int count, Budget.Share share) {
     Batch.Builder batch = emptyBatch();
-    ReadResult read;
-    do {
+    boolean hasMore = true;
+    while (hasMore && batch.getMessagesCount() < count) {
       int done = batch.getMessagesCount();
-      read = Store.result(log.read(offset + done, count - done));
-      read.records().forEach(record -> batch.addMessages(message(record)));
-    } while (batch.getMessagesCount() < count && read.nextOffset() < read.endOffset());
+      ReadResult read = Store.result(log.read(offset + done, count - done));
+      read.records().stream()
+          .map(TopicLog::message)
+          .takeWhile(share::tryAdd)
+          .forEach(batch::addMessages);
+      hasMore =
+          offset + batch.getMessagesCount() == read.nextOffset()
+              && read.nextOffset() < read.endOffset();
+    }
+    share.shrink();
     return batch;
   }
 
-  private static Message.Builder message(LogRecord record) {
+  private static Message message(LogRecord record) {
     try {
       return Message.newBuilder()
           .mergeFrom(record.payloadBytes())
           .setOffset(record.offset())
-          .setTimestamp(record.timestamp());
+          .setTimestamp(record.timestamp())
+          .build();
     } catch (InvalidProtocolBufferException e) {
       throw new UncheckedIOException(e);
     }

@@ -31,12 +31,14 @@ import java.util.stream.Collectors;
  */
 public final class Topics {
   private final Store store;
+  private final Budget budget;
 
   /** This node's producers, by topic id, for clients that name none. */
   private final Map<String, CompletableFuture<Producer>> producers = new ConcurrentHashMap<>();
 
-  Topics(Store store) {
+  Topics(Store store, Budget budget) {
     this.store = store;
+    this.budget = budget;
   }
 
   public Topic create(Topic wanted) {
@@ -98,13 +100,17 @@ public final class Topics {
     sink.send(topic.emptyBatch().setNextOffset(next).build());
     while (true) {
       Store.awaitAny(topic.whenPublished(next, Sink.IDLE));
-      Batch.Builder batch = topic.read(next, Limits.MAX_BATCH_MESSAGES);
-      if (batch.getMessagesCount() == 0) {
+      if (next < topic.log().status().endOffset()) {
+        try (Budget.Share share = budget.take(Limits.MAX_BATCH_MESSAGES)) {
+          Batch.Builder batch = topic.read(next, share.messages, share);
+          next += batch.getMessagesCount();
+          sink.send(batch.setNextOffset(next).build());
+        }
+      } else {
         // Ends the stream on a node that is cut off, so that the client goes to another.
-        find(batch.getTopic(), batch.getTopicId());
+        find(request.getTopic(), topic.topic().getTopicId());
+        sink.send(topic.emptyBatch().setNextOffset(next).build());
       }
-      next += batch.getMessagesCount();
-      sink.send(batch.setNextOffset(next).build());
     }
   }
 

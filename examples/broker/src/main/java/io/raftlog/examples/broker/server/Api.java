@@ -52,6 +52,9 @@ final class Api implements AutoCloseable {
     Future<Void> write(Message response);
 
     void end(@Nullable Refusal failure);
+
+    /** Breaks the call off, and frees what the client has not read. */
+    void drop();
   }
 
   interface Output {
@@ -76,6 +79,7 @@ final class Api implements AutoCloseable {
     this.meters = meters;
     subscribers = threads(maxSubscribers);
     meters.gauge("broker.subscribers", subscribers, ThreadPoolExecutor::getActiveCount);
+    meters.gauge("broker.delivery.bytes", broker, Broker::deliveryBytes);
     Topics topics = broker.topics();
     Subscriptions groups = broker.subscriptions();
     unary("CreateTopic", Topic.getDefaultInstance(), topics::create);
@@ -84,7 +88,7 @@ final class Api implements AutoCloseable {
     bind("Follow", FollowRequest.getDefaultInstance(), (in, out) -> topics.follow(in, out::send));
     unary("Subscribe", Subscription.getDefaultInstance(), groups::subscribe);
     unary("Unsubscribe", SubscriptionName.getDefaultInstance(), groups::unsubscribe);
-    bind("Pull", PullRequest.getDefaultInstance(), (in, out) -> out.send(groups.pull(in)));
+    bind("Pull", PullRequest.getDefaultInstance(), (in, out) -> groups.pull(in, out::send));
     bind(
         "Consume", ConsumeRequest.getDefaultInstance(), (in, out) -> groups.consume(in, out::send));
     unary("Ack", Receipt.getDefaultInstance(), groups::ack);
@@ -148,8 +152,11 @@ final class Api implements AutoCloseable {
               () -> caller.write(response), task -> loop.runOnContext(now -> task.run()))
           .thenCompose(Future::toCompletionStage)
           .get(WRITE_SECONDS, TimeUnit.SECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      throw new InterruptedException("the client has gone, or does not read");
+    } catch (ExecutionException e) {
+      throw new InterruptedException("the client has gone");
+    } catch (TimeoutException e) {
+      loop.runOnContext(now -> caller.drop());
+      throw new InterruptedException("the client does not read");
     }
   }
 

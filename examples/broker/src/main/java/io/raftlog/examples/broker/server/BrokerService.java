@@ -1,7 +1,6 @@
 package io.raftlog.examples.broker.server;
 
 import static io.raftlog.examples.broker.Refusal.Code.INVALID_ARGUMENT;
-import static io.raftlog.examples.broker.Refusal.Code.PERMISSION_DENIED;
 
 import io.raftlog.RaftLogNode;
 import io.raftlog.examples.broker.Broker;
@@ -16,7 +15,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
@@ -45,9 +43,15 @@ public final class BrokerService implements AutoCloseable {
     api = new Api(broker, settings.maxSubscribers, metrics.registry);
     FileSystemOptions noCache = new FileSystemOptions().setClassPathResolvingEnabled(false);
     vertx = Vertx.vertx(new VertxOptions().setFileSystemOptions(noCache));
+    // Vert.x would inflate a compressed WebSocket message before it checks the size.
+    HttpServerOptions options =
+        new HttpServerOptions()
+            .setIdleTimeout(IDLE_SECONDS)
+            .setPerMessageWebSocketCompressionSupported(false)
+            .setPerFrameWebSocketCompressionSupported(false);
     port =
         vertx
-            .createHttpServer(new HttpServerOptions().setIdleTimeout(IDLE_SECONDS))
+            .createHttpServer(options)
             .requestHandler(routes())
             .listen(settings.port, settings.text("BROKER_HTTP_HOST"))
             .await()
@@ -83,7 +87,9 @@ public final class BrokerService implements AutoCloseable {
   private Router routes() {
     Router router = Router.router(vertx);
     GrpcServer grpc = GrpcCall.server(vertx, api);
-    router.route().handler(this::guard).failureHandler(BrokerService::failed);
+    Guard guard = new Guard(settings);
+    router.route().handler(guard).failureHandler(BrokerService::failed);
+    router.errorHandler(400, http -> refuse(http, 400, "the URL has a broken % escape"));
     router.post("/raftlog.broker.v1.Broker/*").handler(http -> grpc.handle(http.request()));
     router.options("/v1/:method").handler(http -> http.response().setStatusCode(204).end());
     router
@@ -97,7 +103,10 @@ public final class BrokerService implements AutoCloseable {
     router
         .post("/v1/:method")
         .handler(BodyHandler.create(false).setBodyLimit(Api.MAX_REQUEST_BYTES));
-    router.post("/v1/:method").method(HttpMethod.GET).handler(http -> HttpCall.serve(api, http));
+    router
+        .post("/v1/:method")
+        .method(HttpMethod.GET)
+        .handler(http -> HttpCall.serve(api, guard, http));
     router
         .get("/ready")
         .handler(http -> http.response().setStatusCode(broker.node().isReady() ? 200 : 503).end());
@@ -108,41 +117,22 @@ public final class BrokerService implements AutoCloseable {
     return router;
   }
 
-  /** Keeps the pages of other sites from calling the broker through a user's browser. */
-  private void guard(RoutingContext http) {
-    HttpServerRequest request = http.request();
-    String origin = request.getHeader("Origin");
-    String site = request.getHeader("Sec-Fetch-Site");
-    boolean allowed =
-        origin == null
-            ? site == null || !site.endsWith("-site") || request.path().equals("/")
-            : settings.origins.contains(origin) || origin.endsWith("://" + request.authority());
-    http.response()
-        .putHeader("Cache-Control", "no-store")
-        .putHeader("X-Content-Type-Options", "nosniff");
-    if (!allowed) {
-      throw new Refusal(PERMISSION_DENIED, "BROKER_ORIGINS does not allow the calling page");
-    }
-    if (origin != null) {
-      http.response()
-          .putHeader("Access-Control-Allow-Origin", origin)
-          .putHeader("Access-Control-Allow-Headers", "Content-Type, Last-Event-ID");
-    }
-    http.next();
-  }
-
   private static void failed(RoutingContext http) {
-    HttpCall call = new HttpCall(http.response(), false);
     int status = http.statusCode();
     if (status / 100 == 4) {
       String reason =
           status == 413
               ? "the limit is " + Api.MAX_REQUEST_BYTES + " bytes"
               : http.response().setStatusCode(status).getStatusMessage();
-      call.reply(status, HttpCall.json(new Refusal(INVALID_ARGUMENT, reason)));
+      refuse(http, status, reason);
     } else if (!http.response().closed()) {
-      call.end(Refusal.of(http.failure()));
+      new HttpCall(http.request(), false).end(Refusal.of(http.failure()));
     }
+  }
+
+  private static void refuse(RoutingContext http, int status, String reason) {
+    new HttpCall(http.request(), false)
+        .reply(status, HttpCall.json(new Refusal(INVALID_ARGUMENT, reason)));
   }
 
   private void scrape(RoutingContext http) {

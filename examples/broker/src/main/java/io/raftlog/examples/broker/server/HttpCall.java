@@ -1,8 +1,13 @@
 package io.raftlog.examples.broker.server;
 
 import static io.raftlog.examples.broker.Refusal.Code.INVALID_ARGUMENT;
+import static io.raftlog.examples.broker.Refusal.Code.RESOURCE_EXHAUSTED;
+import static io.raftlog.examples.broker.Refusal.Code.UNAVAILABLE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Message;
 import io.raftlog.examples.broker.Json;
 import io.raftlog.examples.broker.Refusal;
@@ -11,12 +16,17 @@ import io.raftlog.examples.broker.proto.FollowRequest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.ext.web.RoutingContext;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -24,15 +34,21 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One call as JSON over HTTP. A stream is sent as server-sent events. */
-record HttpCall(HttpServerResponse response, boolean streams) implements Api.Caller {
-  static void serve(Api api, RoutingContext http) {
+record HttpCall(HttpServerRequest request, boolean streams) implements Api.Caller {
+  private static final String EVENTS = "text/event-stream";
+  private static final long HTTP_2_CANCEL = 8;
+
+  static void serve(Api api, Guard guard, RoutingContext http) {
     Api.Rpc rpc = api.rpc(http.pathParam("method"));
     boolean streams = rpc.method().isServerStreaming();
     boolean isGet = http.request().method().equals(HttpMethod.GET);
-    if (isGet && !streams && !rpc.method().getOptions().hasIdempotencyLevel()) {
-      http.response().putHeader("Allow", "POST");
-      http.fail(405);
-      return;
+    if (isGet && !rpc.method().getOptions().hasIdempotencyLevel()) {
+      if (!streams) {
+        http.response().putHeader("Allow", "POST");
+        http.fail(405);
+        return;
+      }
+      guard.requireKnownPage(http.request());
     }
     Buffer json =
         isGet ? query(http) : Objects.requireNonNullElse(http.body().buffer(), Buffer.buffer("{}"));
@@ -43,7 +59,7 @@ record HttpCall(HttpServerResponse response, boolean streams) implements Api.Cal
           .toWebSocket()
           .onSuccess(socket -> new SocketCall(socket).serve(api, rpc, request));
     } else {
-      Runnable cancel = api.call(rpc, request, new HttpCall(http.response(), streams));
+      Runnable cancel = api.call(rpc, request, new HttpCall(http.request(), streams));
       http.addEndHandler(
           ended -> {
             if (ended.failed()) {
@@ -63,9 +79,37 @@ record HttpCall(HttpServerResponse response, boolean streams) implements Api.Cal
     try {
       String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(json.getBytes())).toString();
       // Protobuf's parser alone would ignore text after the object, and not limit the nesting.
-      return Json.parse(new JsonObject(text).encode(), rpc.prototype().newBuilderForType()).build();
+      JsonObject object = new JsonObject(text);
+      requireStrings(rpc.prototype().getDescriptorForType(), object.getMap());
+      return Json.parse(object.encode(), rpc.prototype().newBuilderForType()).build();
     } catch (CharacterCodingException | DecodeException e) {
       throw new Refusal(INVALID_ARGUMENT, "the request must be one JSON object in UTF-8");
+    }
+  }
+
+  /** Protobuf's parser would take a number for a text, and store 1.10 as "1.1". */
+  private static void requireStrings(Descriptor type, Map<?, ?> object) {
+    for (FieldDescriptor field : type.getFields()) {
+      Object value =
+          object.get(object.containsKey(field.getName()) ? field.getName() : field.getJsonName());
+      if (field.isMapField() && value instanceof Map<?, ?> map) {
+        map.values()
+            .forEach(item -> requireStrings(field.getMessageType().findFieldByName("value"), item));
+      } else if (field.isRepeated() && value instanceof List<?> list) {
+        list.forEach(item -> requireStrings(field, item));
+      } else if (value != null) {
+        requireStrings(field, value);
+      }
+    }
+  }
+
+  private static void requireStrings(FieldDescriptor field, Object value) {
+    JavaType type = field.getJavaType();
+    if (type == JavaType.MESSAGE && value instanceof Map<?, ?> object) {
+      requireStrings(field.getMessageType(), object);
+    } else if ((type == JavaType.STRING || type == JavaType.BYTE_STRING)
+        && !(value instanceof String)) {
+      throw new Refusal(INVALID_ARGUMENT, field.getFullName() + " must be a string");
     }
   }
 
@@ -88,30 +132,51 @@ record HttpCall(HttpServerResponse response, boolean streams) implements Api.Cal
     if (!streams) {
       return reply(200, Json.print(message));
     }
-    if (!response.headWritten()) {
-      response.setChunked(true).putHeader("Content-Type", "text/event-stream");
-    }
     String id =
         message instanceof Batch batch && batch.hasNextOffset()
             ? "id: " + batch.getTopicId() + ":" + batch.getNextOffset() + "\n"
             : "";
-    return response.write(id + "data: " + Json.print(message) + "\n\n");
+    return events().write(id + "data: " + Json.print(message) + "\n\n");
+  }
+
+  private HttpServerResponse events() {
+    HttpServerResponse response = request.response();
+    return response.headWritten()
+        ? response
+        : response.setChunked(true).putHeader("Content-Type", EVENTS);
   }
 
   @Override
   public void end(@Nullable Refusal failure) {
+    HttpServerResponse response = request.response();
     if (failure == null || response.ended() || response.closed()) {
       return;
     }
-    if (response.headWritten()) {
-      response.end("event: error\ndata: " + json(failure) + "\n\n");
+    // An EventSource gives up at any status but 200, and reconnects when a stream ends.
+    boolean shouldReconnect =
+        streams
+            && Guard.header(request, "Accept").contains(EVENTS)
+            && (failure.code() == UNAVAILABLE || failure.code() == RESOURCE_EXHAUSTED);
+    if (response.headWritten() || shouldReconnect) {
+      events().end("event: error\ndata: " + json(failure) + "\n\n");
     } else {
       reply(failure.code().httpStatus, json(failure));
     }
   }
 
+  @Override
+  public void drop() {
+    if (request.version() == HttpVersion.HTTP_2) {
+      request.response().reset(HTTP_2_CANCEL);
+    } else {
+      // The connection's own close() would wait until the client has read everything.
+      var unused = ((ConnectionBase) request.connection()).channelHandlerContext().close();
+    }
+  }
+
   Future<Void> reply(int status, String json) {
-    return response
+    return request
+        .response()
         .setStatusCode(status)
         .putHeader("Content-Type", "application/json")
         .end(json + "\n");

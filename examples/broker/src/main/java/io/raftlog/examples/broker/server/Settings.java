@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -39,6 +40,9 @@ public final class Settings {
   final Map<String, String> urls = new TreeMap<>();
   final Set<String> origins = new TreeSet<>();
 
+  /** The names under which a browser may reach this node. */
+  final Set<String> hosts = new TreeSet<>(Set.of("localhost"));
+
   /** Checks the given values. A missing or empty one gets its default. */
   public Settings(Map<String, String> given) {
     given.forEach(
@@ -58,6 +62,10 @@ public final class Settings {
     }
     origins.addAll(urls.values());
     list("BROKER_ORIGINS").forEach(url -> origins.add(origin("BROKER_ORIGINS", url)));
+    Stream.of(origins, list("BROKER_MEMBERS"), list("BROKER_HTTP_HOST"))
+        .flatMap(Collection::stream)
+        .map(address -> address.replaceAll("^.*(://|=)|:[0-9]+$", ""))
+        .forEach(host -> hosts.add(host.strip().toLowerCase(Locale.ROOT)));
     try {
       pushAllowed = new AllowList(list("BROKER_PUSH_ALLOW"));
     } catch (Refusal e) {

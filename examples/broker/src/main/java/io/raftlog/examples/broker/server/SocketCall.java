@@ -6,6 +6,7 @@ import io.raftlog.examples.broker.Refusal;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ServerWebSocket;
+import io.vertx.core.internal.http.WebSocketInternal;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,5 +41,11 @@ record SocketCall(ServerWebSocket socket) implements Api.Caller {
       socket.writeTextMessage(HttpCall.json(failure));
       socket.close((short) (CLOSE_CODES + failure.code().httpStatus), failure.code().name());
     }
+  }
+
+  @Override
+  public void drop() {
+    // The socket's own close() would wait until the client has read everything.
+    var unused = ((WebSocketInternal) socket).channelHandlerContext().close();
   }
 }

@@ -75,7 +75,11 @@ class BrokerFailoverTest {
     BlockingQueue<String> events = brokers.events(0, "/v1/Follow?topic=t");
 
     isolate(0);
+    TestBrokers.Reply reconnected =
+        brokers.send(0, "/v1/Follow?topic=t", "", "Accept", "text/event-stream");
 
+    assertThat(reconnected.status()).as("an EventSource reconnects only after 200").isEqualTo(200);
+    assertThat(reconnected.body()).contains("event: error", "UNAVAILABLE");
     until(() -> events.stream().anyMatch(event -> event.contains("UNAVAILABLE")));
     assertThat(brokers.send(0, "/ready", "").status()).isEqualTo(503);
     assertThat(brokers.send(0, "/v1/Status", "").body()).contains("\"leader\":\"\"");
@@ -98,6 +102,9 @@ class BrokerFailoverTest {
     brokers.events(0, "/v1/Follow?topic=t");
 
     assertThat(brokers.send(0, "/v1/Follow?topic=t", "").status()).isEqualTo(429);
+    assertThat(brokers.send(0, "/v1/Follow?topic=t", "", "Accept", "text/event-stream").status())
+        .as("an EventSource reconnects only after 200")
+        .isEqualTo(200);
     brokers.call(0, "Publish", publishing("t", "c"));
   }
 }

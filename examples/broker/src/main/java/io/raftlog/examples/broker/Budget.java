@@ -1,0 +1,123 @@
+package io.raftlog.examples.broker;
+
+import static io.raftlog.examples.broker.Refusal.Code.RESOURCE_EXHAUSTED;
+
+import io.raftlog.examples.broker.proto.Message;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Bounds the bytes of all batches that this node is delivering. Thread-safe.
+ *
+ * <p>A delivery takes its share before it reads. Once half of the budget is taken, a share is for
+ * one message. So subscribers that do not read make the batches of the others small, long before
+ * they make the others wait.
+ */
+final class Budget {
+  /** JSON writes a control character as six bytes. */
+  private static final int ESCAPE_BYTES = 6;
+
+  /** What a message or an attribute takes besides its text. */
+  private static final int OVERHEAD_BYTES = 100;
+
+  private static final int FIRST_MESSAGE_BYTES = ESCAPE_BYTES * Limits.MAX_MESSAGE_BYTES;
+
+  /** Longer than a client may take to read a batch. */
+  private static final int WAIT_SECONDS = 40;
+
+  private final int totalBytes;
+  private final Bytes free;
+
+  Budget(long bytes) {
+    totalBytes = (int) Math.min(bytes, Integer.MAX_VALUE);
+    free = new Bytes(totalBytes);
+  }
+
+  int takenBytes() {
+    return totalBytes - free.availablePermits();
+  }
+
+  /** Waits for room for one message, and adds room for more if there is plenty. */
+  Share take(int wantedMessages) throws InterruptedException {
+    if (!free.tryAcquire(FIRST_MESSAGE_BYTES, WAIT_SECONDS, TimeUnit.SECONDS)) {
+      throw new Refusal(RESOURCE_EXHAUSTED, "slow subscribers hold this node's memory");
+    }
+    int messages = 1;
+    while (messages < wantedMessages
+        && takenBytes() < totalBytes / 2
+        && free.tryAcquire(Limits.MAX_MESSAGE_BYTES)) {
+      messages++;
+    }
+    return new Share(messages);
+  }
+
+  /** Estimates the bytes of a message as JSON, which is its largest form. */
+  private static int weigh(Message message) {
+    int bytes = OVERHEAD_BYTES + weigh(message.getText()) + message.getData().size() / 3 * 4;
+    for (var attribute : message.getAttributesMap().entrySet()) {
+      bytes += OVERHEAD_BYTES + weigh(attribute.getKey()) + weigh(attribute.getValue());
+    }
+    return bytes;
+  }
+
+  private static int weigh(String text) {
+    return text.chars()
+        .map(
+            c ->
+                c < ' ' || "\"\\<>&='\u2028\u2029".indexOf(c) >= 0 ? ESCAPE_BYTES : c < 128 ? 1 : 3)
+        .sum();
+  }
+
+  /** The room for one batch. Owned by the delivering thread. */
+  final class Share implements AutoCloseable {
+    /** How many messages may be read. */
+    final int messages;
+
+    private int heldBytes;
+    private int usedBytes;
+
+    private Share(int messages) {
+      this.messages = messages;
+      heldBytes = FIRST_MESSAGE_BYTES + (messages - 1) * Limits.MAX_MESSAGE_BYTES;
+    }
+
+    /** Counts a message if it fits. The first one always does, so that every batch gets on. */
+    boolean tryAdd(Message message) {
+      int bytes = usedBytes + weigh(message);
+      if (usedBytes > 0 && bytes > heldBytes) {
+        return false;
+      }
+      usedBytes = bytes;
+      return true;
+    }
+
+    /** Keeps only the room that the messages use. */
+    void shrink() {
+      free.add(heldBytes - usedBytes);
+      heldBytes = usedBytes;
+    }
+
+    @Override
+    public void close() {
+      usedBytes = 0;
+      shrink();
+    }
+  }
+
+  /** A semaphore that can be overdrawn, by a first message with thousands of attributes. */
+  private static final class Bytes extends Semaphore {
+    private static final long serialVersionUID = 1;
+
+    Bytes(int bytes) {
+      super(bytes, true);
+    }
+
+    void add(int bytes) {
+      if (bytes < 0) {
+        reducePermits(-bytes);
+      } else {
+        release(bytes);
+      }
+    }
+  }
+}

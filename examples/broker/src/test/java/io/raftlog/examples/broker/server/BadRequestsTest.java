@@ -1,0 +1,205 @@
+package io.raftlog.examples.broker.server;
+
+import static io.raftlog.examples.broker.server.TestBrokers.HOST;
+import static io.raftlog.examples.broker.server.TestBrokers.nextMessages;
+import static io.raftlog.examples.broker.server.TestBrokers.publishing;
+import static io.raftlog.examples.broker.server.TestBrokers.texts;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.examples.broker.proto.Subscription;
+import io.raftlog.examples.broker.proto.Topic;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpVersion;
+import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(30)
+class BadRequestsTest {
+  private static final TestBrokers brokers = new TestBrokers();
+
+  @BeforeAll
+  static void start() {
+    brokers.start(
+        Map.of(
+            "BROKER_URLS", "n0=http://broker.example:8080",
+            "BROKER_MEMBERS", "n0=node0:7400",
+            "BROKER_ORIGINS", "https://shop.example"));
+    brokers.call(0, "CreateTopic", Topic.newBuilder().setTopic("t"));
+  }
+
+  @AfterAll
+  static void stop() {
+    brokers.close();
+  }
+
+  /** Sends a request as it is written, and returns the head of the response. */
+  private static String head(String request, String... headers) throws IOException {
+    try (Socket socket = new Socket(HOST, brokers.port(0))) {
+      String text = request + " HTTP/1.1\r\n" + String.join("\r\n", headers) + "\r\n\r\n";
+      socket.getOutputStream().write(text.getBytes(UTF_8));
+      BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+      return String.join("\n", in.lines().takeWhile(line -> !line.isEmpty()).toList());
+    }
+  }
+
+  @Test
+  void shouldNotAgreeToInflateWebSocketMessages() throws IOException {
+    for (String extension : List.of("permessage-deflate", "deflate-frame")) {
+      assertThat(
+              head(
+                  "GET /v1/Follow?topic=t",
+                  "Host: localhost",
+                  "Connection: Upgrade",
+                  "Upgrade: websocket",
+                  "Sec-WebSocket-Version: 13",
+                  "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==",
+                  "Sec-WebSocket-Extensions: " + extension))
+          .startsWith("HTTP/1.1 101")
+          .doesNotContain("deflate");
+    }
+  }
+
+  @Test
+  void shouldServeBrowsersOnlyUnderConfiguredNames() throws IOException {
+    for (String host : List.of("Broker.example:81", "node0", "localhost", "127.0.0.1", "[::1]:1")) {
+      assertThat(head("GET /v1/Status", "Host: " + host, "Origin: http://" + host))
+          .as(host)
+          .startsWith("HTTP/1.1 200");
+    }
+    String other = "Host: 127.0.0.1.other.example";
+    assertThat(head("POST /v1/Status", other, "Origin: http://127.0.0.1.other.example"))
+        .startsWith("HTTP/1.1 403");
+    assertThat(head("GET /v1/Status", other)).startsWith("HTTP/1.1 403");
+    assertThat(head("POST /v1/Status", other)).as("no browser").startsWith("HTTP/1.1 200");
+    assertThat(head("GET /ready", other)).startsWith("HTTP/1.1 200");
+  }
+
+  @Test
+  void shouldNotLetAnUnknownPageConsume() throws IOException, InterruptedException {
+    brokers.call(0, "CreateTopic", Topic.newBuilder().setTopic("c"));
+    brokers.call(0, "Subscribe", Subscription.newBuilder().setTopic("c").setSubscription("g"));
+    brokers.call(0, "Publish", publishing("c", "a"));
+    String uri = "/v1/Consume?topic=c&subscription=g&autoAck=true";
+    String browser = "User-Agent: Mozilla/5.0";
+
+    for (String header :
+        List.of(
+            "Accept: text/event-stream",
+            "Referer: http://localhost.other.example/",
+            "Sec-Fetch-Site: none")) {
+      assertThat(head("GET " + uri, "Host: localhost", browser, header)).startsWith("HTTP/1.1 403");
+    }
+
+    assertThat(texts(nextMessages(brokers.events(0, uri)))).containsExactly("a");
+    for (String header :
+        List.of(
+            "Origin: https://shop.example",
+            "Referer: http://localhost/app",
+            "Sec-Fetch-Site: same-origin")) {
+      assertThat(head("GET " + uri, "Host: localhost", browser, header)).startsWith("HTTP/1.1 200");
+    }
+  }
+
+  @Test
+  void shouldRefuseBrokenEscapesLikeOtherInput() throws IOException {
+    for (String uri : List.of("/v1/Follow?topic=%zz", "/v1/%zz")) {
+      assertThat(head("GET " + uri, "Host: localhost"))
+          .startsWith("HTTP/1.1 400")
+          .contains("application/json");
+    }
+  }
+
+  @Test
+  void shouldNotTurnOtherValuesIntoText() {
+    for (String message :
+        List.of(
+            "'text':1.10",
+            "'text':true",
+            "'text':['a']",
+            "'data':1234",
+            "'attributes':{'a':1e3}")) {
+      String json = "{'topic':'t','messages':[{" + message + "}]}";
+      TestBrokers.Reply reply = brokers.send(0, "/v1/Publish", json.replace('\'', '"'));
+
+      assertThat(reply.body()).contains("must be a string");
+      assertThat(reply.status()).isEqualTo(400);
+    }
+  }
+
+  @Test
+  void shouldAdviseInTheTermsOfTheApi() {
+    brokers.call(0, "Publish", publishing("t", "a").setProducer("p"));
+    String json = "{\"topic\":\"t\",\"producer\":\"p\",\"messages\":[{\"text\":\"b\"}]}";
+
+    assertThat(brokers.send(0, "/v1/Publish", json).body())
+        .contains("FAILED_PRECONDITION", "another producer")
+        .doesNotContain("log.producer", "client/");
+  }
+
+  @Test
+  void shouldAnswerEveryGrpcCall() throws IOException {
+    byte[] small = publishing("none", "a").build().toByteArray();
+    byte[] large = new byte[Api.MAX_REQUEST_BYTES + 1];
+
+    assertThat(grpcStatus(Buffer.buffer())).as("no message").isEqualTo("3");
+    assertThat(grpcStatus(frame(0, small).slice(0, 7))).as("half of one").isEqualTo("3");
+    assertThat(grpcStatus(frame(0, new byte[] {-1}))).as("no protobuf").isEqualTo("3");
+    assertThat(grpcStatus(frame(0, large))).isEqualTo("8");
+    assertThat(grpcStatus(frame(1, gzip(large)))).as("too large when inflated").isEqualTo("8");
+    assertThat(grpcStatus(frame(1, gzip(small)))).as("no such topic").isEqualTo("5");
+  }
+
+  private static Buffer frame(int compressed, byte[] message) {
+    return Buffer.buffer()
+        .appendByte((byte) compressed)
+        .appendInt(message.length)
+        .appendBytes(message);
+  }
+
+  private static byte[] gzip(byte[] plain) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (OutputStream out = new GZIPOutputStream(bytes)) {
+      out.write(plain);
+    }
+    return bytes.toByteArray();
+  }
+
+  private static String grpcStatus(Buffer body) {
+    HttpClient client =
+        brokers.vertx.createHttpClient(
+            new HttpClientOptions()
+                .setProtocolVersion(HttpVersion.HTTP_2)
+                .setHttp2ClearTextUpgrade(false));
+    try {
+      return brokers.onLoop(
+          () ->
+              client
+                  .request(
+                      HttpMethod.POST, brokers.port(0), HOST, "/raftlog.broker.v1.Broker/Publish")
+                  .compose(
+                      request ->
+                          request
+                              .putHeader("Content-Type", "application/grpc")
+                              .putHeader("grpc-encoding", "gzip")
+                              .send(body))
+                  .map(response -> response.getHeader("grpc-status")));
+    } finally {
+      client.close().await();
+    }
+  }
+}
