@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Bounds the bytes of all batches that this node is delivering. Thread-safe.
  *
- * <p>A delivery takes its share before it reads. Once half of the budget is taken, a share is for
- * one message. So subscribers that do not read make the batches of the others small, long before
- * they make the others wait.
+ * <p>A delivery takes its share before it reads. Once a third of the budget is taken, a share is
+ * for one message. So subscribers that do not read make the batches of the others small, long
+ * before they make the others wait.
  */
 final class Budget {
   /** JSON writes a control character as six bytes. */
@@ -44,7 +44,7 @@ final class Budget {
     }
     int messages = 1;
     while (messages < wantedMessages
-        && takenBytes() < totalBytes / 2
+        && takenBytes() < totalBytes / 3
         && free.tryAcquire(Limits.MAX_MESSAGE_BYTES)) {
       messages++;
     }

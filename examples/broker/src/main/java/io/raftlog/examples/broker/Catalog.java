@@ -4,13 +4,14 @@ import static io.raftlog.examples.broker.Refusal.Code.ALREADY_EXISTS;
 import static io.raftlog.examples.broker.Refusal.Code.FAILED_PRECONDITION;
 import static io.raftlog.examples.broker.Refusal.Code.NOT_FOUND;
 
-import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlog.Codec;
 import io.raftlog.LogRecord;
-import io.raftlog.StateMachine;
+import io.raftlog.TypedStateMachine;
 import io.raftlog.examples.broker.proto.Command;
 import io.raftlog.examples.broker.proto.Outcome;
 import io.raftlog.examples.broker.proto.PullRequest;
 import io.raftlog.examples.broker.proto.Receipt;
+import io.raftlog.examples.broker.proto.SeekRequest;
 import io.raftlog.examples.broker.proto.Start;
 import io.raftlog.examples.broker.proto.Subscription;
 import io.raftlog.examples.broker.proto.SubscriptionName;
@@ -18,7 +19,6 @@ import io.raftlog.examples.broker.proto.Topic;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * The replicated state: all topics and their subscriptions. Owned by raftlog's thread for this
  * machine.
  */
-final class Catalog implements StateMachine {
+final class Catalog extends TypedStateMachine<Command, Outcome> {
   static final int MAX_TOPICS = 100;
   static final int MAX_SUBSCRIPTIONS = 1_000;
 
@@ -39,19 +39,18 @@ final class Catalog implements StateMachine {
 
   private final Map<String, Listing> listings = new TreeMap<>();
 
+  Catalog() {
+    super(
+        Codec.of(Command::toByteArray, Command::parseFrom),
+        Codec.of(Outcome::toByteArray, Outcome::parseFrom));
+  }
+
   @Override
-  public byte[] apply(LogRecord record) {
+  protected Outcome apply(Command command, LogRecord record) {
     try {
-      return execute(Command.parseFrom(record.payload()), record.offset(), record.timestamp())
-          .toByteArray();
+      return execute(command, record.offset(), record.timestamp());
     } catch (Refusal e) {
-      return Outcome.newBuilder()
-          .setRefusal(e.code().name())
-          .setReason(e.reason())
-          .build()
-          .toByteArray();
-    } catch (InvalidProtocolBufferException e) {
-      throw new UncheckedIOException(e);
+      return Outcome.newBuilder().setRefusal(e.code().name()).setReason(e.reason()).build();
     }
   }
 
@@ -64,6 +63,7 @@ final class Catalog implements StateMachine {
       case LEASE -> lease(command, offset, nowMillis);
       case ACK -> settled(group(command.getAck()).ack(command.getAck()));
       case NACK -> settled(group(command.getNack()).nack(command.getNack(), nowMillis));
+      case SEEK -> seek(command.getSeek(), command.getTopicId());
       // Stops this node's machine: going on without the command would give it another state.
       case KIND_NOT_SET -> throw new IllegalStateException("the command is of a newer broker");
     };
@@ -117,6 +117,11 @@ final class Catalog implements StateMachine {
 
   private Outcome unsubscribe(SubscriptionName name) {
     listing(name.getTopic(), "").groups().remove(name.getSubscription());
+    return Outcome.getDefaultInstance();
+  }
+
+  private Outcome seek(SeekRequest target, String topicId) {
+    group(target.getTopic(), topicId, target.getSubscription()).seek(target.getOffset());
     return Outcome.getDefaultInstance();
   }
 

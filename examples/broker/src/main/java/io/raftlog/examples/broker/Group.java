@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -139,6 +140,13 @@ final class Group {
     }
   }
 
+  /** Goes on at an offset. Earlier receipts settle nothing any more. */
+  void seek(long offset) {
+    open.clear();
+    next = offset;
+    summarize();
+  }
+
   /** Gives up the messages that the topic's retention has deleted. */
   void skipTo(long startOffset) {
     expired += unacknowledgedBefore(startOffset);
@@ -153,6 +161,8 @@ final class Group {
         .setSubscription(settings.getSubscription())
         .setPush(isPush())
         .setLag(unacknowledgedBefore(endOffset) - deleted)
+        .setPosition(
+            Math.max(startOffset, Objects.requireNonNullElse(open.ceilingKey(startOffset), next)))
         .setExpired(expired + deleted)
         .build();
   }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.examples.broker.proto.Message;
 import io.raftlog.examples.broker.proto.PullRequest;
+import io.raftlog.examples.broker.proto.ReadRequest;
 import io.raftlog.examples.broker.proto.Receipt;
 import io.raftlog.examples.broker.proto.Start;
 import io.raftlog.examples.broker.proto.Subscription;
@@ -20,7 +21,9 @@ final class Limits {
   /** A batch of the largest messages stays below 4 MiB, the default limit of gRPC clients. */
   static final int MAX_BATCH_MESSAGES = 50;
 
+  static final int MAX_FOLLOWED_TOPICS = 20;
   static final int MAX_WAIT_SECONDS = 30;
+  private static final int DEFAULT_READ_MESSAGES = 10;
   private static final int MAX_LEASE_SECONDS = 3_600;
   private static final int DEFAULT_LEASE_SECONDS = 30;
   private static final int DEFAULT_RETENTION_SECONDS = 7 * 24 * 3_600;
@@ -54,6 +57,13 @@ final class Limits {
     int max =
         orDefault("maxMessages", pull.getMaxMessages(), MAX_BATCH_MESSAGES, MAX_BATCH_MESSAGES);
     return pull.toBuilder().setMaxMessages(max).build();
+  }
+
+  static ReadRequest checked(ReadRequest read) {
+    range("waitSeconds", read.getWaitSeconds(), 0, MAX_WAIT_SECONDS);
+    int max =
+        orDefault("maxMessages", read.getMaxMessages(), DEFAULT_READ_MESSAGES, MAX_BATCH_MESSAGES);
+    return read.toBuilder().setMaxMessages(max).build();
   }
 
   static Receipt checked(Receipt receipt) {

@@ -1,15 +1,14 @@
 package io.raftlog.examples.broker;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlog.Consistency;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.Replicated;
 import io.raftlog.StateOptions;
+import io.raftlog.TypedReplicated;
 import io.raftlog.examples.broker.proto.Command;
 import io.raftlog.examples.broker.proto.Outcome;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,25 +28,22 @@ final class Store {
 
   final RaftLogNode node;
   final Replicated<Catalog> catalog;
+  private final TypedReplicated<Catalog, Command, Outcome> commands;
 
   Store(RaftLogNode node) {
     this.node = node;
-    catalog =
-        node.replicated(
+    commands =
+        node.replicatedTyped(
             Broker.CATALOG, Catalog::new, StateOptions.DEFAULT.withSnapshotBytes(SNAPSHOT_BYTES));
+    catalog = commands.machine();
   }
 
   Outcome submit(Command.Builder command) {
-    try {
-      Outcome outcome =
-          Outcome.parseFrom(result(catalog.submit(command.build().toByteArray())).value());
-      if (!outcome.getRefusal().isEmpty()) {
-        throw new Refusal(Refusal.Code.valueOf(outcome.getRefusal()), outcome.getReason());
-      }
-      return outcome;
-    } catch (InvalidProtocolBufferException e) {
-      throw new UncheckedIOException(e);
+    Outcome outcome = result(commands.submit(command.build())).value();
+    if (!outcome.getRefusal().isEmpty()) {
+      throw new Refusal(Refusal.Code.valueOf(outcome.getRefusal()), outcome.getReason());
     }
+    return outcome;
   }
 
   /** Sees every change that any node has answered. Fails on a node without a majority. */

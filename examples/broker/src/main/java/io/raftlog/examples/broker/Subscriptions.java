@@ -1,6 +1,7 @@
 package io.raftlog.examples.broker;
 
 import static io.raftlog.examples.broker.Refusal.Code.FAILED_PRECONDITION;
+import static io.raftlog.examples.broker.Refusal.Code.INVALID_ARGUMENT;
 import static io.raftlog.examples.broker.Refusal.Code.OUT_OF_RANGE;
 
 import io.raftlog.examples.broker.proto.Batch;
@@ -10,6 +11,7 @@ import io.raftlog.examples.broker.proto.Empty;
 import io.raftlog.examples.broker.proto.Outcome;
 import io.raftlog.examples.broker.proto.PullRequest;
 import io.raftlog.examples.broker.proto.Receipt;
+import io.raftlog.examples.broker.proto.SeekRequest;
 import io.raftlog.examples.broker.proto.Settled;
 import io.raftlog.examples.broker.proto.Subscription;
 import io.raftlog.examples.broker.proto.SubscriptionName;
@@ -20,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Creates and deletes subscriptions, and leases their messages to consumers. Thread-safe; all
- * methods block.
+ * Creates, moves and deletes subscriptions, and leases their messages to consumers. Thread-safe;
+ * all methods block.
  */
 public final class Subscriptions {
   private final Store store;
@@ -51,6 +53,21 @@ public final class Subscriptions {
     Limits.names(name.getTopic(), name.getSubscription());
     store.submit(Command.newBuilder().setUnsubscribe(name));
     return Empty.getDefaultInstance();
+  }
+
+  public SeekRequest seek(SeekRequest request) {
+    Limits.names(request.getTopic(), request.getSubscription());
+    if (!request.hasOffset() && !request.hasStart()) {
+      throw new Refusal(INVALID_ARGUMENT, "start or offset is required");
+    }
+    TopicLog topic = topics.find(request.getTopic(), "");
+    long offset =
+        request.hasOffset()
+            ? topic.checked(request.getOffset())
+            : topic.offsetOf(request.getStart());
+    SeekRequest target = request.toBuilder().setOffset(offset).build();
+    store.submit(topic.command().setSeek(target));
+    return target;
   }
 
   /** Sends one batch, which is empty if no message came in time. */

@@ -1,5 +1,7 @@
 package io.raftlog.examples.broker;
 
+import static io.raftlog.examples.broker.Refusal.Code.OUT_OF_RANGE;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlog.Consistency;
 import io.raftlog.LogRecord;
@@ -10,6 +12,7 @@ import io.raftlog.ReadResult;
 import io.raftlog.examples.broker.proto.Batch;
 import io.raftlog.examples.broker.proto.Command;
 import io.raftlog.examples.broker.proto.Message;
+import io.raftlog.examples.broker.proto.Start;
 import io.raftlog.examples.broker.proto.Topic;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -20,6 +23,24 @@ record TopicLog(Topic topic, RaftLog log) {
   /** Returns an end that includes every message that any node has confirmed. */
   long confirmedEnd() {
     return Store.result(log.endOffset(Consistency.LINEARIZABLE));
+  }
+
+  /** Returns the offset of the oldest retained message, or of the next that is published. */
+  long offsetOf(Start start) {
+    Limits.start(start);
+    long end = confirmedEnd();
+    return start == Start.EARLIEST ? log.status().startOffset() : end;
+  }
+
+  /** Returns an offset that is retained, or is the end. Refuses any other. */
+  long checked(long offset) {
+    long end = confirmedEnd();
+    long start = log.status().startOffset();
+    if (offset < start || offset > end) {
+      throw new Refusal(
+          OUT_OF_RANGE, "offset must be from " + start + " to " + end + ", is " + offset);
+    }
+    return offset;
   }
 
   /** Completes when there is a message at the offset, or the time is up. */

@@ -1,6 +1,6 @@
 package io.raftlog.examples.broker;
 
-import static io.raftlog.examples.broker.Refusal.Code.OUT_OF_RANGE;
+import static io.raftlog.examples.broker.Refusal.Code.INVALID_ARGUMENT;
 import static io.raftlog.examples.broker.Refusal.Code.RESOURCE_EXHAUSTED;
 import static io.raftlog.examples.broker.Refusal.Code.UNAVAILABLE;
 
@@ -8,12 +8,12 @@ import io.raftlog.AppendResult;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
 import io.raftlog.Retention;
-import io.raftlog.examples.broker.proto.Batch;
 import io.raftlog.examples.broker.proto.Command;
 import io.raftlog.examples.broker.proto.Empty;
 import io.raftlog.examples.broker.proto.FollowRequest;
 import io.raftlog.examples.broker.proto.PublishRequest;
 import io.raftlog.examples.broker.proto.Published;
+import io.raftlog.examples.broker.proto.ReadRequest;
 import io.raftlog.examples.broker.proto.Start;
 import io.raftlog.examples.broker.proto.Topic;
 import io.raftlog.examples.broker.proto.TopicName;
@@ -25,10 +25,9 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/**
- * Creates and deletes topics, publishes to them and streams them. Thread-safe; all methods block.
- */
+/** Creates and deletes topics, publishes to them and reads them. Thread-safe; all methods block. */
 public final class Topics {
   private final Store store;
   private final Budget budget;
@@ -92,40 +91,74 @@ public final class Topics {
     }
   }
 
-  /** Sends each message once and in order, until the thread is interrupted. */
-  public void follow(FollowRequest request, Sink sink) throws InterruptedException {
-    Limits.start(request.getStart());
+  /** Sends one batch, which is empty if the offset is the end and no message came in time. */
+  public void read(ReadRequest given, Sink sink) throws InterruptedException {
+    ReadRequest request = Limits.checked(given);
     TopicLog topic = find(request.getTopic(), request.getTopicId());
-    long next = firstOffset(request, topic);
-    sink.send(topic.emptyBatch().setNextOffset(next).build());
+    long offset =
+        request.hasOffset() ? topic.checked(request.getOffset()) : topic.offsetOf(Start.EARLIEST);
+    Position position = new Position(topic, offset);
+    Store.awaitAny(position.whenPublished(Duration.ofSeconds(request.getWaitSeconds())));
+    if (!position.trySend(request.getMaxMessages(), budget, sink)) {
+      sink.send(position.emptyBatch());
+    }
+  }
+
+  /** Sends each message once and in its topic's order, until the thread is interrupted. */
+  public void follow(FollowRequest request, Sink client) throws InterruptedException {
+    List<Position> positions = positions(request);
+    Sink sink =
+        batch -> client.send(batch.toBuilder().setCursor(Position.cursor(positions)).build());
+    for (Position position : positions) {
+      sink.send(position.emptyBatch());
+    }
     while (true) {
-      Store.awaitAny(topic.whenPublished(next, Sink.IDLE));
-      if (next < topic.log().status().endOffset()) {
-        try (Budget.Share share = budget.take(Limits.MAX_BATCH_MESSAGES)) {
-          Batch.Builder batch = topic.read(next, share.messages, share);
-          next += batch.getMessagesCount();
-          sink.send(batch.setNextOffset(next).build());
-        }
-      } else {
+      boolean isIdle = true;
+      for (Position position : positions) {
+        isIdle &= !position.trySend(Limits.MAX_BATCH_MESSAGES, budget, sink);
+      }
+      if (isIdle && !awaitMessages(positions)) {
         // Ends the stream on a node that is cut off, so that the client goes to another.
-        find(request.getTopic(), topic.topic().getTopicId());
-        sink.send(topic.emptyBatch().setNextOffset(next).build());
+        positions.forEach(
+            position -> find(position.topic().getTopic(), position.topic().getTopicId()));
+        sink.send(positions.get(0).emptyBatch());
       }
     }
   }
 
-  private static long firstOffset(FollowRequest request, TopicLog topic) {
-    long end = topic.confirmedEnd();
-    long start = topic.log().status().startOffset();
-    if (!request.hasOffset()) {
-      return request.getStart() == Start.EARLIEST ? start : end;
+  private static boolean awaitMessages(List<Position> positions) throws InterruptedException {
+    Store.awaitAny(
+        positions.stream()
+            .map(position -> position.whenPublished(Sink.IDLE))
+            .toArray(CompletableFuture<?>[]::new));
+    return positions.stream().anyMatch(position -> position.behind() > 0);
+  }
+
+  private List<Position> positions(FollowRequest request) {
+    Limits.start(request.getStart());
+    List<String> names =
+        Stream.concat(
+                Stream.of(request.getTopic()).filter(name -> !name.isEmpty()),
+                request.getTopicsList().stream())
+            .distinct()
+            .toList();
+    Limits.range("the number of topics", names.size(), 1, Limits.MAX_FOLLOWED_TOPICS);
+    if (!request.getCursor().isEmpty()) {
+      return Position.resume(names, request.getCursor(), this::find);
     }
-    if (request.getOffset() < start || request.getOffset() > end) {
-      throw new Refusal(
-          OUT_OF_RANGE,
-          "offset must be from " + start + " to " + end + ", is " + request.getOffset());
+    if (names.size() > 1 && (request.hasOffset() || !request.getTopicId().isEmpty())) {
+      throw new Refusal(INVALID_ARGUMENT, "offset and topicId are for one topic; use cursor");
     }
-    return request.getOffset();
+    return names.stream()
+        .map(name -> find(name, request.getTopicId()))
+        .map(
+            topic ->
+                new Position(
+                    topic,
+                    request.hasOffset()
+                        ? topic.checked(request.getOffset())
+                        : topic.offsetOf(request.getStart())))
+        .toList();
   }
 
   TopicLog find(String name, String id) {

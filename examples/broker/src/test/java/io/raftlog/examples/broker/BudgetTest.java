@@ -14,7 +14,9 @@ import io.raftlog.examples.broker.proto.Subscription;
 import io.raftlog.examples.broker.proto.Topic;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 class BudgetTest {
   private static final int BUDGET_BYTES = 8 << 20;
   private static final int MESSAGES = 50;
+  private static final Duration LIMIT = Duration.ofSeconds(30);
 
   @AutoClose("shutdownNow")
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -47,17 +50,19 @@ class BudgetTest {
           Map.of(),
           new Budget(BUDGET_BYTES));
 
-  private final BlockingQueue<Batch> unread = new LinkedBlockingQueue<>();
+  /** The size in JSON of each batch that is not read. */
+  private final BlockingQueue<Integer> unread = new LinkedBlockingQueue<>();
 
   private void publish(Message.Builder message) {
     broker.topics().create(Topic.newBuilder().setTopic("t").build());
     broker
         .subscriptions()
         .subscribe(Subscription.newBuilder().setTopic("t").setSubscription("g").build());
-    for (int i = 0; i < MESSAGES; i++) {
+    List<Message> messages = Collections.nCopies(MESSAGES / 5, message.build());
+    for (int i = 0; i < 5; i++) {
       broker
           .topics()
-          .publish(PublishRequest.newBuilder().setTopic("t").addMessages(message).build());
+          .publish(PublishRequest.newBuilder().setTopic("t").addAllMessages(messages).build());
     }
   }
 
@@ -67,7 +72,7 @@ class BudgetTest {
     Sink stalls =
         batch -> {
           if (batch.getMessagesCount() > 0) {
-            unread.add(batch);
+            unread.add(Json.print(batch).length());
             new CountDownLatch(1).await();
           }
         };
@@ -96,7 +101,7 @@ class BudgetTest {
   }
 
   private long unreadBytes() {
-    return unread.stream().mapToLong(batch -> Json.print(batch).length()).sum();
+    return unread.stream().mapToLong(Integer::longValue).sum();
   }
 
   @Test
@@ -104,7 +109,7 @@ class BudgetTest {
     publish(Message.newBuilder().setText("x".repeat(60_000)));
 
     followWithoutReading(50);
-    await().until(() -> unread.size() == 50);
+    await().atMost(LIMIT).until(() -> unread.size() == 50);
 
     assertThat(unreadBytes()).isLessThan(BUDGET_BYTES);
     pullAll();
@@ -115,11 +120,11 @@ class BudgetTest {
     publish(Message.newBuilder().setText("<".repeat(60_000)));
 
     followWithoutReading(50);
-    await().until(() -> unreadBytes() > BUDGET_BYTES - (1 << 20));
+    await().atMost(LIMIT).until(() -> unreadBytes() > BUDGET_BYTES - (1 << 20));
 
     assertThat(unreadBytes()).isLessThan(BUDGET_BYTES);
     threads.shutdownNow();
-    await().until(() -> broker.deliveryBytes() == 0);
+    await().atMost(LIMIT).until(() -> broker.deliveryBytes() == 0);
   }
 
   @Test

@@ -67,7 +67,7 @@ class GroupTest {
     group.skipTo(6);
 
     assertThat(group.status(6, 10))
-        .isEqualTo(GroupStatus.newBuilder().setExpired(5).setLag(4).build());
+        .isEqualTo(GroupStatus.newBuilder().setExpired(5).setLag(4).setPosition(6).build());
     assertThat(group.lease(2, 1, 10, 0).getOffsetsList()).containsExactly(6L);
   }
 }

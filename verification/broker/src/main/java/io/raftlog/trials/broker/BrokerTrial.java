@@ -74,11 +74,13 @@ public final class BrokerTrial {
   private void run(String mode) throws IOException, InterruptedException {
     switch (mode) {
       case "kill" -> kill(Options.number("rounds", option("rounds"), 1_000));
+      case "tour" -> tour();
       case "load" -> load(new LoadRamp(option("stages"), option("thresholds")));
       case "browser" -> browse();
       case "serve" -> serve();
       default ->
-          throw new TrialException("mode must be kill, load, browser or serve, but is " + mode);
+          throw new TrialException(
+              "mode must be kill, tour, load, browser or serve, but is " + mode);
     }
   }
 
@@ -149,6 +151,11 @@ public final class BrokerTrial {
     cluster.checkStates();
   }
 
+  private void tour() throws IOException, InterruptedException {
+    open();
+    new Tour(cluster, console).run();
+  }
+
   private void load(LoadRamp ramp) throws IOException, InterruptedException {
     open();
     ramp.run(client, console);
@@ -174,8 +181,14 @@ public final class BrokerTrial {
 
   private void serve() throws IOException, InterruptedException {
     openWithTraffic();
-    cluster.nodes().forEach(node -> console.say("kill -9 %d ends %s", node.pid(), node.nodeId()));
-    console.say("kill any two and watch the page; Enter checks all messages and ends the nodes");
+    cluster
+        .nodes()
+        .forEach(
+            node ->
+                console.say(
+                    "kill -9 %d ends %s at %s", node.pid(), node.nodeId(), BrokerClient.url(node)));
+    console.say("%s leads; kill any two and watch the page", cluster.leader().nodeId());
+    console.say("Enter checks all messages and ends the nodes");
     int unused = System.in.read();
     restartAndCheck();
   }

@@ -18,7 +18,9 @@ import io.raftlog.examples.broker.proto.Empty;
 import io.raftlog.examples.broker.proto.FollowRequest;
 import io.raftlog.examples.broker.proto.PublishRequest;
 import io.raftlog.examples.broker.proto.PullRequest;
+import io.raftlog.examples.broker.proto.ReadRequest;
 import io.raftlog.examples.broker.proto.Receipt;
+import io.raftlog.examples.broker.proto.SeekRequest;
 import io.raftlog.examples.broker.proto.Subscription;
 import io.raftlog.examples.broker.proto.SubscriptionName;
 import io.raftlog.examples.broker.proto.Topic;
@@ -45,7 +47,6 @@ import org.jspecify.annotations.Nullable;
 final class Api implements AutoCloseable {
   static final int MAX_REQUEST_BYTES = 1 << 20;
   private static final int MAX_CALLS = 256;
-  private static final int WRITE_SECONDS = 30;
 
   /** The protocol's side of one call. Called on the event loop. */
   interface Caller {
@@ -74,10 +75,12 @@ final class Api implements AutoCloseable {
   private final ThreadPoolExecutor subscribers;
 
   private final MeterRegistry meters;
+  private final int writeSeconds;
 
-  Api(Broker broker, int maxSubscribers, MeterRegistry meters) {
+  Api(Broker broker, Settings settings, MeterRegistry meters) {
     this.meters = meters;
-    subscribers = threads(maxSubscribers);
+    writeSeconds = settings.writeSeconds;
+    subscribers = threads(settings.maxSubscribers);
     meters.gauge("broker.subscribers", subscribers, ThreadPoolExecutor::getActiveCount);
     meters.gauge("broker.delivery.bytes", broker, Broker::deliveryBytes);
     Topics topics = broker.topics();
@@ -85,9 +88,11 @@ final class Api implements AutoCloseable {
     unary("CreateTopic", Topic.getDefaultInstance(), topics::create);
     unary("DeleteTopic", TopicName.getDefaultInstance(), topics::delete);
     unary("Publish", PublishRequest.getDefaultInstance(), topics::publish);
+    bind("Read", ReadRequest.getDefaultInstance(), (in, out) -> topics.read(in, out::send));
     bind("Follow", FollowRequest.getDefaultInstance(), (in, out) -> topics.follow(in, out::send));
     unary("Subscribe", Subscription.getDefaultInstance(), groups::subscribe);
     unary("Unsubscribe", SubscriptionName.getDefaultInstance(), groups::unsubscribe);
+    unary("Seek", SeekRequest.getDefaultInstance(), groups::seek);
     bind("Pull", PullRequest.getDefaultInstance(), (in, out) -> groups.pull(in, out::send));
     bind(
         "Consume", ConsumeRequest.getDefaultInstance(), (in, out) -> groups.consume(in, out::send));
@@ -145,13 +150,12 @@ final class Api implements AutoCloseable {
     }
   }
 
-  private static void write(Context loop, Caller caller, Message response)
-      throws InterruptedException {
+  private void write(Context loop, Caller caller, Message response) throws InterruptedException {
     try {
       CompletableFuture.supplyAsync(
               () -> caller.write(response), task -> loop.runOnContext(now -> task.run()))
           .thenCompose(Future::toCompletionStage)
-          .get(WRITE_SECONDS, TimeUnit.SECONDS);
+          .get(writeSeconds, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       throw new InterruptedException("the client has gone");
     } catch (TimeoutException e) {

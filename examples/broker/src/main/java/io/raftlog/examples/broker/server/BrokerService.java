@@ -24,9 +24,12 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One instance of the broker: a node, and one port for all protocols and the page. Thread-safe. */
 public final class BrokerService implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(BrokerService.class);
   private static final int IDLE_SECONDS = 60;
 
   private final Metrics metrics = new Metrics();
@@ -40,7 +43,7 @@ public final class BrokerService implements AutoCloseable {
     this.settings = settings;
     broker = new Broker(node, settings.pushAllowed, settings.urls);
     new RaftLogMetrics(broker.node()).bindTo(metrics.registry);
-    api = new Api(broker, settings.maxSubscribers, metrics.registry);
+    api = new Api(broker, settings, metrics.registry);
     FileSystemOptions noCache = new FileSystemOptions().setClassPathResolvingEnabled(false);
     vertx = Vertx.vertx(new VertxOptions().setFileSystemOptions(noCache));
     // Vert.x would inflate a compressed WebSocket message before it checks the size.
@@ -52,6 +55,9 @@ public final class BrokerService implements AutoCloseable {
     port =
         vertx
             .createHttpServer(options)
+            .connectionHandler(
+                client ->
+                    client.exceptionHandler(e -> LOG.debug("a client's connection failed", e)))
             .requestHandler(routes())
             .listen(settings.port, settings.text("BROKER_HTTP_HOST"))
             .await()

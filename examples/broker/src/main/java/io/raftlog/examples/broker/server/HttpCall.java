@@ -9,6 +9,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Message;
+import io.netty.channel.Channel;
 import io.raftlog.examples.broker.Json;
 import io.raftlog.examples.broker.Refusal;
 import io.raftlog.examples.broker.proto.Batch;
@@ -20,6 +21,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.ext.web.RoutingContext;
@@ -29,8 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One call as JSON over HTTP. A stream is sent as server-sent events. */
@@ -54,12 +54,13 @@ record HttpCall(HttpServerRequest request, boolean streams) implements Api.Calle
         isGet ? query(http) : Objects.requireNonNullElse(http.body().buffer(), Buffer.buffer("{}"));
     String lastEvent = http.request().getHeader("Last-Event-ID");
     Supplier<Message> request = () -> resumed(parse(json, rpc), lastEvent);
+    HttpCall call = new HttpCall(http.request(), streams);
     if (streams && http.request().canUpgradeToWebSocket()) {
       http.request()
           .toWebSocket()
-          .onSuccess(socket -> new SocketCall(socket).serve(api, rpc, request));
+          .onSuccess(socket -> new SocketCall(call, socket).serve(api, rpc, request));
     } else {
-      Runnable cancel = api.call(rpc, request, new HttpCall(http.request(), streams));
+      Runnable cancel = api.call(rpc, request, call);
       http.addEndHandler(
           ended -> {
             if (ended.failed()) {
@@ -72,6 +73,9 @@ record HttpCall(HttpServerRequest request, boolean streams) implements Api.Calle
   private static Buffer query(RoutingContext http) {
     JsonObject fields = new JsonObject();
     http.queryParams().forEach((name, value) -> fields.put(name, value));
+    if (fields.containsKey("topics")) {
+      fields.put("topics", new JsonArray(http.queryParam("topics")));
+    }
     return fields.toBuffer();
   }
 
@@ -117,14 +121,7 @@ record HttpCall(HttpServerRequest request, boolean streams) implements Api.Calle
     if (lastEvent == null || lastEvent.isEmpty() || !(request instanceof FollowRequest follow)) {
       return request;
     }
-    Matcher id = Pattern.compile("([^:]+):([0-9]{1,18})").matcher(lastEvent);
-    if (!id.matches()) {
-      throw new Refusal(INVALID_ARGUMENT, "Last-Event-ID must be the id of an event");
-    }
-    return follow.toBuilder()
-        .setTopicId(id.group(1))
-        .setOffset(Long.parseLong(id.group(2)))
-        .build();
+    return follow.toBuilder().setCursor(lastEvent).build();
   }
 
   @Override
@@ -133,8 +130,8 @@ record HttpCall(HttpServerRequest request, boolean streams) implements Api.Calle
       return reply(200, Json.print(message));
     }
     String id =
-        message instanceof Batch batch && batch.hasNextOffset()
-            ? "id: " + batch.getTopicId() + ":" + batch.getNextOffset() + "\n"
+        message instanceof Batch batch && batch.hasCursor()
+            ? "id: " + batch.getCursor() + "\n"
             : "";
     return events().write(id + "data: " + Json.print(message) + "\n\n");
   }
@@ -168,10 +165,14 @@ record HttpCall(HttpServerRequest request, boolean streams) implements Api.Calle
   public void drop() {
     if (request.version() == HttpVersion.HTTP_2) {
       request.response().reset(HTTP_2_CANCEL);
-    } else {
+    } else if (channel().isOpen()) {
       // The connection's own close() would wait until the client has read everything.
-      var unused = ((ConnectionBase) request.connection()).channelHandlerContext().close();
+      var unused = channel().pipeline().firstContext().close();
     }
+  }
+
+  Channel channel() {
+    return ((ConnectionBase) request.connection()).channel();
   }
 
   Future<Void> reply(int status, String json) {

@@ -1,6 +1,7 @@
 package io.raftlog.examples.broker.server;
 
 import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -9,26 +10,49 @@ import io.raftlog.examples.broker.proto.NodeStatus;
 import io.raftlog.examples.broker.proto.TopicStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /** Writes the meters of raftlog and of the broker for Prometheus. Thread-safe. */
 final class Metrics {
   final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-  private final MultiGauge ends = MultiGauge.builder("broker.topic.end.offset").register(registry);
-  private final MultiGauge lags = MultiGauge.builder("broker.subscription.lag").register(registry);
+  private final MultiGauge ends = gauge("broker.topic.end.offset");
+  private final MultiGauge lags = gauge("broker.subscription.lag");
+
+  // The catalog keeps the subscriptions, so raftlog does not know them. Its dashboard and its alert
+  // for a stuck subscription read these names.
+  private final MultiGauge raftlogLags = gauge("raftlog.subscription.lag");
+  private final MultiGauge positions = gauge("raftlog.subscription.position");
+
+  private MultiGauge gauge(String name) {
+    return MultiGauge.builder(name).register(registry);
+  }
 
   synchronized String scrape(NodeStatus status) {
-    List<MultiGauge.Row<?>> topics = new ArrayList<>();
-    List<MultiGauge.Row<?>> groups = new ArrayList<>();
+    ends.register(
+        status.getTopicsList().stream()
+            .map(topic -> Row.of(tags(topic), topic.getEndOffset()))
+            .toList(),
+        true);
+    Tags member = Tags.of("member", status.getNode());
+    lags.register(rows(status, Tags.empty(), GroupStatus::getLag), true);
+    raftlogLags.register(rows(status, member, GroupStatus::getLag), true);
+    positions.register(rows(status, member, GroupStatus::getPosition), true);
+    return registry.scrape();
+  }
+
+  private static List<Row<?>> rows(
+      NodeStatus status, Tags more, ToLongFunction<GroupStatus> value) {
+    List<Row<?>> rows = new ArrayList<>();
     for (TopicStatus topic : status.getTopicsList()) {
-      Tags tags = Tags.of("topic", topic.getTopic(), "log", topic.getTopicId());
-      topics.add(MultiGauge.Row.of(tags, topic.getEndOffset()));
       for (GroupStatus group : topic.getSubscriptionsList()) {
-        groups.add(
-            MultiGauge.Row.of(tags.and("subscription", group.getSubscription()), group.getLag()));
+        Tags tags = tags(topic).and(more).and("subscription", group.getSubscription());
+        rows.add(Row.of(tags, value.applyAsLong(group)));
       }
     }
-    ends.register(topics, true);
-    lags.register(groups, true);
-    return registry.scrape();
+    return rows;
+  }
+
+  private static Tags tags(TopicStatus topic) {
+    return Tags.of("topic", topic.getTopic(), "log", topic.getTopicId());
   }
 }

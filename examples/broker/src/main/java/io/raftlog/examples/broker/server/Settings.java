@@ -23,19 +23,31 @@ import java.util.stream.Stream;
 public final class Settings {
   static final Map<String, String> DEFAULTS =
       Map.of(
-          "BROKER_NODE", "n1",
-          "BROKER_MEMBERS", "n1=127.0.0.1:7401",
-          "BROKER_DATA", "broker-data",
-          "BROKER_HTTP_HOST", "127.0.0.1",
-          "BROKER_HTTP_PORT", "8080",
-          "BROKER_URLS", "",
-          "BROKER_ORIGINS", "",
-          "BROKER_PUSH_ALLOW", "",
-          "BROKER_MAX_SUBSCRIBERS", "1000");
+          "BROKER_NODE",
+          "n1",
+          "BROKER_MEMBERS",
+          "n1=127.0.0.1:7401",
+          "BROKER_DATA",
+          "broker-data",
+          "BROKER_HTTP_HOST",
+          "127.0.0.1",
+          "BROKER_HTTP_PORT",
+          "8080",
+          "BROKER_URLS",
+          "",
+          "BROKER_ORIGINS",
+          "",
+          "BROKER_PUSH_ALLOW",
+          "",
+          "BROKER_MAX_SUBSCRIBERS",
+          "1000",
+          "BROKER_WRITE_SECONDS",
+          "30");
 
   private final Map<String, String> values = new HashMap<>(DEFAULTS);
   final int port;
   final int maxSubscribers;
+  final int writeSeconds;
   final AllowList pushAllowed;
   final Map<String, String> urls = new TreeMap<>();
   final Set<String> origins = new TreeSet<>();
@@ -53,6 +65,7 @@ public final class Settings {
         });
     port = number("BROKER_HTTP_PORT", 0, 65_535);
     maxSubscribers = number("BROKER_MAX_SUBSCRIBERS", 1, 10_000);
+    writeSeconds = number("BROKER_WRITE_SECONDS", 1, 30);
     for (String entry : list("BROKER_URLS")) {
       String[] parts = entry.split("=", 2);
       if (parts.length < 2) {

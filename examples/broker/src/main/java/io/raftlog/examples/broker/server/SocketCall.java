@@ -6,19 +6,25 @@ import io.raftlog.examples.broker.Refusal;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ServerWebSocket;
-import io.vertx.core.internal.http.WebSocketInternal;
+import java.io.IOException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One stream over a WebSocket. The client acknowledges a batch by sending its receipt back. */
-record SocketCall(ServerWebSocket socket) implements Api.Caller {
+record SocketCall(HttpCall upgraded, ServerWebSocket socket) implements Api.Caller {
   /** RFC 6455 leaves the close codes from here on to applications. The HTTP status is added. */
   private static final int CLOSE_CODES = 4_000;
 
   void serve(Api api, Api.Rpc rpc, Supplier<Message> request) {
     Runnable cancel = api.call(rpc, request, this);
     Api.Rpc ack = api.rpc("Ack");
-    socket.closeHandler(closed -> cancel.run()).exceptionHandler(broken -> socket.close());
+    socket.closeHandler(closed -> cancel.run());
+    socket.exceptionHandler(
+        failure -> {
+          if (!(failure instanceof IOException)) { // which has closed it already
+            socket.close();
+          }
+        });
     socket.textMessageHandler(
         text -> {
           socket.pause(); // One acknowledgement at a time.
@@ -33,7 +39,7 @@ record SocketCall(ServerWebSocket socket) implements Api.Caller {
 
   @Override
   public void end(@Nullable Refusal failure) {
-    if (socket.isClosed()) {
+    if (socket.isClosed() || !upgraded.channel().isOpen()) {
       return;
     }
     socket.resume();
@@ -45,7 +51,6 @@ record SocketCall(ServerWebSocket socket) implements Api.Caller {
 
   @Override
   public void drop() {
-    // The socket's own close() would wait until the client has read everything.
-    var unused = ((WebSocketInternal) socket).channelHandlerContext().close();
+    upgraded.drop();
   }
 }

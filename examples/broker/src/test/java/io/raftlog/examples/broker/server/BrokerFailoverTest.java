@@ -4,12 +4,15 @@ import static io.raftlog.examples.broker.server.TestBrokers.batch;
 import static io.raftlog.examples.broker.server.TestBrokers.publishing;
 import static io.raftlog.examples.broker.server.TestBrokers.texts;
 import static io.raftlog.examples.broker.server.TestBrokers.until;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.examples.broker.proto.NodeStatus;
 import io.raftlog.examples.broker.proto.PullRequest;
 import io.raftlog.examples.broker.proto.Subscription;
 import io.raftlog.examples.broker.proto.Topic;
+import java.io.IOException;
+import java.net.Socket;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import org.junit.jupiter.api.AutoClose;
@@ -94,6 +97,40 @@ class BrokerFailoverTest {
     assertThat(texts(batch(brokers.call(0, "Pull", PULL.toBuilder().setWaitSeconds(0))))).isEmpty();
     assertThat(status(0).getTopics(0).getSubscriptions(0).getExpired()).isEqualTo(2);
     assertThat(brokers.send(0, "/v1/Follow?topic=t&offset=0", "").status()).isEqualTo(416);
+  }
+
+  @Test
+  void shouldDisconnectClientsThatDoNotRead() throws IOException {
+    start(0, Map.of("BROKER_WRITE_SECONDS", "2"));
+    for (int i = 0; i < 30; i++) {
+      brokers.call(0, "Publish", publishing("t", "<".repeat(60_000)));
+    }
+    String get = "GET /v1/Follow?topic=t&offset=0 HTTP/1.1\r\nHost: localhost\r\n";
+    String upgrade =
+        "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
+            + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n";
+
+    try (Socket events = new Socket(TestBrokers.HOST, brokers.port(0));
+        Socket webSocket = new Socket(TestBrokers.HOST, brokers.port(0))) {
+      events.getOutputStream().write((get + "\r\n").getBytes(UTF_8));
+      webSocket.getOutputStream().write((get + upgrade + "\r\n").getBytes(UTF_8));
+      assertThat(webSocket.getInputStream().read()).as("the handshake's answer").isEqualTo('H');
+
+      // Only a write shows the closing without a read: an empty line, and a pong.
+      until(() -> isClosed(events, '\r', '\n') && isClosed(webSocket, 0x8a, 0x80, 0, 0, 0, 0));
+    }
+    until(() -> brokers.nodes.get(0).broker().deliveryBytes() == 0);
+  }
+
+  private static boolean isClosed(Socket socket, int... harmless) {
+    try {
+      for (int next : harmless) {
+        socket.getOutputStream().write(next);
+      }
+      return false;
+    } catch (IOException reset) {
+      return true;
+    }
   }
 
   @Test

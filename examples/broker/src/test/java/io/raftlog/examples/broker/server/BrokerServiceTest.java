@@ -16,6 +16,9 @@ import io.raftlog.examples.broker.proto.ConsumeRequest;
 import io.raftlog.examples.broker.proto.PublishRequest;
 import io.raftlog.examples.broker.proto.Published;
 import io.raftlog.examples.broker.proto.PullRequest;
+import io.raftlog.examples.broker.proto.ReadRequest;
+import io.raftlog.examples.broker.proto.SeekRequest;
+import io.raftlog.examples.broker.proto.Start;
 import io.raftlog.examples.broker.proto.Subscription;
 import io.raftlog.examples.broker.proto.SubscriptionName;
 import io.raftlog.examples.broker.proto.Topic;
@@ -143,6 +146,75 @@ class BrokerServiceTest {
     assertThat(resumed.getTopic()).isEqualTo(topic);
     assertThat(brokers.send(2, "/metrics", "").body())
         .contains("topic=\"../<b>\\\"ä\\\"} 1;&%\"} 2.0", "broker_subscribers", "raftlog_");
+  }
+
+  @Test
+  void shouldReadBatchFromAnyOffset() {
+    create("read");
+    publish("a b c d e f g h i j k l".split(" ", -1));
+
+    Batch first = batch(brokers.send(2, "/v1/Read?topic=read", "").body());
+    ReadRequest.Builder read = ReadRequest.newBuilder().setTopic(topic).setMaxMessages(2);
+
+    assertThat(texts(first)).hasSize(10).startsWith("a");
+    assertThat(first.getNextOffset()).isEqualTo(10);
+    assertThat(texts(batch(brokers.call(0, "Read", read.setOffset(3))))).containsExactly("d", "e");
+    assertThat(texts(batch(brokers.call(0, "Read", read.setOffset(11))))).containsExactly("l");
+    assertThat(texts(batch(brokers.call(0, "Read", read.setOffset(12))))).isEmpty();
+    refuses("Read?topic=read&offset=13", "", 416, "from 0 to 12");
+    refuses("Read?topic=read&maxMessages=51", "", 400, "1 to 50");
+    CompletableFuture<String> waiting =
+        CompletableFuture.supplyAsync(() -> brokers.call(0, "Read", read.setWaitSeconds(30)));
+    publish("m");
+    assertThat(texts(batch(waiting.join()))).containsExactly("m");
+  }
+
+  @Test
+  void shouldMoveSubscriptionAndEndItsLeases() {
+    create("seek");
+    brokers.call(0, "Subscribe", group());
+    publish("a", "b", "c");
+    brokers.call(0, "Ack", pull(0, 2, 0).getReceipt());
+    Batch leased = pull(0, 2, 0);
+    SeekRequest.Builder seek = SeekRequest.newBuilder().setTopic(topic).setSubscription("g");
+
+    brokers.call(1, "Seek", seek.setOffset(1));
+
+    assertThat(brokers.call(2, "Ack", leased.getReceipt())).contains("[]");
+    assertThat(texts(pull(2, 9, 0))).containsExactly("b", "c");
+    assertThat(brokers.send(2, "/metrics", "").body())
+        .containsPattern(
+            "raftlog_subscription_lag\\{log=.*,member=\"n2\",subscription=\"g\",topic=\"seek\"} 2.0")
+        .containsPattern("raftlog_subscription_position\\{.*topic=\"seek\"} 1.0")
+        .containsPattern("broker_subscription_lag\\{.*topic=\"seek\"} 2.0");
+    assertThat(brokers.call(0, "Seek", seek.setStart(Start.LATEST))).contains("\"offset\":\"3\"");
+    assertThat(texts(pull(1, 9, 0))).isEmpty();
+    brokers.call(0, "Seek", seek.setStart(Start.EARLIEST));
+    assertThat(texts(pull(1, 9, 0))).containsExactly("a", "b", "c");
+    refuses("Seek", Json.print(seek.setOffset(4)), 416, "from 0 to 3");
+    refuses("Seek", Json.print(seek.clearTarget()), 400, "start or offset");
+  }
+
+  @Test
+  void shouldFollowSeveralTopicsAndResumeThemAll() throws InterruptedException {
+    create("left");
+    create("right");
+    String uri = "Follow?topics=left&topics=right";
+    BlockingQueue<String> events = brokers.events(0, "/v1/" + uri);
+    publish("r0");
+    assertThat(nextMessages(events).getTopic()).isEqualTo("right");
+    brokers.call(1, "Publish", publishing("left", "l0"));
+    String cursor = nextMessages(events).getCursor();
+    publish("r1");
+    brokers.call(1, "Publish", publishing("left", "l1"));
+
+    BlockingQueue<String> resumed = brokers.events(2, "/v1/" + uri, "Last-Event-ID", cursor);
+
+    assertThat(texts(nextMessages(resumed))).containsExactly("l1");
+    assertThat(texts(nextMessages(resumed))).containsExactly("r1");
+    refuses("Follow?topic=left&cursor=" + cursor, "", 400, "same topics");
+    refuses(uri + "&offset=0", "", 400, "use cursor");
+    refuses(uri + "&topics=none", "", 404, "no such topic");
   }
 
   @Test

@@ -59,6 +59,14 @@ class SettingsTest {
   }
 
   @Test
+  void shouldLoadTheSample() throws IOException {
+    Path sample = Path.of(".env.example");
+
+    assertThat(Settings.load(sample, Map.of()).urls).hasSize(3);
+    assertThat(Files.readString(sample)).contains(Settings.DEFAULTS.keySet());
+  }
+
+  @Test
   void shouldNameAnotherEncoding() throws IOException {
     Path file = Files.writeString(folder.resolve(".env"), "BROKER_ID=a", StandardCharsets.UTF_16LE);
 

@@ -31,19 +31,19 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Brokers with storage and network in memory, and real HTTP ports. Owned by the test's thread. */
-final class TestBrokers implements AutoCloseable {
+public final class TestBrokers implements AutoCloseable {
   static final String HOST = "127.0.0.1";
 
   record Reply(int status, String body) {}
 
-  final Vertx vertx = Vertx.vertx();
+  public final Vertx vertx = Vertx.vertx();
   final MemoryNetwork network = new MemoryNetwork();
   final List<BrokerService> nodes = new ArrayList<>();
   private final HttpClient http = vertx.createHttpClient();
   private final Context loop = vertx.getOrCreateContext();
 
   /** Starts the nodes n0, n1 and n2. */
-  void start(Map<String, String> given) {
+  public void start(Map<String, String> given) {
     Map<String, String> settings = new HashMap<>(given);
     settings.put("BROKER_HTTP_PORT", "0");
     for (String id : List.of("n0", "n1", "n2")) {
@@ -63,7 +63,7 @@ final class TestBrokers implements AutoCloseable {
     await().pollInterval(Duration.ofMillis(20)).atMost(Duration.ofSeconds(30)).until(condition);
   }
 
-  int port(int node) {
+  public int port(int node) {
     return nodes.get(node).port();
   }
 

@@ -1,0 +1,46 @@
+package io.raftlog.examples.broker.client;
+
+import io.raftlog.examples.broker.proto.Batch;
+import io.raftlog.examples.broker.proto.Message;
+import io.raftlog.examples.broker.proto.PullRequest;
+import io.raftlog.examples.broker.proto.Settled;
+import io.raftlog.examples.broker.proto.Start;
+import io.raftlog.examples.broker.proto.Subscription;
+import java.io.IOException;
+import java.util.function.Consumer;
+
+/** Prints each message at least once. Programs with the same subscription share the messages. */
+public final class Subscriber {
+  private static final int WAIT_SECONDS = 10;
+
+  private Subscriber() {}
+
+  /** Takes the nodes' URLs, the topic and the subscription. */
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    if (arguments.length != 3) {
+      System.err.println("usage: Subscriber URL[,URL...] TOPIC SUBSCRIPTION");
+      System.exit(2);
+    }
+    consume(
+        new Nodes(arguments[0]),
+        arguments[1],
+        arguments[2],
+        message -> System.out.println("#" + message.getOffset() + " " + message.getText()));
+  }
+
+  static void consume(Nodes nodes, String topic, String name, Consumer<Message> handler)
+      throws IOException, InterruptedException {
+    Subscription.Builder wanted = Subscription.newBuilder().setTopic(topic).setSubscription(name);
+    nodes.call("Subscribe", wanted.setStart(Start.EARLIEST), Subscription.newBuilder());
+    PullRequest.Builder pull =
+        PullRequest.newBuilder().setTopic(topic).setSubscription(name).setWaitSeconds(WAIT_SECONDS);
+    while (true) {
+      Batch.Builder batch = nodes.call("Pull", pull, Batch.newBuilder());
+      batch.getMessagesList().forEach(handler);
+      if (batch.hasReceipt()) {
+        // After the work: if this program dies before, the batch is delivered again.
+        nodes.call("Ack", batch.getReceipt(), Settled.newBuilder());
+      }
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package io.raftlog.examples.broker.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlog.examples.broker.proto.Topic;
+import io.raftlog.examples.broker.server.TestBrokers;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class ClientsTest {
+  @AutoClose private final TestBrokers brokers = new TestBrokers();
+
+  @AutoClose("shutdownNow")
+  private final ExecutorService thread = Executors.newSingleThreadExecutor();
+
+  private static BufferedReader lines(String text) {
+    return new BufferedReader(new StringReader(text));
+  }
+
+  @Test
+  void shouldGoToTheNextNodeAndStopAtRefusal() throws IOException, InterruptedException {
+    brokers.start(Map.of());
+    int busy =
+        brokers
+            .vertx
+            .createHttpServer()
+            .requestHandler(request -> request.response().setStatusCode(503).end())
+            .listen(0, "127.0.0.1")
+            .await()
+            .actualPort();
+    String urls = "http://127.0.0.1:" + busy + ",http://127.0.0.1:" + brokers.port(1);
+    Nodes nodes = new Nodes(urls);
+    assertThatThrownBy(() -> Publisher.publish(nodes, "t", lines("a")))
+        .hasMessageContaining("no such topic");
+    nodes.call("CreateTopic", Topic.newBuilder().setTopic("t"), Topic.newBuilder());
+    BlockingQueue<String> received = new LinkedBlockingQueue<>();
+
+    Publisher.publish(nodes, "t", lines("a\n\"ü\""));
+    var unused =
+        thread.submit(
+            () -> {
+              Subscriber.consume(
+                  new Nodes(urls), "t", "g", message -> received.add(message.getText()));
+              return null;
+            });
+
+    assertThat(List.of(received.take(), received.take())).containsExactly("a", "\"ü\"");
+  }
+}
