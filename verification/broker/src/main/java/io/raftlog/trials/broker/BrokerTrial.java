@@ -15,6 +15,7 @@ import io.raftlog.harness.FreePorts;
 import io.raftlog.harness.ProcessCluster;
 import io.raftlog.harness.TrialException;
 import io.raftlog.trials.Options;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -168,7 +169,8 @@ public final class BrokerTrial {
         .nodes()
         .forEach(
             node -> command.add(node.nodeId() + "," + BrokerClient.url(node) + "," + node.pid()));
-    Process browser = new ProcessBuilder(command).inheritIO().start();
+    File module = new File(option("data")).getAbsoluteFile().getParentFile();
+    Process browser = new ProcessBuilder(command).directory(module).inheritIO().start();
     try {
       TrialException.unless(
           browser.waitFor(BROWSER_MINUTES, TimeUnit.MINUTES) && browser.exitValue() == 0,
