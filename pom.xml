@@ -360,9 +360,10 @@
           -Xmx3g "-Dsources=${project.basedir}" "-Dnodes=${nodes}" "-Dminutes=${minutes}" "-Dnemesis=${nemesis}"
           "-Dworkload=${workload}" "-Dseed=${seed}" "-Drate=${rate}" "-Dmembers=${members}" "-Dretention=${retention}"
           "-Dimage=${image}" "-Dsubnet=${subnet}" "-Dmutant=${mutant}" "-Ddisk=${disk}" "-Dcheck=${check}"
-          "-Dexpect=${expect}" "-Druns=${runs}"
+          "-Dexpect=${expect}" "-Druns=${runs}" "-Dclients=${clients}"
         </program.flags>
         <nodes/>
+        <clients/>
         <minutes/>
         <nemesis/>
         <workload/>

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
  * The options of a run, from system properties.
  *
  * @param nodes number of nodes, 1 to 7
+ * @param clients number of further containers, each with a {@code RaftLogClient}, 0 to 9
  * @param seconds how long the nemesis injects faults
  * @param nemesis the faults, by their names or their groups' names
  * @param workloads the kinds of clients
@@ -33,6 +34,7 @@ import java.util.stream.Collectors;
  */
 record Options(
     int nodes,
+    int clients,
     int seconds,
     String nemesis,
     List<Workload> workloads,
@@ -61,6 +63,7 @@ record Options(
     String disk = System.getProperty("disk", "");
     return new Options(
         Integer.getInteger("nodes", 5),
+        Integer.getInteger("clients", 0),
         (int) (60 * Double.parseDouble(System.getProperty("minutes", "5"))),
         System.getProperty("nemesis", "all"),
         workloads(System.getProperty("workload", "all")),
@@ -86,6 +89,9 @@ record Options(
     if (nodes < 1 || nodes > 7) {
       throw new IllegalArgumentException("nodes must be 1 to 7, is " + nodes);
     }
+    if (clients < 0 || clients > 9) {
+      throw new IllegalArgumentException("clients must be 0 to 9, is " + clients);
+    }
     if (seconds < 10) {
       throw new IllegalArgumentException("minutes must be at least 0.17, are " + seconds / 60.0);
     }
@@ -100,13 +106,19 @@ record Options(
       throw new IllegalArgumentException(
           "members needs more than " + MemberChange.MIN_VOTERS + " nodes, but nodes is " + nodes);
     }
-    Fault.named(nemesis);
+    boolean strikesClients = Fault.named(nemesis).stream().anyMatch(Fault::needsClients);
+    if (strikesClients && clients == 0 && !nemesis.equals("all")) {
+      throw new IllegalArgumentException("nemesis " + nemesis + " needs clients, but clients is 0");
+    }
   }
 
   /** The faults to inject. Without a retention, disks are emptied only if that is asked by name. */
   List<Fault> faults() {
     boolean wipes = retentionKib > 0 || !nemesis.equals("all");
-    return Fault.named(nemesis).stream().filter(fault -> wipes || !fault.isWipe()).toList();
+    return Fault.named(nemesis).stream()
+        .filter(fault -> wipes || !fault.isWipe())
+        .filter(fault -> clients > 0 || !fault.needsClients())
+        .toList();
   }
 
   private static List<Workload> workloads(String names) {
@@ -122,6 +134,7 @@ record Options(
   String command() {
     return "mvn -q -Pjepsen -Dnodes="
         + nodes
+        + (clients == 0 ? "" : " -Dclients=" + clients)
         + " -Dminutes="
         + (seconds % 60 == 0 ? String.valueOf(seconds / 60) : String.valueOf(seconds / 60.0))
         + " -Dnemesis="

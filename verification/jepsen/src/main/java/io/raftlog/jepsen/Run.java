@@ -50,6 +50,7 @@ final class Run {
         Cluster cluster =
             Cluster.start(
                 options.nodes(),
+                options.clients(),
                 options.base(),
                 options.subnet(),
                 mutated,
@@ -107,7 +108,12 @@ final class Run {
         new Workload.Running(
             options.workloads(),
             new Workload.Setting(
-                random.split(), history, cluster, options.rate(), options.rate() / 2.0));
+                random.split(),
+                history,
+                cluster,
+                cluster.members(),
+                options.rate(),
+                options.rate() / 2.0));
     history.nemesis(Event.WORKLOAD, "", "begins");
     try (Progress progress = Progress.start(history, nemesis, options.seconds())) {
       nemesis.run(options.seconds(), options.members());
@@ -140,6 +146,11 @@ final class Run {
       if (options.workloads().contains(Workload.MACHINE)
           && !reads.readMachine(node, FINAL_READ_SECONDS)) {
         history.nemesis(Event.NOT_READ, "", "the state machine of " + node);
+      }
+    }
+    for (String client : cluster.clients()) {
+      if (!reads.read(client, FINAL_READ_SECONDS)) {
+        history.nemesis(Event.NOT_READ, "", client);
       }
     }
   }

@@ -51,15 +51,26 @@ final class Answers {
           Event.TRIMMED,
           "NoAnswer");
 
+  /** The further errors of an append through a registered producer. */
+  private static final Set<String> REGISTERED_ERRORS =
+      Set.of("ProducerFencedException", NodeMain.NO_SUCH_PRODUCER);
+
   private Answers() {}
 
   static void check(RecordedRun run, Findings findings) {
+    Set<String> registered =
+        run.operations(Event.REGISTER).stream()
+            .map(Operation::argument)
+            .collect(Collectors.toSet());
     for (Operation operation : run.operations()) {
       if (operation.completed() != null
           && !operation.ok()
           && !operation.error().equals(NodeMain.NO_SUCH_LOG)) {
         if (operation.f().equals(Event.APPEND)) {
-          append(operation, operation.completed(), findings);
+          if (!registered.contains(operation.invoked().process())
+              || !REGISTERED_ERRORS.contains(operation.error())) {
+            append(operation, operation.completed(), findings);
+          }
         } else if (!allowed(operation.f()).contains(operation.error())) {
           findings.add(Anomaly.UNEXPECTED_ERROR, operation::toString);
         }
@@ -69,7 +80,7 @@ final class Answers {
 
   private static Set<String> allowed(String f) {
     return switch (f) {
-      case Event.CLAIM, Event.CREATE, Event.DELETE, Event.SUBMIT -> APPEND_ERRORS;
+      case Event.REGISTER, Event.CLAIM, Event.CREATE, Event.DELETE, Event.SUBMIT -> APPEND_ERRORS;
       case Event.COMMIT -> COMMIT_ERRORS;
       case Event.DELIVER -> DELIVER_ERRORS;
       default -> READ_ERRORS;

@@ -69,6 +69,8 @@ public record Verdict(Findings findings, List<String> brokenRules, Availability 
             findings.add(Anomaly.UNRESOLVED, () -> event.text("value") + " had something left");
         case Event.NOT_READ ->
             findings.add(Anomaly.UNSEEN, () -> event.text("value") + " could not be read");
+        case Event.NOT_SERVED ->
+            findings.add(Anomaly.UNAVAILABLE, () -> "no member serves " + event.text("value"));
         case Event.NOT_CHANGED -> findings.add(Anomaly.NOT_CHANGED, () -> event.text("value"));
         case Event.NOT_READMITTED ->
             findings.add(Anomaly.NOT_READMITTED, () -> event.text("value") + " does not vote");

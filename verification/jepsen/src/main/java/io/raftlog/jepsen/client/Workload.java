@@ -105,7 +105,7 @@ public enum Workload {
                 "c" + i,
                 setting.random().split(),
                 setting.history(),
-                setting.servers(),
+                setting.members(),
                 1_000.0 * CREATORS * 10 / setting.appendsPerSecond()));
       }
       return clients;
@@ -128,6 +128,24 @@ public enum Workload {
       }
       return clients;
     }
+  },
+
+  /** Registered producers, which move between nodes and fence their predecessors. */
+  REGISTER {
+    @Override
+    List<Client> clients(Setting setting) {
+      List<Client> clients = new ArrayList<>();
+      for (int i = 0; i < REGISTERED; i++) {
+        clients.add(
+            new RegisteredProducer(
+                "registered" + i,
+                setting.random().split(),
+                setting.history(),
+                setting.servers(),
+                1_000.0 * REGISTERED * 4 / setting.appendsPerSecond()));
+      }
+      return clients;
+    }
   };
 
   /**
@@ -135,7 +153,8 @@ public enum Workload {
    *
    * @param random the generator from which each client gets its own
    * @param history receives the operations of the clients
-   * @param servers the nodes and their addresses
+   * @param servers the members and the processes with a {@code RaftLogClient}
+   * @param members only the members
    * @param appendsPerSecond approximate number of appends per second, for each workload that
    *     appends
    * @param readsPerSecond approximate number of reads per second
@@ -144,6 +163,7 @@ public enum Workload {
       SplittableRandom random,
       HistoryWriter history,
       Servers servers,
+      Servers members,
       double appendsPerSecond,
       double readsPerSecond) {}
 
@@ -155,6 +175,7 @@ public enum Workload {
   private static final int READERS = 6;
   private static final int CREATORS = 3;
   private static final int SUBMITTERS = 3;
+  private static final int REGISTERED = 3;
 
   /** The number of consumers that share a subscription. */
   private static final int CONSUMERS = 2;

@@ -2,6 +2,7 @@ package io.raftlog.jepsen.cluster;
 
 import io.raftlog.jepsen.client.Answer;
 import io.raftlog.jepsen.client.Servers;
+import io.raftlog.jepsen.history.Event;
 import io.raftlog.jepsen.node.NodeMain;
 import java.io.Closeable;
 import java.io.IOException;
@@ -38,6 +39,7 @@ public final class Cluster implements Servers, Closeable {
   private final Network network;
   private final Map<String, Node> nodes = new LinkedHashMap<>();
   private final Map<String, String> addresses = new TreeMap<>();
+  private final List<String> clients = new ArrayList<>();
   private final Set<String> running = new ConcurrentSkipListSet<>();
   private final Set<String> up = new TreeSet<>();
   private final Set<String> paused = new TreeSet<>();
@@ -68,6 +70,7 @@ public final class Cluster implements Servers, Closeable {
    * Starts a cluster and waits until it has a leader.
    *
    * @param size number of nodes
+   * @param clients number of further containers, each with a {@code RaftLogClient}
    * @param base see {@link Image#make}
    * @param subnet the first three numbers of the addresses in the private network
    * @param mutated directories of classes that replace the original ones; may be empty
@@ -78,6 +81,7 @@ public final class Cluster implements Servers, Closeable {
    */
   public static Cluster start(
       int size,
+      int clients,
       String base,
       String subnet,
       List<Path> mutated,
@@ -101,7 +105,7 @@ public final class Cluster implements Servers, Closeable {
     Cluster cluster = new Cluster(capabilities, network, listener);
     try {
       cluster.create(
-          size, subnet, mutated, disk, new ClusterSetting(image, network.getId(), folder));
+          size, clients, subnet, mutated, disk, new ClusterSetting(image, network.getId(), folder));
       cluster.awaitLeader(START_SECONDS);
       return cluster;
     } catch (IOException | InterruptedException | RuntimeException e) {
@@ -111,7 +115,12 @@ public final class Cluster implements Servers, Closeable {
   }
 
   private void create(
-      int size, String subnet, List<Path> mutated, Path disk, ClusterSetting setting)
+      int size,
+      int clientCount,
+      String subnet,
+      List<Path> mutated,
+      Path disk,
+      ClusterSetting setting)
       throws IOException, InterruptedException {
     for (int i = 1; i <= size; i++) {
       addresses.put("n" + i, subnet + "." + (10 + i));
@@ -120,11 +129,7 @@ public final class Cluster implements Servers, Closeable {
     String classPath = ClassPath.stage(mutated, setting.directory("classes"), "/app");
     for (Map.Entry<String, String> member : addresses.entrySet()) {
       String name = member.getKey();
-      Volume volume =
-          Volume.create(
-              disk.resolve(setting.folder().getFileName() + "-" + name + ".ext4"),
-              setting.directory("work").resolve("data-" + name),
-              capabilities.volumes().isEmpty());
+      Volume volume = volume(name, disk, setting, capabilities.volumes().isEmpty());
       String script =
           NodeScript.of(
               name,
@@ -133,6 +138,18 @@ public final class Cluster implements Servers, Closeable {
               !capabilities.netem().isEmpty(),
               capabilities.clock().isEmpty());
       nodes.put(name, new Node(setting, capabilities, name, member.getValue(), volume, script));
+    }
+    List<String> hosts = List.copyOf(addresses.values());
+    for (int i = 1; i <= clientCount; i++) {
+      String name = Event.CLIENT + i;
+      String address = subnet + "." + (100 + i);
+      clients.add(name);
+      addresses.put(name, address);
+      String script = NodeScript.ofClient(name, classPath, hosts);
+      nodes.put(
+          name,
+          new Node(
+              setting, capabilities, name, address, volume(name, disk, setting, false), script));
     }
     for (Node node : nodes.values()) {
       node.create();
@@ -147,6 +164,14 @@ public final class Cluster implements Servers, Closeable {
     tell();
   }
 
+  private static Volume volume(
+      String name, Path disk, ClusterSetting setting, boolean ownFileSystem) throws IOException {
+    return Volume.create(
+        disk.resolve(setting.folder().getFileName() + "-" + name + ".ext4"),
+        setting.directory("work").resolve("data-" + name),
+        ownFileSystem);
+  }
+
   /** The capabilities of this machine. */
   public Capabilities capabilities() {
     return capabilities;
@@ -157,9 +182,52 @@ public final class Cluster implements Servers, Closeable {
     return voterSets.stream().flatMap(Set::stream).distinct().sorted().toList();
   }
 
-  /** The names of all nodes, including removed ones. */
+  /** The names of all nodes, including removed ones, but no clients. */
   public List<String> containers() {
-    return List.copyOf(nodes.keySet());
+    return withoutClients(nodes.keySet());
+  }
+
+  private List<String> withoutClients(Collection<String> names) {
+    return names.stream().filter(name -> !clients.contains(name)).toList();
+  }
+
+  /** The names of the containers with a {@code RaftLogClient}. */
+  public List<String> clients() {
+    return List.copyOf(clients);
+  }
+
+  /** The running members, for calls that a client does not have. */
+  public Servers members() {
+    return new Servers() {
+      @Override
+      public List<String> running() {
+        return withoutClients(running);
+      }
+
+      @Override
+      public InetSocketAddress control(String node) {
+        return Cluster.this.control(node);
+      }
+    };
+  }
+
+  /** The member that serves a client; empty if none does. */
+  public Optional<String> memberOf(String client) throws InterruptedException {
+    return node(client)
+        .ask("status")
+        .map(status -> status.fields().get(1))
+        .filter(nodes()::contains);
+  }
+
+  /** Waits until the clients are ready. Returns those that are not in time. */
+  public List<String> awaitClients() throws InterruptedException {
+    List<String> unserved = new ArrayList<>();
+    for (String name : clients) {
+      if (!awaitAnswer(List.of(name), "status", status -> status.fields().get(2).equals("true"))) {
+        unserved.add(name);
+      }
+    }
+    return unserved;
   }
 
   @Override
@@ -182,7 +250,7 @@ public final class Cluster implements Servers, Closeable {
 
   /** The current state of the nodes and links. */
   public Topology topology() {
-    Set<String> voters = new TreeSet<>(up);
+    Set<String> voters = new TreeSet<>(withoutClients(up));
     voters.removeAll(learners);
     return new Topology(nodes(), voters, cut, voterSets);
   }
@@ -327,10 +395,19 @@ public final class Cluster implements Servers, Closeable {
     tell();
   }
 
-  /** Cuts links in exactly these directions, and heals all others. */
+  /** Cuts the links between members in exactly these directions, and heals the others. */
   public void cut(Set<Topology.Direction> directions) {
+    cut(directions, false);
+  }
+
+  /** Cuts the links of clients in exactly these directions, and heals the others. */
+  public void cutClients(Set<Topology.Direction> directions) {
+    cut(directions, true);
+  }
+
+  private void cut(Set<Topology.Direction> directions, boolean ofClients) {
     boolean worse = !cut.containsAll(directions);
-    cut.clear();
+    cut.removeIf(one -> ofClients == (clients.contains(one.from()) || clients.contains(one.to())));
     cut.addAll(directions);
     if (worse) {
       tell();
@@ -450,6 +527,7 @@ public final class Cluster implements Servers, Closeable {
   /** Describes each node that has stopped by itself while its process ran, since the last call. */
   public List<String> takeStops() {
     askForStops(nodes());
+    askForStops(clients);
     List<String> taken = List.copyOf(stops);
     stops.clear();
     return taken;
@@ -463,7 +541,9 @@ public final class Cluster implements Servers, Closeable {
     Set<String> staying = voterSets.get(voterSets.size() - 1);
     try {
       for (String name : names) {
-        if (up.contains(name) && !full.contains(name) && staying.contains(name)) {
+        if (up.contains(name)
+            && !full.contains(name)
+            && (staying.contains(name) || clients.contains(name))) {
           node(name)
               .ask("health")
               .map(Answer::fields)

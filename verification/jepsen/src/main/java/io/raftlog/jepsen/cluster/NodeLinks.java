@@ -1,6 +1,7 @@
 package io.raftlog.jepsen.cluster;
 
 import io.raftlog.jepsen.client.Answer;
+import io.raftlog.jepsen.history.Event;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -81,7 +82,7 @@ final class NodeLinks {
     boolean answered = true;
     try {
       for (String peer : addresses.keySet()) {
-        if (!peer.equals(node.name())) {
+        if (!peer.equals(node.name()) && !peer.startsWith(Event.CLIENT)) {
           Optional<Answer> answer = node.answerTo(wanted.proxy(peer));
           if (answer.isPresent() && !answer.get().ok()) {
             throw new IllegalStateException(

@@ -1,6 +1,8 @@
 package io.raftlog.jepsen.cluster;
 
+import io.raftlog.jepsen.node.ClientMain;
 import io.raftlog.jepsen.node.NodeMain;
+import java.util.Collection;
 import java.util.Map;
 
 /** Makes the shell script that a container runs. It replaces itself by the node's process. */
@@ -24,6 +26,23 @@ final class NodeScript {
 
   private NodeScript() {}
 
+  static String ofClient(String name, String classPath, Collection<String> members) {
+    return String.join(
+            " ",
+            "exec",
+            JVM,
+            "-cp",
+            classPath,
+            ClientMain.class.getName(),
+            name,
+            String.join(" ", members))
+        + output(name);
+  }
+
+  private static String output(String name) {
+    return " >> /logs/" + name + ".log 2>&1";
+  }
+
   static String of(
       String name,
       String classPath,
@@ -43,6 +62,6 @@ final class NodeScript {
     script.append(proxied ? "proxied" : "direct");
     addresses.forEach(
         (member, address) -> script.append(' ').append(member).append('=').append(address));
-    return script.append(" >> /logs/").append(name).append(".log 2>&1").toString();
+    return script + output(name);
   }
 }

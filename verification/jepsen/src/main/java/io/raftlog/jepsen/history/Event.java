@@ -37,6 +37,12 @@ public record Event(long micros, String process, Type type, String f, long op, J
   /** Appends records. */
   public static final String APPEND = "append";
 
+  /** Registers a producer, and fences the earlier one. */
+  public static final String REGISTER = "register";
+
+  /** Prefix of the names of the containers with a {@code RaftLogClient}, and of their sessions. */
+  public static final String CLIENT = "client";
+
   /** Reads some records. */
   public static final String READ = "read";
 
@@ -102,6 +108,9 @@ public record Event(long micros, String process, Type type, String f, long op, J
 
   /** A node whose disk was emptied did not vote long after the faults were healed. */
   public static final String NOT_READMITTED = "not-readmitted";
+
+  /** A {@code RaftLogClient} was not ready long after the faults were healed. */
+  public static final String NOT_SERVED = "not-served";
 
   /** A change of members was requested. */
   public static final String CHANGE = "change";

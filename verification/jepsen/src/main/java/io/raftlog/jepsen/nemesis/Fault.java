@@ -85,7 +85,18 @@ public enum Fault {
   CLOCK_JUMP_ALL(Group.CLOCK, (c, r) -> Strikes.shiftClocks(c, r, Target.ALL.draw(c, r))),
 
   /** The nodes are restarted regularly, one after another, as an operator does. */
-  ROLLING_RESTART(Group.RESTART, (c, r) -> Strikes.rollingRestart(c, Target.ALL.draw(c, r)));
+  ROLLING_RESTART(Group.RESTART, (c, r) -> Strikes.rollingRestart(c, Target.ALL.draw(c, r))),
+
+  /** A client's process is killed. */
+  CLIENT_KILL(Group.CLIENT, (c, r) -> Strikes.kill(c, Target.CLIENT.draw(c, r))),
+  /** A client's process is paused. */
+  CLIENT_PAUSE(Group.CLIENT, (c, r) -> Strikes.pause(c, Target.CLIENT.draw(c, r))),
+  /** Each client is cut off from the member that serves it. */
+  CLIENT_PARTITION_MEMBER(Group.CLIENT, (c, r) -> Strikes.cutFromServingMembers(c)),
+  /** A client is cut off from all members. */
+  CLIENT_PARTITION_ALL(Group.CLIENT, (c, r) -> Strikes.isolate(c, Target.CLIENT.draw(c, r), true)),
+  /** The calls of all clients arrive, but no reply does. */
+  CLIENT_PARTITION_REPLIES(Group.CLIENT, (c, r) -> Strikes.isolate(c, c.clients(), false));
 
   /** Groups of faults that exclude each other. */
   enum Group {
@@ -97,7 +108,8 @@ public enum Fault {
     WIPE,
     POWER,
     CLOCK,
-    RESTART
+    RESTART,
+    CLIENT
   }
 
   private interface Arm {
@@ -127,6 +139,11 @@ public enum Fault {
     return group == Group.WIPE;
   }
 
+  /** Whether this fault needs containers with clients. */
+  public boolean needsClients() {
+    return group == Group.CLIENT;
+  }
+
   /** The name on the command line and in reports. */
   public String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -142,6 +159,7 @@ public enum Fault {
     }
     return switch (group) {
       case PARTITION -> capabilities.rules().isEmpty();
+      case CLIENT -> this == CLIENT_KILL || this == CLIENT_PAUSE || capabilities.rules().isEmpty();
       case DISK, POWER -> capabilities.volumes().isEmpty();
       case CLOCK -> capabilities.clock().isEmpty();
       case KILL, PAUSE, LINK, WIPE, RESTART -> true;

@@ -82,6 +82,7 @@ public final class Nemesis {
       cluster
           .awaitReadmission()
           .forEach(node -> history.nemesis(Event.NOT_READMITTED, "none", node));
+      cluster.awaitClients().forEach(client -> history.nemesis(Event.NOT_SERVED, "none", client));
     }
   }
 

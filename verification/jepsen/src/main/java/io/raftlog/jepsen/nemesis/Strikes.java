@@ -45,6 +45,35 @@ final class Strikes {
     return new Strike(describe(directions), () -> cluster.cut(Set.of()));
   }
 
+  static Strike cutFromServingMembers(Cluster cluster) throws InterruptedException {
+    Set<Topology.Direction> directions = new TreeSet<>();
+    for (String client : cluster.clients()) {
+      String member = cluster.memberOf(client).orElse(cluster.nodes().get(0));
+      directions.add(new Topology.Direction(member, client));
+      directions.add(new Topology.Direction(client, member));
+    }
+    return cutClients(cluster, directions);
+  }
+
+  /** Drops what any member sends to these clients, and if asked also what they send. */
+  static Strike isolate(Cluster cluster, List<String> clients, boolean bothWays) {
+    Set<Topology.Direction> directions = new TreeSet<>();
+    for (String client : clients) {
+      for (String member : cluster.containers()) {
+        directions.add(new Topology.Direction(member, client));
+        if (bothWays) {
+          directions.add(new Topology.Direction(client, member));
+        }
+      }
+    }
+    return cutClients(cluster, directions);
+  }
+
+  private static Strike cutClients(Cluster cluster, Set<Topology.Direction> directions) {
+    cluster.cutClients(directions);
+    return new Strike(describe(directions), () -> cluster.cutClients(Set.of()));
+  }
+
   /** Describes the cut directions. A link that is cut in both directions is named once. */
   static String describe(Set<Topology.Direction> directions) {
     Set<String> told = new TreeSet<>();

@@ -12,7 +12,8 @@ enum Target {
   FOLLOWER,
   MINORITY,
   MAJORITY,
-  ALL;
+  ALL,
+  CLIENT;
 
   /** Draws the nodes. If there is no leader, {@link #LEADER} gives a random node. */
   List<String> draw(Cluster cluster, SplittableRandom random) throws InterruptedException {
@@ -28,6 +29,7 @@ enum Target {
       case MINORITY -> shuffled.subList(0, Math.max(1, (all - 1) / 2));
       case MAJORITY -> shuffled.subList(0, all / 2 + 1);
       case ALL -> shuffled;
+      case CLIENT -> shuffled(cluster.clients(), random).subList(0, 1);
     };
   }
 

@@ -1,10 +1,13 @@
 package io.raftlog.jepsen.node;
 
+import io.raftlog.ClientAccess;
+import io.raftlog.ClientRights;
 import io.raftlog.LogOptions;
 import io.raftlog.RaftLogNode;
 import io.raftlog.Replicated;
 import io.raftlog.Retention;
 import io.raftlog.StateOptions;
+import io.raftlog.netty.NettyClients;
 import io.raftlog.netty.NettyTransport;
 import io.raftlog.rocksdb.RocksDbStorage;
 import java.io.IOException;
@@ -22,6 +25,12 @@ public final class NodeMain {
   /** The port for connections of the harness. */
   public static final int CONTROL_PORT = 7500;
 
+  /** The port for connections of a {@link ClientMain}. */
+  static final int CLIENT_PORT = 7700;
+
+  static final String CLUSTER_ID = "jepsen";
+  static final String TOKEN = "token-of-the-jepsen-clients";
+
   /** The role in the status of a node that knows that it was removed. */
   public static final String REMOVED = "REMOVED";
 
@@ -36,6 +45,9 @@ public final class NodeMain {
 
   /** The error of a request for a created log that the node does not have, or not yet. */
   public static final String NO_SUCH_LOG = "NoSuchLog";
+
+  /** The error of an append that was not given to a registered producer; see {@link Producers}. */
+  public static final String NO_SUCH_PRODUCER = "NoSuchProducer";
 
   /**
    * Shorter than the time that clients wait, so that they receive the answer that the outcome is
@@ -65,11 +77,7 @@ public final class NodeMain {
    * @throws IOException if a port cannot be bound
    */
   public static void main(String[] arguments) throws IOException {
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, e) -> {
-          e.printStackTrace();
-          Runtime.getRuntime().halt(1);
-        });
+    haltOnUncaughtExceptions();
     String id = arguments[0];
     boolean proxied = arguments[2].equals("proxied");
     Map<String, String> addresses = new LinkedHashMap<>();
@@ -77,12 +85,12 @@ public final class NodeMain {
       String[] member = arguments[i].split("=", 2);
       addresses.put(member[0], member[1]);
     }
+    String host = addresses.get(id);
     Map<String, LinkProxy> links = new LinkedHashMap<>();
     RaftLogNode.Builder builder =
         RaftLogNode.builder(id)
-            .cluster("jepsen")
-            .transport(
-                NettyTransport.builder().bindAddress(addresses.get(id) + ":" + RAFT_PORT).build())
+            .cluster(CLUSTER_ID)
+            .transport(NettyTransport.builder().bindAddress(host + ":" + RAFT_PORT).build())
             .storage(RocksDbStorage.at(Path.of(arguments[1])))
             .log(LOG_ID, logOptions().build())
             .log(MACHINE_LOG_ID, logOptions().retention(Retention.NEEDED).build());
@@ -99,8 +107,25 @@ public final class NodeMain {
     }
     RaftLogNode node = builder.start();
     Replicated<Registers> machine = node.replicated(MACHINE_LOG_ID, Registers::new, STATE_OPTIONS);
-    String session = id + "/" + UUID.randomUUID().toString().substring(0, 8);
+    // Only the containers of the run are in this network.
+    node.serveClients(
+        NettyClients.listen(host + ":" + CLIENT_PORT).withoutTls().membersAreShielded(),
+        ClientAccess.ofToken(TOKEN, ClientRights.of("jepsen").allowAll("*")));
     Runtime.getRuntime().addShutdownHook(new Thread(node::close, "close"));
-    new ControlServer(session, new Commands(node, machine, addresses, links)).listen(CONTROL_PORT);
+    new ControlServer(newSession(id), new MemberCommands(node, machine, addresses, links))
+        .listen(CONTROL_PORT);
+  }
+
+  static void haltOnUncaughtExceptions() {
+    Thread.setDefaultUncaughtExceptionHandler(
+        (thread, e) -> {
+          e.printStackTrace();
+          Runtime.getRuntime().halt(1);
+        });
+  }
+
+  /** Makes a name for this process, which differs after each start. */
+  static String newSession(String id) {
+    return id + "/" + UUID.randomUUID().toString().substring(0, 8);
   }
 }

@@ -1,6 +1,7 @@
 package io.raftlog.jepsen.node;
 
 import io.raftlog.LogRecord;
+import io.raftlog.NamedQueries;
 import io.raftlog.StateMachine;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -12,7 +13,7 @@ import java.util.Arrays;
  * The state machine of the nodes. Every answer depends on all earlier commands and on their order.
  * The checker runs an instance without raftlog as its model. Owned by the machine's thread.
  */
-public final class Registers implements StateMachine {
+public final class Registers implements StateMachine, NamedQueries {
   /** The line that a node logs when its machine has loaded a snapshot. */
   public static final String LOADED = "the registers are loaded from a snapshot";
 
@@ -57,6 +58,12 @@ public final class Registers implements StateMachine {
         + Long.toHexString(digest)
         + ":"
         + Integer.toHexString(Arrays.hashCode(cells));
+  }
+
+  /** Answers every query with the {@link #summary}. */
+  @Override
+  public byte[] answer(String name, byte[] arguments) {
+    return summary().getBytes(StandardCharsets.UTF_8);
   }
 
   @Override

@@ -72,7 +72,7 @@ public final class Report {
     if (run.hasRetention()) {
       summary.append(trimming()).append('\n');
     }
-    Stream.of(changes(), createdLogs(), machine())
+    Stream.of(changes(), createdLogs(), machine(), clients())
         .flatMap(Optional::stream)
         .forEach(line -> summary.append(line).append('\n'));
     summary.append(
@@ -126,6 +126,22 @@ public final class Report {
                 commands,
                 answers - commands,
                 run.total(Event.LOADS)));
+  }
+
+  private Optional<String> clients() {
+    Map<String, Integer> counts = new TreeMap<>();
+    for (Operation operation : run.operations()) {
+      Event completed = operation.completed();
+      if (completed != null && operation.invoked().text("session").startsWith(Event.CLIENT)) {
+        counts.merge(
+            operation.f() + " " + completed.type().name().toLowerCase(Locale.ROOT),
+            1,
+            Integer::sum);
+      }
+    }
+    return counts.isEmpty()
+        ? Optional.empty()
+        : Optional.of("Calls through clients: " + counts + ".");
   }
 
   /** The different arguments with which an operation has succeeded. */
@@ -185,7 +201,9 @@ public final class Report {
     if (run.hasRetention()) {
       line(trimming());
     }
-    Stream.of(changes(), createdLogs(), machine()).flatMap(Optional::stream).forEach(this::line);
+    Stream.of(changes(), createdLogs(), machine(), clients())
+        .flatMap(Optional::stream)
+        .forEach(this::line);
   }
 
   private static String outcome(Operation operation) {

@@ -256,6 +256,33 @@ class VerdictTest {
   }
 
   @Test
+  void shouldCatchAClientThatNoMemberServes() {
+    script.append("p0/0v0", 0).nemesis("not-served", "'fault':'none','value':'client1'");
+    script.finalLog("p0/0v0");
+
+    assertOnly(Anomaly.UNAVAILABLE);
+  }
+
+  @Test
+  void shouldCatchAFencedProducerThatNeverRegistered() {
+    script.answered(script.call("p1", "register", "n1/a", "p1"), "register", "-1", -1);
+    script.failed(script.append("p0/0v0", 1, 0), "fail", "ProducerFencedException", -1);
+    script.append("p1/0v0", 0).finalLog("p1/0v0");
+
+    assertOnly(Anomaly.UNEXPECTED_ERROR);
+  }
+
+  @Test
+  void shouldCatchTheRecordOfAFencedProducer() {
+    script.answered(script.call("p0", "register", "client1/a", "p0"), "register", "-1", -1);
+    script.append("p0/0v1", 0);
+    script.failed(script.append("p0/1v1", 1, 1), "fail", "ProducerFencedException", -1);
+    script.finalLog("p0/0v1", "p0/1v1");
+
+    assertOnly(Anomaly.G1A);
+  }
+
+  @Test
   void shouldCatchAppendsWithoutAnOutcome() {
     script.append("p0/0v0", 0).nemesis("unresolved", "'fault':'','value':'p0'");
     script.finalLog("p0/0v0");
