@@ -16,8 +16,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What a principal may not do. */
+@Execution(ExecutionMode.CONCURRENT)
 class ClientAccessTest {
   private static final ClientRights BILLING =
       ClientRights.of("billing")

@@ -24,8 +24,11 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What a client promises when it loses its member. */
+@Execution(ExecutionMode.CONCURRENT)
 class ClientMovesTest {
   private final ServedCluster cluster = new ServedCluster(TestCluster.CALM);
   private final RaftLogClient client = cluster.client("c1");

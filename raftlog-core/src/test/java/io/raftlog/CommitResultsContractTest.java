@@ -145,6 +145,7 @@ class CommitResultsContractTest {
   }
 
   @Test
+  @OnClients.MembersOnly("a client learns of the refusal from its member, and repeats the call")
   void shouldRefuseResultsWhileDisksAreFull() {
     fillDisks(DiskSpace.Level.FULL);
     assertThat(failure(owner.commit(1, result(1)), BackpressureException.class))
@@ -189,6 +190,7 @@ class CommitResultsContractTest {
   }
 
   @Test
+  @OnClients.MembersOnly("a client learns of the refusal from its member, and repeats the call")
   void shouldWaitForAnUnheardMemberOnlyBeforeTheFirstResults() throws InterruptedException {
     Subscription early = restartWithoutN3();
     assertThat(failure(early.commit(1, result(1)), BackpressureException.class))

@@ -93,6 +93,7 @@ class DurableSubscriptionContractTest {
     Subscription offset =
         get(log.subscription("offset", StartAt.offset(4), SubscribeOptions.DEFAULT));
     append(2);
+    get(log.endOffset(Consistency.LOCAL)); // brings a client's view up to date
     // then
     assertThat(List.of(earliest.position(), latest.position(), offset.position()))
         .containsExactly(0L, 10L, 4L);
@@ -306,6 +307,7 @@ class DurableSubscriptionContractTest {
   }
 
   @Test
+  @OnClients.MembersOnly("a client learns of the refusal from its member, and repeats the call")
   void shouldTellOfACommitThatIsRefusedAtOnceOnTheCallbackExecutorToo() {
     // given: one append has all the room there is
     AtomicBoolean held = new AtomicBoolean();

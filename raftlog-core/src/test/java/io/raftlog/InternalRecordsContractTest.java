@@ -133,6 +133,7 @@ class InternalRecordsContractTest {
   }
 
   @Test
+  @OnClients.MembersOnly("a client learns of the refusal from its member, and repeats the call")
   void shouldNotPassResultsThatWereRefused() {
     try (MachineCluster cluster = cluster(1, Retention.FOREVER)) {
       RaftLog log = cluster.nodes.log("n1");
@@ -158,6 +159,7 @@ class InternalRecordsContractTest {
   }
 
   @Test
+  @OnClients.MembersOnly("a client knows only the internal records that it has read past")
   void shouldHaveNoLagAfterARestartAndWriteNothingWhenIdle() {
     try (MachineCluster cluster = cluster(1, Retention.NEEDED)) {
       get(cluster.nodes.log("n1").subscription("s"));

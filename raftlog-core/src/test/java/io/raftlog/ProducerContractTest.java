@@ -69,6 +69,7 @@ class ProducerContractTest {
   }
 
   @Test
+  @OnClients.MembersOnly("a client looks for another member")
   void shouldFailAFlushWithWhatAnAppendFailsWith() {
     // given: nothing can be committed
     Producer producer = get(cluster.log("n1").producer("p"));
@@ -140,6 +141,7 @@ class ProducerContractTest {
   }
 
   @Test
+  @OnClients.MembersOnly("a client leaves a member that is cut off, so the outcome is unknown")
   void shouldFenceAppendsInFlight() {
     // given: the old one is cut off with appends that no leader has seen
     String old = cluster.other(cluster.awaitLeader());

@@ -111,6 +111,7 @@ class ReadContractTest {
   }
 
   @Test
+  @OnClients.MembersOnly("a client always asks its member")
   void shouldAnswerAtOnceWithNothingAtTheEnd() {
     appendAll(1);
     for (String id : cluster.members()) {
@@ -291,6 +292,7 @@ class ReadContractTest {
   }
 
   @Test
+  @OnClients.MembersOnly("a client learns of the refusal from its member, and repeats the call")
   void shouldRefuseLinearizableReadsAtOnceWhenTooManyWait() {
     // given: no follower can confirm the leader
     appendAll(1);

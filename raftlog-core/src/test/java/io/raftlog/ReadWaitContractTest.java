@@ -81,6 +81,7 @@ class ReadWaitContractTest {
   }
 
   @Test
+  @OnClients.MembersOnly("a client always asks its member")
   void shouldNotWaitWhenThereIsSomethingToReadOrToRefuse() {
     cluster = TestCluster.started(1);
     get(log("n1").append("p", 0, bytes("x")));
@@ -183,6 +184,7 @@ class ReadWaitContractTest {
   }
 
   @Test
+  @OnClients.MembersOnly("a client looks for another member")
   void shouldFailEveryWaitingReadWhenTheReplicaFails() {
     // given
     cluster = TestCluster.started(3);
@@ -198,6 +200,7 @@ class ReadWaitContractTest {
   }
 
   @Test
+  @OnClients.MembersOnly("a client learns of the refusal from its member, and repeats the call")
   void shouldRefuseToWaitAtOnceWhenTooManyDo() {
     // given
     cluster = TestCluster.started(1, TestCluster.fast().maxWaitingReads(100).build());
@@ -276,6 +279,7 @@ class ReadWaitContractTest {
   }
 
   @Test
+  @OnClients.MembersOnly("a client always asks its member")
   void shouldFailInsteadOfLaggingMoreThanMaxStaleness() {
     // given: a follower that does not know that it is cut off
     cluster = TestCluster.started(3, RARE_HEARTBEATS);
@@ -298,6 +302,7 @@ class ReadWaitContractTest {
   }
 
   @Test
+  @OnClients.MembersOnly("a client always asks its member")
   void shouldAskNobodyAsLongAsItIsFreshEnough() {
     // given
     cluster = TestCluster.started(3, RARE_HEARTBEATS);

@@ -313,6 +313,7 @@ class SubscriptionContractTest {
   }
 
   @Test
+  @OnClients.MembersOnly("a client looks for another member")
   void shouldEndASubscriptionWhenTheDiskFails() {
     // given
     cluster = TestCluster.started(1);

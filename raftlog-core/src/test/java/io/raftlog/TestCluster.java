@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -38,6 +40,7 @@ final class TestCluster implements AutoCloseable {
   private final List<String> members = new ArrayList<>();
   private final Map<String, ChaosDisk> disks = new LinkedHashMap<>();
   private final Map<String, RaftLogNode> nodes = new LinkedHashMap<>();
+  private final Map<String, RaftLogClient> clients = new ConcurrentHashMap<>();
   private final LogOptions options;
 
   private TestCluster(int size, LogOptions options) {
@@ -58,6 +61,12 @@ final class TestCluster implements AutoCloseable {
     TestCluster cluster = of(size, options);
     cluster.startAll();
     cluster.awaitLeader();
+    cluster
+        .clients
+        .values()
+        .forEach(
+            client ->
+                await().atMost(SOON).pollInterval(Duration.ofMillis(5)).until(client::isReady));
     return cluster;
   }
 
@@ -101,6 +110,10 @@ final class TestCluster implements AutoCloseable {
 
   RaftLogNode put(String id, RaftLogNode node) {
     nodes.put(id, node);
+    if (OnClients.isOn()) {
+      clients.put(id, OnClients.clientOf(node));
+      clients.get(id).log(LOG);
+    }
     return node;
   }
 
@@ -114,6 +127,7 @@ final class TestCluster implements AutoCloseable {
 
   /** Closes a node in good order. */
   void stop(String id) {
+    closeClient(id);
     nodes.remove(id).close();
   }
 
@@ -122,6 +136,11 @@ final class TestCluster implements AutoCloseable {
     network.isolate(id);
     disk(id).crash();
     nodes.remove(id).close();
+    closeClient(id);
+  }
+
+  private void closeClient(String id) {
+    Optional.ofNullable(clients.remove(id)).ifPresent(RaftLogClient::close);
   }
 
   void wipe(String id) {
@@ -133,7 +152,9 @@ final class TestCluster implements AutoCloseable {
   }
 
   RaftLog log(String id) {
-    return nodes.get(id).log(LOG);
+    RaftLog own = nodes.get(id).log(LOG);
+    RaftLogClient client = clients.get(id);
+    return client == null ? own : OnClients.log(own, client);
   }
 
   List<String> running() {
@@ -285,6 +306,7 @@ final class TestCluster implements AutoCloseable {
   @Override
   public void close() {
     network.heal();
+    members.forEach(this::closeClient);
     CompletableFuture<?>[] closing =
         nodes.values().stream()
             .map(node -> CompletableFuture.runAsync(node::close, TestCluster::onThread))

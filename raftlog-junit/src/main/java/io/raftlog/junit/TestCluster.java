@@ -1,5 +1,7 @@
 package io.raftlog.junit;
 
+import io.raftlog.ClientEndpoint;
+import io.raftlog.ClientRights;
 import io.raftlog.Consistency;
 import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
@@ -7,6 +9,7 @@ import io.raftlog.LogStatus;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.PeerStatus;
 import io.raftlog.RaftLog;
+import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
@@ -52,8 +55,11 @@ public final class TestCluster implements AutoCloseable {
   private static final ReadOptions CONFIRMED =
       ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE);
 
+  private static final ClientRights ALL_RIGHTS = ClientRights.of("test").allowAll("*");
+
   /** The latest start of a node. */
-  private record Host(RaftLogNode node, Transport transport, MemoryStorage disk) {
+  private record Host(
+      RaftLogNode node, Transport transport, MemoryStorage disk, ClientEndpoint endpoint) {
     boolean isRunning() {
       return node.logs().stream()
           .anyMatch(log -> node.log(log).status().role() != LogStatus.Role.CLOSED);
@@ -63,6 +69,7 @@ public final class TestCluster implements AutoCloseable {
   private final MemoryNetwork network = new MemoryNetwork();
   private final Map<String, Host> hosts = new ConcurrentHashMap<>();
   private final List<Consumer<RaftLogNode>> startActions = new CopyOnWriteArrayList<>();
+  private final List<RaftLogClient> clients = new CopyOnWriteArrayList<>();
   private final List<String> ids = new CopyOnWriteArrayList<>();
   private final Map<String, LogOptions> logs;
   private final String firstLog;
@@ -202,6 +209,7 @@ public final class TestCluster implements AutoCloseable {
    */
   public void kill(RaftLogNode node) {
     host(node).transport().close();
+    host(node).endpoint().close();
     node.close();
   }
 
@@ -234,10 +242,43 @@ public final class TestCluster implements AutoCloseable {
     return node;
   }
 
-  private RaftLogNode start(String id, MemoryStorage disk) {
+  /**
+   * Starts a client with all rights, and waits until a node serves it. It closes with the cluster.
+   */
+  public RaftLogClient addClient() {
+    checkOpen();
+    RaftLogClient client =
+        RaftLogClient.builder()
+            .id("c" + (clients.size() + 1))
+            .cluster("test")
+            .token("any")
+            .transport(network.dial())
+            .start();
+    clients.add(client);
+    await("a node that serves client " + client.id(), client::isReady);
+    return client;
+  }
+
+  /** Waits until a client is connected, and returns the running node that serves it. */
+  public RaftLogNode memberOf(RaftLogClient client) {
+    return poll(
+        "a node that serves client " + client.id(),
+        () -> client.member().map(id -> node(id.value())).filter(nodes()::contains));
+  }
+
+  /** Cuts a client off from all nodes until {@link #heal}. */
+  public void isolate(RaftLogClient client) {
+    network.isolate(client.id());
+  }
+
+  private void checkOpen() {
     if (closed) {
       throw new IllegalStateException("the cluster is closed");
     }
+  }
+
+  private RaftLogNode start(String id, MemoryStorage disk) {
+    checkOpen();
     Transport transport = network.transport();
     RaftLogNode.Builder builder = RaftLogNode.builder(id).cluster("test");
     Stream.concat(ids.stream(), Stream.of(id))
@@ -246,7 +287,13 @@ public final class TestCluster implements AutoCloseable {
     logs.forEach(builder::log);
     customizer.accept(id, builder);
     RaftLogNode node = builder.transport(transport).storage(disk).start();
-    hosts.put(id, new Host(node, transport, disk));
+    hosts.put(
+        id,
+        new Host(
+            node,
+            transport,
+            disk,
+            node.serveClients(network.listen(), token -> Optional.of(ALL_RIGHTS))));
     startActions.forEach(action -> action.accept(node));
     return node;
   }
@@ -395,6 +442,7 @@ public final class TestCluster implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    clients.forEach(RaftLogClient::close);
     hosts.values().forEach(host -> host.node().close());
   }
 

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlog.AppendResult;
 import io.raftlog.LogRecord;
 import io.raftlog.NodeClosedException;
+import io.raftlog.Producer;
 import io.raftlog.RaftLog;
+import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +37,19 @@ class RaftLogClusterTest {
   @AfterAll
   static void checkThatAllAreClosed() {
     assertThat(CLUSTERS).allSatisfy(cluster -> assertThat(cluster.nodes()).isEmpty());
+  }
+
+  @Test
+  void shouldMoveAClientWhoseNodeIsKilled(TestCluster cluster) {
+    RaftLogClient client = cluster.addClient();
+    Producer producer = cluster.await(client.log("orders").producer("p"));
+    RaftLogNode first = cluster.memberOf(client);
+
+    cluster.kill(first);
+    cluster.await(producer.append(new byte[1]));
+
+    assertThat(cluster.memberOf(client)).isNotSameAs(first);
+    assertThat(cluster.records()).hasSize(2);
   }
 
   @Test

@@ -73,7 +73,7 @@ public interface LogBackend extends LogPort {
   /** Sets a task to run each time an append has got its outcome, so that others may fit. */
   void onRelease(Runnable task);
 
-  /** Sets a task to run when more internal records are known. */
+  /** Sets a task to run when there may be more internal records. */
   void onInternalRecords(Runnable task);
 
   StatusListeners statusListeners();

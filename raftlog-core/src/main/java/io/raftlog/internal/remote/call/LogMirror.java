@@ -47,6 +47,9 @@ final class LogMirror {
   volatile long endOffset;
   volatile boolean isAttached;
 
+  /** Runs when internal records may have come; never blocks. */
+  volatile Runnable onInternalRecords = () -> {};
+
   /** Why the log takes no more calls; null while it does. */
   volatile @Nullable RaftLogException ended;
 
@@ -63,6 +66,7 @@ final class LogMirror {
    * @param isWhole whether it begins an attachment, and has all subscriptions
    */
   void apply(View view, boolean isWhole) {
+    boolean hasGrown = view.getEndOffset() > endOffset;
     endOffset = Math.max(endOffset, view.getEndOffset());
     startOffset = Math.max(startOffset, view.getStartOffset());
     if (isWhole || view.getPositionsCount() > 0) {
@@ -72,6 +76,9 @@ final class LogMirror {
       state = view.getState();
       isAttached = true;
       publish();
+    }
+    if (hasGrown && positions.hasMachine()) {
+      onInternalRecords.run();
     }
   }
 

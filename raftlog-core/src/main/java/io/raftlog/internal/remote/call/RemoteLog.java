@@ -303,7 +303,7 @@ public final class RemoteLog implements LogBackend, Commands {
 
   @Override
   public void onInternalRecords(Runnable task) {
-    reads.onInternalRecords = task;
+    mirror.onInternalRecords = task;
   }
 
   @Override

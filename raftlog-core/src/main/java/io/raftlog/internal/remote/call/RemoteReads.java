@@ -27,7 +27,6 @@ final class RemoteReads {
 
   private final MemberLink link;
   private final LogChannel log;
-  volatile Runnable onInternalRecords = () -> {};
 
   RemoteReads(MemberLink link, LogChannel log) {
     this.link = link;
@@ -83,7 +82,7 @@ final class RemoteReads {
   private void noteInternal(long fromOffset, long toOffset) {
     if (toOffset > log.mirror.hidden.endOf(fromOffset)) {
       log.mirror.hidden.add(fromOffset, toOffset);
-      onInternalRecords.run();
+      log.mirror.onInternalRecords.run();
     }
   }
 

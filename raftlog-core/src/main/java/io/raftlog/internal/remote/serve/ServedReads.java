@@ -25,9 +25,6 @@ import java.util.function.Consumer;
  * step. So a read that waits holds no memory, however many clients the next append wakes.
  */
 final class ServedReads {
-  /** No reply has more records, however small they are. */
-  private static final int MAX_RECORDS = 65_536;
-
   /** So many records are always collected, if the client wants them. */
   private static final int FEW_RECORDS = 256;
 
@@ -94,7 +91,7 @@ final class ServedReads {
       return;
     }
     int maxBytes = Math.min(read.getMaxBytes(), Messages.MAX_READ_BYTES);
-    int fitting = Math.min(MAX_RECORDS, Math.max(FEW_RECORDS, 2 * (maxBytes / recordBytes)));
+    int fitting = Math.max(FEW_RECORDS, 2 * (maxBytes / recordBytes));
     ReadOptions options =
         ReadOptions.DEFAULT.withMaxRecords(Math.min(read.getMaxRecords(), fitting));
     attachment.await(

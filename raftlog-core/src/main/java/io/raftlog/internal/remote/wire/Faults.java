@@ -21,11 +21,16 @@ import io.raftlog.UnknownProducerException;
 import io.raftlog.internal.remote.proto.Fault;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Converts exceptions. Any thread. */
 public final class Faults {
   /** The longest message, in characters: a query's exception may have any text. */
   private static final int MAX_MESSAGE_CHARS = 2_000;
+
+  private static final Pattern REUSED =
+      Pattern.compile("(?s).* reused sequence ([0-9]{1,18}) for .*");
 
   /** The kinds that have no field but their message. */
   private static final Map<Class<?>, Fault.Kind> PLAIN =
@@ -119,10 +124,7 @@ public final class Faults {
       case BACKPRESSURE -> new BackpressureException(message);
       case SEQUENCE_GAP ->
           new SequenceGapException(about.name(), about.sequence(), about.count(), number);
-      case SEQUENCE_REUSED ->
-          about.count() == 0
-              ? new SequenceReusedException(about.name(), number)
-              : new SequenceReusedException(about.name(), about.sequence(), number);
+      case SEQUENCE_REUSED -> reused(message, about, number);
       case PRODUCER_FENCED -> new ProducerFencedException(about.name(), about.sequence());
       case UNKNOWN_PRODUCER -> new UnknownProducerException(about.name(), about.sequence());
       case OFFSET_OUT_OF_RANGE ->
@@ -141,5 +143,15 @@ public final class Faults {
       case COMMAND_SKIPPED -> new CommandSkippedException(number);
       case OTHER, UNRECOGNIZED -> new IllegalStateException(message);
     };
+  }
+
+  /** Only the message says which record of a list it was. */
+  private static SequenceReusedException reused(String message, About about, long offset) {
+    if (about.count() == 0) {
+      return new SequenceReusedException(about.name(), offset);
+    }
+    Matcher named = REUSED.matcher(message);
+    return new SequenceReusedException(
+        about.name(), named.matches() ? Long.parseLong(named.group(1)) : about.sequence(), offset);
   }
 }

@@ -1,0 +1,89 @@
+package io.raftlog;
+
+import io.raftlog.memory.MemoryNetwork;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ConditionEvaluationResult;
+import org.junit.jupiter.api.extension.ExecutionCondition;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/**
+ * Runs a class of contract tests on clients: {@link TestCluster#log} then returns the log of a
+ * client that only this member serves. A JVM runs one class at a time.
+ */
+final class OnClients implements BeforeAllCallback, AfterAllCallback, ExecutionCondition {
+  /** Marks a test of something that is different on a client. */
+  @java.lang.annotation.Retention(RetentionPolicy.RUNTIME)
+  @Target(ElementType.METHOD)
+  @interface MembersOnly {
+    /** What is different. */
+    String value();
+  }
+
+  /** Tests arrange a cluster with these, so they stay the member's. */
+  private static final Set<String> OF_MEMBER =
+      Set.of("status", "transferLeadership", "changeRetention", "consumers");
+
+  private static final AtomicBoolean IS_ON = new AtomicBoolean();
+
+  static boolean isOn() {
+    return IS_ON.get();
+  }
+
+  /** Lets a node serve a client of the same name. */
+  static RaftLogClient clientOf(RaftLogNode node) {
+    MemoryNetwork network = new MemoryNetwork();
+    node.serveClients(
+        network.listen(),
+        token -> Optional.of(ClientRights.of("tests").allowAll("*").withMaxSubscriptions(2_000)));
+    return RaftLogClient.builder()
+        .id(node.id().value())
+        .cluster("test")
+        .token("any")
+        .transport(network.dial())
+        .start();
+  }
+
+  static RaftLog log(RaftLog ofMember, RaftLogClient client) {
+    RaftLog ofClient = client.log(ofMember.id());
+    return (RaftLog)
+        Proxy.newProxyInstance(
+            RaftLog.class.getClassLoader(),
+            new Class<?>[] {RaftLog.class},
+            (proxy, method, arguments) -> {
+              try {
+                return method.invoke(
+                    OF_MEMBER.contains(method.getName()) ? ofMember : ofClient, arguments);
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            });
+  }
+
+  @Override
+  public void beforeAll(ExtensionContext context) {
+    IS_ON.set(true);
+  }
+
+  @Override
+  public void afterAll(ExtensionContext context) {
+    IS_ON.set(false);
+  }
+
+  @Override
+  public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
+    return context
+        .getTestMethod()
+        .map(method -> method.getAnnotation(MembersOnly.class))
+        .map(only -> ConditionEvaluationResult.disabled(only.value()))
+        .orElse(ConditionEvaluationResult.enabled("the same on a client"));
+  }
+}
