@@ -21,6 +21,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /** Turns the events and the state of one log into meters. Threads as in {@link LogObserver}. */
 final class LogMeters implements LogObserver {
@@ -96,7 +97,8 @@ final class LogMeters implements LogObserver {
   }
 
   private void registerStatus() {
-    meters.flag(
+    MeterGroup ofMember = meters.onlyIf(node.isMember);
+    ofMember.flag(
         "raftlog.leader",
         "1 if this node leads",
         () -> log.status().role() == LogStatus.Role.LEADER);
@@ -106,25 +108,42 @@ final class LogMeters implements LogObserver {
         () -> log.status().leader().isPresent());
     meters.flag(
         "raftlog.log.ready", "1 if this node can serve the log", () -> log.status().isReady());
-    meters.gauge("raftlog.term", "The Raft term", () -> log.status().term());
+    meters.gauge("raftlog.term", "The Raft term", () -> ofStatus(LogStatus::term));
     meters.gauge(
-        "raftlog.log.start.offset", "First retained offset", () -> log.status().startOffset());
+        "raftlog.log.start.offset",
+        "First retained offset",
+        () -> ofStatus(LogStatus::startOffset));
     meters.gauge(
-        "raftlog.log.end.offset", "End of the committed records", () -> log.status().endOffset());
-    meters.duration(
+        "raftlog.log.end.offset",
+        "End of the committed records",
+        () -> ofStatus(LogStatus::endOffset));
+    ofMember.duration(
         "raftlog.storage.delay",
         "Age of the oldest write that is not durable",
         () -> log.status().storageDelay());
   }
 
+  private double ofStatus(ToLongFunction<LogStatus> value) {
+    LogStatus status = log.status();
+    return isCurrent(status) ? (double) value.applyAsLong(status) : Double.NaN;
+  }
+
+  /** A client that no member serves has zeros, or values of any age. */
+  private boolean isCurrent(LogStatus status) {
+    return node.isMember || status.caughtUp();
+  }
+
   private void registerUsage(Supplier<LogUsage> usage) {
-    meters.bytes(
+    MeterGroup ofMember = meters.onlyIf(node.isMember);
+    ofMember.bytes(
         "raftlog.log.size",
         "Size of the retained entries",
         () -> orNaN(usage.get().retainedBytes()));
     String cached = "Entries in memory";
-    meters.bytes("raftlog.cache.size", cached, () -> usage.get().tailCacheBytes(), "cache", "tail");
-    meters.bytes("raftlog.cache.size", cached, () -> usage.get().readCacheBytes(), "cache", "read");
+    ofMember.bytes(
+        "raftlog.cache.size", cached, () -> usage.get().tailCacheBytes(), "cache", "tail");
+    ofMember.bytes(
+        "raftlog.cache.size", cached, () -> usage.get().readCacheBytes(), "cache", "read");
     meters.gauge(
         "raftlog.inflight.appends",
         "Appends without an outcome",
@@ -192,7 +211,7 @@ final class LogMeters implements LogObserver {
     if (status.isAlive()) { // a stopped replica keeps its last measurement
       status.disk().ifPresent(node::diskMeasured);
     }
-    show(status.peers(), log.subscriptions(), log.consumers());
+    show(status.peers(), isCurrent(status) ? log.subscriptions() : List.of(), log.consumers());
     machine.refresh();
   }
 
@@ -217,7 +236,11 @@ final class LogMeters implements LogObserver {
     subscriptionLags.show(lags);
     subscriptionPositions.show(positions);
     Map<String, Long> blocked = new HashMap<>();
-    subscriptions.forEach(subscription -> blocked.put(subscription.name(), 0L));
+    if (node.isMember) {
+      subscriptions.forEach(subscription -> blocked.put(subscription.name(), 0L));
+    } else { // A client knows only its own consumers.
+      consumers.forEach(consumer -> blocked.put(consumer.name(), 0L));
+    }
     consumers.stream()
         .filter(consumer -> consumer.state() == ConsumerStatus.State.BLOCKED)
         .forEach(consumer -> blocked.put(consumer.name(), 1L));

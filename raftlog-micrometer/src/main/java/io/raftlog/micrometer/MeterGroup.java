@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.BaseUnits;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +42,11 @@ final class MeterGroup {
   /** A group with one more tag, which is removed separately. */
   MeterGroup another(String key, String value) {
     return new MeterGroup(registry, tags.and(key, value));
+  }
+
+  /** This group if the condition holds; otherwise one whose meters reach no registry. */
+  MeterGroup onlyIf(boolean condition) {
+    return condition ? this : new MeterGroup(new CompositeMeterRegistry(), tags);
   }
 
   Counter counter(String name, String description, String... more) {

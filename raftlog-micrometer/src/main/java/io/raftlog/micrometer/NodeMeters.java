@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Timer;
 import io.raftlog.Consistency;
 import io.raftlog.DiskSpace;
 import io.raftlog.RaftLogNode;
+import io.raftlog.RaftLogs;
 import io.raftlog.ReadOptions;
 import io.raftlog.spi.AppendTiming;
 import java.time.Instant;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Holds the meters that the logs of a node share, as they share its disk and threads. Any thread.
  */
 final class NodeMeters {
+  /** False on a client, which has no replica and no disk. */
+  final boolean isMember;
+
   final Timer writes;
   final FailureCounters readFailures;
 
@@ -26,17 +30,25 @@ final class NodeMeters {
   private final Timer linearizableReads;
   private volatile @Nullable DiskSpace space;
 
-  NodeMeters(RaftLogNode node, MeterGroup meters) {
-    writes = meters.timer("raftlog.storage.write", "Time until a write is durable");
+  NodeMeters(RaftLogs node, MeterGroup meters) {
+    isMember = node instanceof RaftLogNode;
+    MeterGroup ofMember = meters.onlyIf(isMember);
+    writes = ofMember.timer("raftlog.storage.write", "Time until a write is durable");
     readFailures = FailureCounters.ofReads(meters);
-    waiting = phase(meters, "waiting");
-    disk = phase(meters, "disk");
-    network = phase(meters, "network");
-    callback = phase(meters, "callback");
+    waiting = phase(ofMember, "waiting");
+    disk = phase(ofMember, "disk");
+    network = phase(ofMember, "network");
+    callback = phase(ofMember, "callback");
     localReads = reads(meters, "local");
     linearizableReads = reads(meters, "linearizable");
     meters.flag("raftlog.node.alive", "0 if the node needs a restart", node::isAlive);
     meters.flag("raftlog.node.ready", "1 if the node can serve all its logs", node::isReady);
+    if (node instanceof RaftLogNode member) {
+      registerMember(member, meters);
+    }
+  }
+
+  private void registerMember(RaftLogNode node, MeterGroup meters) {
     meters.bytes(
         "raftlog.disk.free", "Room on the storage's disk", () -> ofDisk(DiskSpace::freeBytes));
     meters.bytes(

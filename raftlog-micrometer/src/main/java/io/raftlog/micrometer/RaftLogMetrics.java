@@ -6,13 +6,15 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.raftlog.Feed;
 import io.raftlog.RaftLogNode;
+import io.raftlog.RaftLogs;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Publishes the metrics of a node to Micrometer. Thread-safe.
+ * Publishes the metrics of a node or a client to Micrometer. Thread-safe.
  *
  * <pre>{@code
  * new RaftLogMetrics(node).bindTo(registry);
@@ -21,15 +23,18 @@ import java.util.concurrent.locks.ReentrantLock;
  * <p>All names begin with {@code raftlog.}, and each meter has the node's id in the tag {@code
  * member}. The meters of logs, peers, subscriptions and state machines are added and removed with
  * them, within about a second. All meters are removed when the node or this binder is closed.
+ *
+ * <p>A client has no meters of a replica, a disk or a state machine. Its term and offsets are NaN,
+ * and its subscriptions have no meters, while no member serves it.
  */
 public final class RaftLogMetrics implements MeterBinder, AutoCloseable {
-  private final RaftLogNode node;
+  private final RaftLogs node;
   private final Tags tags;
   private final ReentrantLock lock = new ReentrantLock();
   private final Map<MeterRegistry, Feed> bindings = new HashMap<>();
 
   /**
-   * Creates a binder without further tags.
+   * Creates a binder for a member, without further tags.
    *
    * @param node a started node
    */
@@ -38,12 +43,31 @@ public final class RaftLogMetrics implements MeterBinder, AutoCloseable {
   }
 
   /**
-   * Creates a binder.
+   * Creates a binder for a member.
    *
    * @param node a started node
-   * @param tags added to every meter. They must tell apart nodes with the same id in one registry
+   * @param tags see {@link #RaftLogMetrics(RaftLogs, Iterable)}
    */
   public RaftLogMetrics(RaftLogNode node, Iterable<Tag> tags) {
+    this((RaftLogs) node, tags);
+  }
+
+  /**
+   * Creates a binder without further tags.
+   *
+   * @param node a started node or client
+   */
+  public RaftLogMetrics(RaftLogs node) {
+    this(node, Tags.empty());
+  }
+
+  /**
+   * Creates a binder.
+   *
+   * @param node a started node or client
+   * @param tags added to every meter. They must tell apart nodes with the same id in one registry
+   */
+  public RaftLogMetrics(RaftLogs node, Iterable<Tag> tags) {
     this.node = Objects.requireNonNull(node, "node must not be null");
     this.tags = Tags.of("member", node.id().toString()).and(tags);
   }
@@ -74,7 +98,10 @@ public final class RaftLogMetrics implements MeterBinder, AutoCloseable {
                 new LogMeters(
                     log,
                     usage,
-                    () -> node.stateStatus(log.id()),
+                    () ->
+                        node instanceof RaftLogNode member
+                            ? member.stateStatus(log.id())
+                            : Optional.empty(),
                     meters.another("log", log.id()),
                     shared));
     var unused = feed.ended().whenComplete((done, thrown) -> meters.remove());

@@ -4,16 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.raftlog.CertificateStatus;
+import io.raftlog.ClientAccess;
+import io.raftlog.ClientEndpoint;
+import io.raftlog.ClientRights;
 import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.LogStatus;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
+import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
 import io.raftlog.ReadOptions;
 import io.raftlog.StateMachine;
@@ -80,6 +85,46 @@ class RaftLogMetricsTest {
     assertThat(millis("raftlog.append.phase"))
         .isPositive()
         .isCloseTo(millis("raftlog.append.duration"), within(0.001));
+  }
+
+  @Test
+  void shouldShowOnlyWhatAClientKnows() throws Exception {
+    // given
+    RaftLogNode member = observed(1);
+    member.log("orders").subscription("billing").get();
+    SimpleMeterRegistry own = new SimpleMeterRegistry();
+    String token = "0123456789abcdef";
+    try (RaftLogClient client =
+        RaftLogClient.builder()
+            .cluster("test")
+            .token(token)
+            .transport(network.dial(member.id().value()))
+            .start()) {
+      RaftLog log = client.log("orders");
+      new RaftLogMetrics(client).bindTo(own);
+      Gauge end = own.get("raftlog.log.end.offset").gauge();
+      assertThat(end.value()).isNaN();
+
+      // when
+      ClientEndpoint endpoint =
+          member.serveClients(
+              network.listen(), ClientAccess.ofToken(token, ClientRights.of("a").allowAll("*")));
+      log.append("p", 0, new byte[1]).get();
+
+      // then
+      until(() -> end.value() == 1 && own.find("raftlog.subscription.lag").gauge() != null);
+      until(() -> own.get("raftlog.append.records").counter().count() == 1);
+      assertThat(own.getMeters())
+          .extracting(meter -> meter.getId().getName())
+          .noneMatch(
+              name ->
+                  name.matches(
+                      "raftlog.(leader|log.size|subscription.blocked|(disk|stor|cache|append.phase).*)"));
+
+      // when, then
+      endpoint.close();
+      until(() -> Double.isNaN(end.value()));
+    }
   }
 
   @Test

@@ -9,6 +9,7 @@ import org.springframework.boot.io.ApplicationResourceLoader;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.core.io.ResourceLoader;
+import org.springframework.util.Assert;
 
 /**
  * Has one {@link Certificates} for each SSL bundle, so that the transport and the admin endpoint
@@ -33,13 +34,27 @@ final class BundleCertificates {
     return byBundle.computeIfAbsent(name, this::follow);
   }
 
-  private Certificates follow(String name) {
-    SslBundles bundles = beans.getBean(SslBundles.class);
+  /** The authorities of a client, which has no certificate of its own. */
+  BundleTrust trust(String name) {
+    BundleKeys keys = keys(name);
+    Assert.notNull(
+        keys.get().trusted(),
+        "the SSL bundle \""
+            + name
+            + "\" of a client needs a truststore with the members' authority");
+    beans.getBean(SslBundles.class).addBundleUpdateHandler(name, bundle -> {}); // see follow
+    return new BundleTrust(keys);
+  }
+
+  private BundleKeys keys(String name) {
     SslProperties ssl = beans.getBeanProvider(SslProperties.class).getIfUnique(SslProperties::new);
-    Certificates certificates =
-        Certificates.of(name, new BundleKeys(name, bundles, ssl.getBundle(), resources));
+    return new BundleKeys(name, beans.getBean(SslBundles.class), ssl.getBundle(), resources);
+  }
+
+  private Certificates follow(String name) {
+    Certificates certificates = Certificates.of(name, keys(name));
     // Without a handler Spring warns that the bundle's user may not support reloading.
-    bundles.addBundleUpdateHandler(name, bundle -> certificates.check());
+    beans.getBean(SslBundles.class).addBundleUpdateHandler(name, bundle -> certificates.check());
     return certificates;
   }
 }

@@ -1,23 +1,30 @@
 package io.raftlog.spring;
 
 import io.raftlog.RaftLogNode;
+import io.raftlog.RaftLogs;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the JVM running until the node or this bean is closed. All other threads of the starter are
- * daemons.
+ * Keeps the JVM running until the node, the client or this bean is closed. All other threads of the
+ * starter are daemons.
  */
 final class KeepAlive implements AutoCloseable {
   private final Thread thread;
 
-  KeepAlive(RaftLogNode node) {
+  KeepAlive(RaftLogs node) {
     thread = new Thread(() -> await(node), "raftlog-" + node.id() + "-keep-alive");
     thread.setDaemon(false);
     thread.start();
   }
 
-  private static void await(RaftLogNode node) {
+  private static void await(RaftLogs node) {
     try {
-      node.awaitClosed();
+      if (node instanceof RaftLogNode member) {
+        member.awaitClosed();
+      }
+      while (node.isAlive()) {
+        TimeUnit.SECONDS.sleep(1);
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

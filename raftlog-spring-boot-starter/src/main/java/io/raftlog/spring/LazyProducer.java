@@ -10,6 +10,7 @@ import io.raftlog.Message;
 import io.raftlog.NoLeaderException;
 import io.raftlog.NodeClosedException;
 import io.raftlog.Producer;
+import io.raftlog.ProducerFencedException;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogException;
 import io.raftlog.UnknownProducerException;
@@ -26,6 +27,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Registers a producer when an append needs one, and queues appends meanwhile. Guarded by its lock;
@@ -36,8 +39,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A producer cannot take an append back. So an append with a time limit stays in the queue while
  * no leader is known: from there it can be withdrawn.
+ *
+ * <p>Clients on one host have the same default id. The one that is fenced takes the next of {@code
+ * id/2}, {@code id/3} and so on, and repeats its appends. So each ends up with an id of its own.
  */
 final class LazyProducer {
+  private static final Logger LOG = LoggerFactory.getLogger(LazyProducer.class);
+
   /** The window of a producer, so that it can take the whole queue at once. */
   static final int MAX_QUEUED_APPENDS = 16_384;
 
@@ -54,7 +62,8 @@ final class LazyProducer {
       CompletableFuture<AppendResult> result) {}
 
   private final RaftLog log;
-  private final String id;
+  private final String firstId;
+  private final boolean mayChangeId;
   private final ReentrantLock lock = new ReentrantLock();
   private final NavigableSet<Append> queue =
       new TreeSet<>(Comparator.comparingLong(Append::number));
@@ -62,6 +71,7 @@ final class LazyProducer {
   private @Nullable Producer producer;
   private @Nullable CompletableFuture<Void> idle;
   private long nextNumber;
+  private long idNumber = 1;
   private long queuedBytes;
 
   /** Appends and registrations that have no outcome yet. */
@@ -70,11 +80,15 @@ final class LazyProducer {
   /** Whether the queue waits for a timer, which looks for a leader again. */
   private boolean paused;
 
+  /** Whether another client has taken the present id. */
+  private boolean isIdTaken;
+
   private boolean closed;
 
-  LazyProducer(RaftLog log, String id) {
+  LazyProducer(RaftLog log, String firstId, boolean mayChangeId) {
     this.log = log;
-    this.id = id;
+    this.firstId = firstId;
+    this.mayChangeId = mayChangeId;
   }
 
   RaftLog log() {
@@ -190,12 +204,30 @@ final class LazyProducer {
     if (current != null) {
       sendQueue(current);
     } else if (inFlight == 0 && !paused && !queue.isEmpty()) {
-      follow(() -> log.producer(id), this::registered);
+      register();
     }
     CompletableFuture<Void> waiter = idle;
     if (waiter != null && inFlight == 0 && queue.isEmpty()) {
       afterUnlock.add(() -> waiter.complete(null));
     }
+  }
+
+  private void register() {
+    if (isIdTaken) {
+      isIdTaken = false;
+      String taken = id();
+      idNumber++;
+      LOG.warn(
+          "log={} another client has taken the producer id {}, so this one goes on as {}. Give clients on one host their own raftlog.client.id",
+          log.id(),
+          taken,
+          id());
+    }
+    follow(() -> log.producer(id()), this::registered);
+  }
+
+  private String id() {
+    return idNumber == 1 ? firstId : firstId + "/" + idNumber;
   }
 
   private void sendQueue(Producer current) {
@@ -275,7 +307,9 @@ final class LazyProducer {
     if (failure instanceof RaftLogException && !(failure instanceof BackpressureException)) {
       producer = null; // It has ended, and fails its other appends.
     }
-    if (failure instanceof UnknownProducerException) {
+    boolean yieldsId = mayChangeId && failure instanceof ProducerFencedException;
+    isIdTaken |= yieldsId;
+    if (yieldsId || failure instanceof UnknownProducerException) {
       enqueue(append);
     } else {
       fail(append, failure);

@@ -8,8 +8,9 @@ import io.raftlog.LogRecord;
 import io.raftlog.NodeClosedException;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
+import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogException;
-import io.raftlog.RaftLogNode;
+import io.raftlog.RaftLogs;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.spring.ListenerStatus.State;
@@ -39,6 +40,9 @@ final class ListenerLoop implements Runnable {
   private static final Duration POLL = Duration.ofMillis(100);
   private static final long POLLS_PER_WARNING = 600;
 
+  /** A client knows no log until it has reached a member, which is no reason for a warning. */
+  private static final long POLLS_TO_CONNECT = 100;
+
   /** A cluster that works commits much sooner; one that does not must not delay a shutdown. */
   private static final int POLLS_FOR_LAST_COMMIT = 20;
 
@@ -52,7 +56,7 @@ final class ListenerLoop implements Runnable {
   /** The present consumer, and the dead letters of earlier ones. */
   private record Consuming(@Nullable ConsumerFeed feed, long earlierLetters) {}
 
-  private final RaftLogNode node;
+  private final RaftLogs node;
   private final ListenerMethod listener;
   private final ListenerCalls calls;
   private final RaftLogProperties.Listener retries;
@@ -68,7 +72,7 @@ final class ListenerLoop implements Runnable {
   private long offset;
 
   ListenerLoop(
-      RaftLogNode node,
+      RaftLogs node,
       ListenerMethod listener,
       ListenerCalls calls,
       RaftLogProperties.Listener retries) {
@@ -175,14 +179,22 @@ final class ListenerLoop implements Runnable {
   /** A created log is missing before its creation, and on a node with an empty disk. */
   private void awaitLog(String id) throws Stopped {
     for (long polls = 0; node.findLog(id).isEmpty(); polls++) {
-      if (polls % POLLS_PER_WARNING == 0) {
-        String problem =
-            "waits for log \"" + id + "\", which is neither in raftlog.logs nor created yet";
-        activity = new Activity(State.RETRYING, problem);
+      String problem = "waits for log \"" + id + "\"" + whyMissing();
+      activity = new Activity(State.RETRYING, problem);
+      if (polls % POLLS_PER_WARNING == (node instanceof RaftLogClient ? POLLS_TO_CONNECT : 0)) {
         LOG.warn("{} {}; this node has {}", label, problem, node.logs());
       }
       pause(POLL);
     }
+  }
+
+  private String whyMissing() {
+    if (node instanceof RaftLogClient client) {
+      return client.member().isPresent()
+          ? ", which the cluster lacks, or on which this client has no right"
+          : ": " + client.problem().orElse("the client is connecting");
+    }
+    return ", which is neither in raftlog.logs nor created yet";
   }
 
   private void consume(RaftLog log) throws Stopped {

@@ -1,7 +1,7 @@
 package io.raftlog.spring;
 
 import io.raftlog.RaftLog;
-import io.raftlog.RaftLogNode;
+import io.raftlog.RaftLogs;
 import java.util.Set;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.RuntimeBeanReference;
@@ -37,14 +37,14 @@ final class LogBeans implements ImportBeanDefinitionRegistrar {
       definition.setFactoryMethodName("log");
       definition
           .getConstructorArgumentValues()
-          .addIndexedArgumentValue(0, new RuntimeBeanReference(RaftLogNode.class));
+          .addIndexedArgumentValue(0, new RuntimeBeanReference(RaftLogs.class));
       definition.getConstructorArgumentValues().addIndexedArgumentValue(1, id);
       definition.addQualifier(new AutowireCandidateQualifier(Qualifier.class, id));
       registry.registerBeanDefinition("raftLog." + id, definition);
     }
   }
 
-  static RaftLog log(RaftLogNode node, String id) {
+  static RaftLog log(RaftLogs node, String id) {
     return node.log(id);
   }
 }

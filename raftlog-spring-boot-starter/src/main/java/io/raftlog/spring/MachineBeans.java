@@ -1,6 +1,7 @@
 package io.raftlog.spring;
 
 import io.raftlog.RaftLogNode;
+import io.raftlog.RaftLogs;
 import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
@@ -66,8 +67,17 @@ final class MachineBeans implements BeanFactoryPostProcessor {
         Objects.requireNonNull(
             AnnotatedElementUtils.findMergedAnnotation(type, RaftLogStateMachine.class));
     String log = environment.resolveRequiredPlaceholders(annotation.log());
-    NamedBeanHolder<RaftLogNode> holder = beans.resolveNamedBean(RaftLogNode.class);
-    RaftLogNode node = holder.getBeanInstance();
+    NamedBeanHolder<RaftLogs> holder = beans.resolveNamedBean(RaftLogs.class);
+    if (!(holder.getBeanInstance() instanceof RaftLogNode node)) {
+      throw new StartFailure(
+          "@RaftLogStateMachine "
+              + name
+              + ": this instance is a client, and only members run state machines",
+          "Add @ConditionalOnRaftLogMember to it, and to the beans that take its Replicated. RaftLogs.commands(\""
+              + log
+              + "\") reaches the machine in both roles.",
+          null);
+    }
     check(
         node.findLog(log).isPresent(),
         name,

@@ -1,6 +1,8 @@
 package io.raftlog.spring;
 
-import io.raftlog.RaftLogNode;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogClient;
+import io.raftlog.RaftLogs;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.availability.ApplicationAvailabilityBean;
@@ -14,10 +16,20 @@ import org.springframework.boot.availability.ReadinessState;
  * never overrides the application's own refusal of traffic. Thread-safe.
  */
 final class NodeAvailability extends ApplicationAvailabilityBean {
-  private final ObjectProvider<RaftLogNode> node;
+  private final ObjectProvider<RaftLogs> node;
+  private final ObjectProvider<RaftLog> logBeans;
 
-  NodeAvailability(ObjectProvider<RaftLogNode> node) {
+  NodeAvailability(ObjectProvider<RaftLogs> node, ObjectProvider<RaftLog> logBeans) {
     this.node = node;
+    this.logBeans = logBeans;
+  }
+
+  /** A client outlives a cluster that is formed anew or restored, but its injected logs do not. */
+  private boolean isAlive() {
+    RaftLogs logs = node.getObject();
+    return logs.isAlive()
+        && (!(logs instanceof RaftLogClient)
+            || logBeans.stream().allMatch(log -> log.status().isAlive()));
   }
 
   @Override
@@ -25,7 +37,7 @@ final class NodeAvailability extends ApplicationAvailabilityBean {
       Class<S> type) {
     AvailabilityChangeEvent<S> event = super.getLastChangeEvent(type);
     AvailabilityState state = event == null ? null : event.getState();
-    if (state == LivenessState.CORRECT && !node.getObject().isAlive()) {
+    if (state == LivenessState.CORRECT && !isAlive()) {
       return new AvailabilityChangeEvent<>(this, type.cast(LivenessState.BROKEN));
     }
     if (state == ReadinessState.ACCEPTING_TRAFFIC && !node.getObject().isReady()) {

@@ -8,6 +8,7 @@ import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.netty.NettyTransport;
 import io.raftlog.rocksdb.RocksDbStorage;
+import io.raftlog.spi.NodeStorage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,12 +16,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslOptions;
 import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.unit.DataSize;
 
 /** Translates the properties into the builders of a node and its admin endpoint. */
@@ -39,17 +42,19 @@ final class NodeBuilders {
       List<String> missing = new ArrayList<>();
       String id = required(properties.id(), "raftlog.id", missing);
       String data = required(properties.data(), "raftlog.data", missing);
-      String cluster =
-          required(
-              properties.cluster() != null ? properties.cluster() : applicationName,
-              "raftlog.cluster or spring.application.name",
-              missing);
+      String cluster = cluster(properties, applicationName, missing);
       if (properties.members().isEmpty()) {
         missing.add("raftlog.members");
       }
       Assert.isTrue(
           missing.isEmpty(),
-          "set " + String.join(", ", missing) + "; or raftlog.in-memory=true for a test");
+          "set "
+              + String.join(", ", missing)
+              + "; or raftlog.servers for a client, or raftlog.in-memory=true for a test");
+      Assert.isTrue(
+          Stream.of("io.raftlog.rocksdb.RocksDbStorage", "org.rocksdb.RocksDB")
+              .allMatch(name -> ClassUtils.isPresent(name, NodeBuilders.class.getClassLoader())),
+          "a member needs raftlog-storage-rocksdb and RocksDB, which this application excludes; add them, or set raftlog.servers in place of raftlog.id");
       node = RaftLogNode.builder(id).cluster(cluster);
       properties.members().forEach(node::member);
       node.transport(transport(properties, bundles))
@@ -64,11 +69,19 @@ final class NodeBuilders {
     return node.leadsOnlyIfItMust(properties.leadsOnlyIfItMust());
   }
 
+  static String cluster(
+      RaftLogProperties properties, @Nullable String applicationName, List<String> missing) {
+    return required(
+        properties.cluster() != null ? properties.cluster() : applicationName,
+        "raftlog.cluster or spring.application.name",
+        missing);
+  }
+
   /**
    * Spring leaves a placeholder that it cannot resolve in the value. It must not name a directory
    * or cluster.
    */
-  private static String required(@Nullable String value, String name, List<String> missing) {
+  static String required(@Nullable String value, String name, List<String> missing) {
     if (value == null || value.isBlank()) {
       missing.add(name);
       return "";
@@ -182,7 +195,8 @@ final class NodeBuilders {
         });
   }
 
-  private static RocksDbStorage storage(Path data, RaftLogProperties.Storage storage) {
+  /** A client may lack RocksDB, so no signature of this class names it. */
+  private static NodeStorage storage(Path data, RaftLogProperties.Storage storage) {
     RocksDbStorage.Builder builder =
         RocksDbStorage.builder(data).replaceIfDamaged(storage.replaceIfDamaged());
     setBytes(storage.logFileBytes(), builder::logFileBytes);

@@ -1,6 +1,10 @@
 package io.raftlog.spring;
 
+import io.raftlog.ClientAccess;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
+import io.raftlog.RaftLogs;
 import io.raftlog.admin.AdminServer;
 import java.util.Objects;
 import org.springframework.beans.factory.ObjectProvider;
@@ -26,9 +30,9 @@ import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
 /**
- * Starts a node from {@link RaftLogProperties}, without waiting for the other members. At a
- * shutdown the listeners stop first. Spring then destroys each bean before those that it uses: the
- * application's, the template, the node.
+ * Starts a node or a client from {@link RaftLogProperties}, without waiting for the other members.
+ * At a shutdown the listeners stop first. Spring then destroys each bean before those that it uses:
+ * the application's, the template, the node.
  */
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @ConditionalOnProperty(name = "raftlog.enabled", matchIfMissing = true)
@@ -56,7 +60,8 @@ public final class RaftLogAutoConfiguration {
 
   @Bean
   @Lazy(false) // The other members need this one, whether the application uses it or not.
-  @ConditionalOnMissingBean
+  @ConditionalOnRaftLogMember
+  @ConditionalOnMissingBean(RaftLogs.class)
   RaftLogNode raftLogNode(
       RaftLogProperties properties,
       Environment environment,
@@ -73,8 +78,39 @@ public final class RaftLogAutoConfiguration {
 
   @Bean
   @Lazy(false)
+  @Conditional(Conditions.Client.class)
+  @ConditionalOnMissingBean
+  RaftLogClient raftLogClient(
+      RaftLogProperties properties, ApplicationContext context, BundleCertificates bundles) {
+    return StartFailure.ofProperties(
+        () -> {
+          Assert.isTrue(
+              context.getBeanNamesForType(RaftLogNode.class, true, false).length == 0,
+              "raftlog.servers makes this instance a client, but it has a RaftLogNode bean; add @ConditionalOnRaftLogMember to that bean");
+          return ClientBuilders.start(properties, context.getEnvironment(), bundles);
+        });
+  }
+
+  @Bean
+  @Lazy(false)
+  @ConditionalOnRaftLogMember
+  @Conditional(Conditions.Serve.class)
+  ServedClients raftLogClientEndpoint(
+      RaftLogNode node,
+      RaftLogProperties properties,
+      BundleCertificates bundles,
+      ObjectProvider<ClientAccess> accessBean) {
+    ClientAccess own = accessBean.getIfAvailable();
+    return new ServedClients(
+        node,
+        () -> ClientBuilders.acceptor(properties, bundles),
+        StartFailure.ofProperties(() -> ClientBuilders.access(properties.serve(), own)));
+  }
+
+  @Bean
+  @Lazy(false)
   @ConditionalOnProperty(name = "spring.main.keep-alive", matchIfMissing = true)
-  KeepAlive raftLogKeepAlive(RaftLogNode node) {
+  KeepAlive raftLogKeepAlive(RaftLogs node) {
     return new KeepAlive(node);
   }
 
@@ -96,11 +132,18 @@ public final class RaftLogAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean
   RaftLogTemplate raftLogTemplate(
-      RaftLogNode node,
+      RaftLogs node,
       PayloadConverter converter,
       RaftLogProperties properties,
+      Environment environment,
       Observations observations) {
-    String producerId = Objects.requireNonNullElse(properties.producerId(), "spring/" + node.id());
+    boolean isClient = node instanceof RaftLogClient;
+    // No member's id has an "@", so a client never fences the member on its host.
+    String application =
+        isClient ? environment.getProperty("spring.application.name", "client") + "@" : "";
+    String producerId =
+        Objects.requireNonNullElse(properties.producerId(), "spring/" + application + node.id());
+    boolean mayChangeId = isClient && properties.producerId() == null;
     return StartFailure.ofProperties(
         () -> {
           // Instances with the same unresolved placeholder would fence each other.
@@ -108,7 +151,7 @@ public final class RaftLogAutoConfiguration {
               !producerId.contains("${"),
               "set the placeholder in raftlog.producer-id=" + producerId);
           return new RaftLogTemplate(
-              node, producerId, converter, properties.shutdownTimeout(), observations);
+              node, producerId, mayChangeId, converter, properties.shutdownTimeout(), observations);
         });
   }
 
@@ -117,7 +160,7 @@ public final class RaftLogAutoConfiguration {
   RaftLogListeners raftLogListeners(
       ConfigurableListableBeanFactory beans,
       Environment environment,
-      RaftLogNode node,
+      RaftLogs node,
       PayloadConverter converter,
       RaftLogProperties properties,
       Observations observations) {
@@ -127,17 +170,24 @@ public final class RaftLogAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean(ApplicationAvailability.class)
   @ConditionalOnProperty(name = "raftlog.probes", matchIfMissing = true)
-  ApplicationAvailabilityBean applicationAvailability(ObjectProvider<RaftLogNode> node) {
-    return new NodeAvailability(node);
+  ApplicationAvailabilityBean applicationAvailability(
+      ObjectProvider<RaftLogs> node, ObjectProvider<RaftLog> logBeans) {
+    return new NodeAvailability(node, logBeans);
   }
 
   @Bean
   @Lazy(false)
   @ConditionalOnMissingBean
   @ConditionalOnProperty(name = "raftlog.admin.enabled", havingValue = "true")
-  @Conditional(AdminCondition.class)
+  @Conditional(Conditions.Admin.class)
   AdminServer raftLogAdminServer(
-      RaftLogNode node, RaftLogProperties properties, BundleCertificates bundles) {
+      RaftLogs logs, RaftLogProperties properties, BundleCertificates bundles) {
+    if (!(logs instanceof RaftLogNode node)) {
+      throw new StartFailure(
+          "this instance is a client, and only members have an admin endpoint",
+          "Set raftlog.admin.enabled=true only on members, for instance by RAFTLOG_ADMIN_ENABLED.",
+          null);
+    }
     return StartFailure.ofProperties(
         () -> NodeBuilders.admin(node, properties.admin(), bundles).start());
   }

@@ -1,6 +1,6 @@
 package io.raftlog.spring;
 
-import io.raftlog.RaftLogNode;
+import io.raftlog.RaftLogs;
 import java.lang.reflect.Method;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +37,7 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
 
   private final ConfigurableListableBeanFactory beans;
   private final Environment environment;
-  private final RaftLogNode node;
+  private final RaftLogs node;
   private final PayloadConverter converter;
   private final RaftLogProperties properties;
   private final Observations observations;
@@ -49,7 +49,7 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
   RaftLogListeners(
       ConfigurableListableBeanFactory beans,
       Environment environment,
-      RaftLogNode node,
+      RaftLogs node,
       PayloadConverter converter,
       RaftLogProperties properties,
       Observations observations) {

@@ -25,9 +25,10 @@ import org.springframework.util.unit.DataSize;
  *     a=host:port,b=host:port, replaces all members of sources with a lower precedence.
  * @param logs Ids of the logs, the same in each process.
  * @param inMemory Whether to run a single node without network and disk, for tests. Ignores id,
- *     members, data and TLS, and has an admin endpoint only on port 0.
+ *     members, data, servers and TLS, and has endpoints only on port 0.
  * @param producerId Producer id of the RaftLogTemplate, different in each process. Defaults to
- *     "spring/" and the node's id.
+ *     "spring/" and the node's id; on a client to "spring/", spring.application.name, an at sign
+ *     and the client's id.
  * @param probes Whether the application's liveness and readiness include those of the node.
  * @param shutdownTimeout Time that a shutdown waits for listeners, and then again for appends.
  * @param defaults Options of all logs.
@@ -39,6 +40,10 @@ import org.springframework.util.unit.DataSize;
  * @param admin Endpoint for the command line.
  * @param leadsOnlyIfItMust Whether this node leads a log only while no other voter can, for
  *     instance because it is far away.
+ * @param servers Addresses (host:port) at which the members serve clients. Makes this process a
+ *     client, which has no id and ignores the settings of members.
+ * @param client This process as a client.
+ * @param serve Endpoint of a member for clients.
  */
 @ConfigurationProperties(prefix = "raftlog", ignoreUnknownFields = false)
 public record RaftLogProperties(
@@ -59,11 +64,58 @@ public record RaftLogProperties(
     @DefaultValue Tls tls,
     @DefaultValue Storage storage,
     @DefaultValue Admin admin,
-    @DefaultValue("false") boolean leadsOnlyIfItMust) {
+    @DefaultValue("false") boolean leadsOnlyIfItMust,
+    @DefaultValue List<String> servers,
+    @DefaultValue Client client,
+    @DefaultValue Serve serve) {
 
   /** Takes all properties. */
   @ConstructorBinding
   public RaftLogProperties {}
+
+  /** Creates the properties of a member that serves no clients. */
+  public RaftLogProperties(
+      boolean enabled,
+      @Nullable String id,
+      @Nullable String cluster,
+      @Nullable String data,
+      Map<String, String> members,
+      List<String> logs,
+      boolean inMemory,
+      @Nullable String producerId,
+      boolean probes,
+      Duration shutdownTimeout,
+      Log defaults,
+      Map<String, Log> options,
+      Listener listener,
+      Transport transport,
+      Tls tls,
+      Storage storage,
+      Admin admin,
+      boolean leadsOnlyIfItMust) {
+    this(
+        enabled,
+        id,
+        cluster,
+        data,
+        members,
+        logs,
+        inMemory,
+        producerId,
+        probes,
+        shutdownTimeout,
+        defaults,
+        options,
+        listener,
+        transport,
+        tls,
+        storage,
+        admin,
+        leadsOnlyIfItMust,
+        List.of(),
+        new Client(null, null, null, null, false),
+        new Serve(null, null, null, null, null, false, false));
+  }
 
   /** Creates the properties of a node that leads like any other. */
   public RaftLogProperties(
@@ -296,6 +348,56 @@ public record RaftLogProperties(
     @Override
     public String toString() {
       return "Admin[enabled=" + enabled + ", address=" + address + "]";
+    }
+  }
+
+  /**
+   * This process as a client; see {@link io.raftlog.RaftLogClient.Builder}. A member ignores it.
+   *
+   * @param id Name in log lines, metrics and the producer id. Defaults to the host's name.
+   * @param token Secret that the members know.
+   * @param tokenFile File that holds the token. It is read for each connection.
+   * @param tlsBundle Name of an SSL bundle with a trust store. Defaults to raftlog.tls.bundle.
+   * @param withoutTls Whether to use plain TCP, also beyond loopback.
+   */
+  public record Client(
+      @Nullable String id,
+      @Nullable String token,
+      @Nullable String tokenFile,
+      @Nullable String tlsBundle,
+      @DefaultValue("false") boolean withoutTls) {
+    /** Leaves out the token. */
+    @Override
+    public String toString() {
+      return "Client[id=" + id + "]";
+    }
+  }
+
+  /**
+   * The endpoint for clients; see {@link io.raftlog.netty.NettyAcceptor}. A client ignores it.
+   *
+   * @param address Address (host:port) to listen on. Turns the endpoint on. It needs a rules file,
+   *     a token, a token file or a ClientAccess bean, and beyond loopback TLS.
+   * @param rulesFile File with the tokens and rights of the clients. Changes need no restart.
+   * @param token Secret that gives a client all rights on all logs.
+   * @param tokenFile File that holds that token. It is read at the start.
+   * @param tlsBundle Name of an SSL bundle with a key store. Defaults to raftlog.tls.bundle.
+   * @param withoutTls Whether to use plain TCP, also beyond loopback.
+   * @param membersAreShielded Whether a firewall keeps clients from the members' own port, if that
+   *     has no TLS.
+   */
+  public record Serve(
+      @Nullable String address,
+      @Nullable String rulesFile,
+      @Nullable String token,
+      @Nullable String tokenFile,
+      @Nullable String tlsBundle,
+      @DefaultValue("false") boolean withoutTls,
+      @DefaultValue("false") boolean membersAreShielded) {
+    /** Leaves out the token. */
+    @Override
+    public String toString() {
+      return "Serve[address=" + address + "]";
     }
   }
 }

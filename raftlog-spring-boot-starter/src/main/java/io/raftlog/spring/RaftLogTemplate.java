@@ -4,6 +4,7 @@ import io.raftlog.AppendResult;
 import io.raftlog.Message;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
+import io.raftlog.RaftLogs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends objects to the logs of a node, each call exactly once and in the order of the calls.
- * Thread-safe; only {@link #close} blocks.
+ * Appends objects to the logs of a node or client, each call exactly once and in the order of the
+ * calls. Thread-safe; only {@link #close} blocks.
  *
  * <p>The first append to a log registers a producer. Appends wait for that, however long the
  * cluster takes to form, unless they have a time limit. A producer that the log has forgotten is
@@ -28,8 +29,9 @@ import org.slf4j.LoggerFactory;
 public final class RaftLogTemplate implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftLogTemplate.class);
 
-  private final RaftLogNode node;
+  private final RaftLogs node;
   private final String producerId;
+  private final boolean mayChangeId;
   private final PayloadConverter converter;
   private final Duration closeTimeout;
   private final Observations observations;
@@ -39,25 +41,33 @@ public final class RaftLogTemplate implements AutoCloseable {
   /**
    * Creates a template; the starter has one as a bean.
    *
-   * @param node the node, which must be closed after this template
+   * @param node the node or client, which must be closed after this template
    * @param producerId an id that no other writer uses, 1 to 255 bytes of UTF-8
    * @param converter converts objects to payloads
    * @param closeTimeout how long {@link #close} waits for appends
    */
   public RaftLogTemplate(
+      RaftLogs node, String producerId, PayloadConverter converter, Duration closeTimeout) {
+    this(node, producerId, false, converter, closeTimeout, Observations.NONE);
+  }
+
+  /** Creates a template on a member; see the constructor that takes {@link RaftLogs}. */
+  public RaftLogTemplate(
       RaftLogNode node, String producerId, PayloadConverter converter, Duration closeTimeout) {
-    this(node, producerId, converter, closeTimeout, Observations.NONE);
+    this((RaftLogs) node, producerId, converter, closeTimeout);
   }
 
   RaftLogTemplate(
-      RaftLogNode node,
+      RaftLogs node,
       String producerId,
+      boolean mayChangeId,
       PayloadConverter converter,
       Duration closeTimeout,
       Observations observations) {
     Names.check("producer id", producerId);
     this.node = node;
     this.producerId = producerId;
+    this.mayChangeId = mayChangeId;
     this.converter = converter;
     this.closeTimeout = closeTimeout;
     this.observations = observations;
@@ -72,7 +82,7 @@ public final class RaftLogTemplate implements AutoCloseable {
    * @param value see {@link #typedMessage}
    * @return the record's offset
    * @throws IllegalArgumentException when the node has no such log, or the value cannot be
-   *     converted
+   *     converted. On a client, the future fails for a missing log
    */
   public CompletableFuture<AppendResult> append(String logId, Object value) {
     return appendAll(logId, List.of(typedMessage(value)));
@@ -133,7 +143,8 @@ public final class RaftLogTemplate implements AutoCloseable {
     }
     // Logs may be deleted, and created again under the same id.
     producers.values().removeIf(producer -> !producer.log().status().isAlive());
-    return producers.computeIfAbsent(log.id(), id -> new LazyProducer(log, producerId));
+    return producers.computeIfAbsent(
+        log.id(), id -> new LazyProducer(log, producerId, mayChangeId));
   }
 
   /**

@@ -23,7 +23,9 @@ final class Application implements AutoCloseable {
     RaftLogProperties properties = properties(settings);
     RaftLogAutoConfiguration starter = new RaftLogAutoConfiguration();
     PayloadConverter converter = new Numbers();
-    template = starter.raftLogTemplate(node, converter, properties, Observations.NONE);
+    template =
+        starter.raftLogTemplate(
+            node, converter, properties, new StandardEnvironment(), Observations.NONE);
     listeners =
         starter.raftLogListeners(
             beans, new StandardEnvironment(), node, converter, properties, Observations.NONE);

@@ -4,7 +4,9 @@ import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
 import io.raftlog.PeerStatus;
 import io.raftlog.RaftLog;
+import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
+import io.raftlog.RaftLogs;
 import io.raftlog.StateStatus;
 import io.raftlog.spring.RaftLogListeners;
 import java.util.LinkedHashMap;
@@ -14,10 +16,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Describes a node with maps, lists, strings and numbers, which every JSON library writes alike.
- * Never blocks.
+ * Describes a node or client with maps, lists, strings and numbers, which every JSON library writes
+ * alike. Never blocks.
  */
-record NodeReport(RaftLogNode node, RaftLogListeners listeners) {
+record NodeReport(RaftLogs node, RaftLogListeners listeners) {
   String healthStatus() {
     if (!node.isAlive()) {
       return "DOWN";
@@ -40,13 +42,22 @@ record NodeReport(RaftLogNode node, RaftLogListeners listeners) {
     report.put("node", node.id().value());
     report.put("alive", node.isAlive());
     report.put("ready", node.isReady());
-    node.certificates().stream()
-        .flatMap(certificate -> certificate.refusal().stream())
-        .findFirst()
-        .ifPresent(refusal -> report.put("certificateRefusal", refusal));
+    if (node instanceof RaftLogNode member) {
+      member.certificates().stream()
+          .flatMap(certificate -> certificate.refusal().stream())
+          .findFirst()
+          .ifPresent(refusal -> report.put("certificateRefusal", refusal));
+    } else if (node instanceof RaftLogClient client) {
+      client.member().ifPresent(member -> report.put("servedBy", member.value()));
+      client.problem().ifPresent(problem -> report.put("problem", problem));
+    }
     report.put("logs", logs);
     report.put("listeners", listeners.statuses());
     return report;
+  }
+
+  private boolean isMember() {
+    return node instanceof RaftLogNode;
   }
 
   /** A log may be deleted at any time. */
@@ -55,18 +66,21 @@ record NodeReport(RaftLogNode node, RaftLogListeners listeners) {
   }
 
   private Map<String, Object> summaryOf(String logId, LogStatus status) {
-    Optional<StateStatus> machine = node.stateStatus(logId);
+    Optional<StateStatus> machine =
+        node instanceof RaftLogNode member ? member.stateStatus(logId) : Optional.empty();
     Map<String, Object> report = new LinkedHashMap<>();
-    report.put("role", status.role());
+    report.put("role", isMember() ? status.role() : "CLIENT");
     status.leader().ifPresent(leader -> report.put("leader", leader.value()));
     report.put("formed", status.formed());
     report.put("ready", status.isReady() && machine.map(StateStatus::isReady).orElse(true));
-    report.put(
-        "unreachable",
-        status.peers().stream()
-            .filter(peer -> !peer.connected())
-            .map(peer -> peer.node().value())
-            .toList());
+    if (isMember()) {
+      report.put(
+          "unreachable",
+          status.peers().stream()
+              .filter(peer -> !peer.connected())
+              .map(peer -> peer.node().value())
+              .toList());
+    }
     status.failure().ifPresent(failure -> report.put("failure", failure));
     machine.ifPresent(state -> report.put("stateMachine", describeMachine(state)));
     return report;
@@ -88,14 +102,16 @@ record NodeReport(RaftLogNode node, RaftLogListeners listeners) {
     LogStatus status = log.status();
     Map<String, Object> report = summaryOf(log.id(), status);
     report.put("term", status.term());
-    report.put("voting", status.voting());
-    report.put("caughtUp", status.caughtUp());
     report.put("startOffset", status.startOffset());
     report.put("endOffset", status.endOffset());
-    report.put("storageDelayMillis", status.storageDelay().toMillis());
-    status.disk().ifPresent(disk -> report.put("disk", disk));
     report.put("fullDisks", status.fullDisks().stream().map(NodeId::value).toList());
-    report.put("peers", status.peers().stream().map(NodeReport::describePeer).toList());
+    if (isMember()) {
+      report.put("voting", status.voting());
+      report.put("caughtUp", status.caughtUp());
+      report.put("storageDelayMillis", status.storageDelay().toMillis());
+      status.disk().ifPresent(disk -> report.put("disk", disk));
+      report.put("peers", status.peers().stream().map(NodeReport::describePeer).toList());
+    }
     report.put("subscriptions", log.subscriptions());
     return report;
   }

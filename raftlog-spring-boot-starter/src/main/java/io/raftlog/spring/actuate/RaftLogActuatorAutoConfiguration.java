@@ -1,7 +1,7 @@
 package io.raftlog.spring.actuate;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftlog.RaftLogNode;
+import io.raftlog.RaftLogs;
 import io.raftlog.micrometer.RaftLogMetrics;
 import io.raftlog.spring.RaftLogAutoConfiguration;
 import io.raftlog.spring.RaftLogListeners;
@@ -28,7 +28,7 @@ public final class RaftLogActuatorAutoConfiguration {
   RaftLogActuatorAutoConfiguration() {}
 
   @Bean
-  NodeReport raftLogNodeReport(RaftLogNode node, RaftLogListeners listeners) {
+  NodeReport raftLogNodeReport(RaftLogs node, RaftLogListeners listeners) {
     return new NodeReport(node, listeners);
   }
 
@@ -74,7 +74,7 @@ public final class RaftLogActuatorAutoConfiguration {
   static class Metrics {
     @Bean
     @ConditionalOnMissingBean
-    RaftLogMetrics raftLogMetrics(RaftLogNode node) {
+    RaftLogMetrics raftLogMetrics(RaftLogs node) {
       return new RaftLogMetrics(node);
     }
 

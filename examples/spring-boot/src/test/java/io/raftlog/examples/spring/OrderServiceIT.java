@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three processes of the service; the one that leads is killed. */
+/** Three members and a client of the service; the member that leads is killed. */
 @Tag("long")
 @Tag("alone")
 class OrderServiceIT {
@@ -33,15 +33,17 @@ class OrderServiceIT {
 
   @BeforeEach
   void start() throws IOException {
-    List<Integer> ports = FreePorts.find(2 * IDS.size());
+    List<Integer> ports = FreePorts.find(3 * IDS.size() + 1);
+    List<String> servers = ports.subList(2 * IDS.size(), 3 * IDS.size()).stream().map(port -> "127.0.0.1:" + port).toList();
     Map<String, String> members = new LinkedHashMap<>();
     for (int i = 0; i < IDS.size(); i++) {
       members.put(IDS.get(i), "127.0.0.1:" + ports.get(i));
     }
     for (int i = 0; i < IDS.size(); i++) {
       String id = IDS.get(i);
-      services.put(id, ServiceProcess.start(id, ports.get(IDS.size() + i), temp, members));
+      services.put(id, ServiceProcess.member(id, ports.get(IDS.size() + i), temp, members, servers.get(i)));
     }
+    services.put("pod", ServiceProcess.client(ports.get(3 * IDS.size()), temp, servers));
   }
 
   @AfterEach
@@ -73,18 +75,22 @@ class OrderServiceIT {
       assertThat(service.get("/orders").body()).isEqualTo(expected);
     }
     List<ServiceProcess> left = List.copyOf(services.values());
-    checkListeners(left.get(0));
-    checkActuator(left.get(0));
+    ServiceProcess client = services.get("pod");
+    client.post("/orders/shop/20", " ");
+    for (ServiceProcess service : List.of(left.get(0), client)) {
+      checkListeners(service);
+      checkActuator(service);
+    }
+    assertThat(client.get("/actuator/raftlog").body()).contains("servedBy", "CLIENT");
 
     left.get(1).kill();
-    await().atMost(PATIENCE).until(() -> left.get(0).get("/ready").statusCode() == 503);
-    assertThat(left.get(0).says("/alive")).isTrue();
+    for (ServiceProcess service : List.of(left.get(0), client)) {
+      await().atMost(PATIENCE).until(() -> service.get("/ready").statusCode() == 503);
+      assertThat(service.says("/alive")).isTrue();
+    }
   }
 
-  private static void checkListeners(ServiceProcess service)
-      throws IOException, InterruptedException {
-    service.post("/orders/shop/20", " ");
-
+  private static void checkListeners(ServiceProcess service) {
     await()
         .atMost(PATIENCE)
         .untilAsserted(

@@ -19,6 +19,8 @@ final class ServiceProcess {
   private static final HttpClient HTTP =
       HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5)).build();
 
+  private static final String TOKEN = "0123456789abcdef";
+
   private final Process process;
   private final URI address;
 
@@ -28,12 +30,22 @@ final class ServiceProcess {
   }
 
   /** Starts a member; what it logs goes to a file in the directory. */
-  static ServiceProcess start(String id, int port, Path directory, Map<String, String> members)
+  static ServiceProcess member(String id, int port, Path directory, Map<String, String> members, String forClients)
       throws IOException {
     List<String> arguments = new ArrayList<>();
-    arguments.addAll(List.of("--server.address=127.0.0.1", "--server.port=" + port));
+    arguments.addAll(List.of("--raftlog.serve.address=" + forClients, "--raftlog.serve.token=" + TOKEN));
     arguments.addAll(List.of("--raftlog.id=" + id, "--raftlog.data=" + directory.resolve(id)));
     members.forEach((member, at) -> arguments.add("--raftlog.members." + member + "=" + at));
+    return start(id, port, directory, arguments);
+  }
+
+  static ServiceProcess client(int port, Path directory, List<String> servers) throws IOException {
+    return start("client", port, directory, List.of("--raftlog.servers=" + String.join(",", servers), "--raftlog.client.token=" + TOKEN));
+  }
+
+  private static ServiceProcess start(String id, int port, Path directory, List<String> role) throws IOException {
+    List<String> arguments = new ArrayList<>(role);
+    arguments.addAll(List.of("--server.address=127.0.0.1", "--server.port=" + port));
     Process process =
         JavaProcess.QUICK
             .with("-Xmx256m")
