@@ -1,10 +1,12 @@
-# Three nodes on one machine. Try it, from this folder:
+# Three members and any number of clients on one machine. Try it, from this folder:
 #   mvn -q package -DskipTests -pl examples/deploy -am   (in the project's folder)
 #   ./secrets.sh secrets n1 n2 n3
 #   docker compose up --build
 #   curl -X PUT --data 'order 1' localhost:8081/orders/shop-1/0
 #   curl localhost:8083/orders/0
 #   docker compose exec n1 raftlog status
+#   docker compose up -d --scale client=5
+#   curl "$(docker compose port client 8080)/orders/0"
 x-node: &node
   build: .
   restart: unless-stopped
@@ -23,6 +25,7 @@ x-environment: &environment
   TLS_DIR: /run/secrets
   RAFTLOG_TOKEN_FILE: /run/secrets/token
   ADMIN_ADDRESS: 0.0.0.0:7500
+  CLIENT_RULES_FILE: /run/secrets/rules
   # For the command line.
   RAFTLOG_NODES: n1,n2,n3
   RAFTLOG_CA: /run/secrets/ca.crt
@@ -43,6 +46,18 @@ services:
     environment: { <<: *environment, NODE_ID: n3 }
     volumes: ["n3:/data", *secrets]
     ports: ["127.0.0.1:8083:8080"]
+  client:
+    <<: *node
+    deploy: { replicas: 2 }
+    mem_limit: 512m
+    environment:
+      SERVERS: n1:7600,n2:7600,n3:7600
+      JAVA_TOOL_OPTIONS: -Xmx256m
+      TLS_DIR: /run/secrets
+      CLIENT_TOKEN_FILE: /run/secrets/token
+    volumes:
+      - { <<: *secrets, source: ./secrets/client }
+    ports: ["127.0.0.1::8080"]
 
 volumes:
   n1:

@@ -1,10 +1,12 @@
 # Before applying it:
-#   ./secrets.sh secrets '*.orders-nodes'
+#   ./secrets.sh secrets '*.orders-nodes' orders-nodes
 #   kubectl create secret generic orders --from-file=secrets/node
+#   kubectl create secret generic orders-client --from-file=secrets/client
 # After applying a change:
 #   ./update.sh NAMESPACE
 #
 # The names under which the nodes find each other. Also before they are ready: they become ready together.
+# Clients dial the name of this Service, which stands for all members.
 apiVersion: v1
 kind: Service
 metadata:
@@ -17,8 +19,10 @@ spec:
   ports:
     - name: raftlog
       port: 7400
+    - name: clients
+      port: 7600
 ---
-# The service for clients: any instance that is ready.
+# HTTP, at any member that is ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -81,6 +85,8 @@ spec:
               value: /secrets/token
             - name: ADMIN_ADDRESS
               value: 0.0.0.0:7500
+            - name: CLIENT_RULES_FILE
+              value: /secrets/rules
             - name: RAFTLOG_NODES # for: kubectl exec orders-0 -- raftlog status
               value: orders-0.orders-nodes,orders-1.orders-nodes,orders-2.orders-nodes
             - name: RAFTLOG_CA
@@ -90,6 +96,8 @@ spec:
               containerPort: 8080
             - name: raftlog
               containerPort: 7400
+            - name: clients
+              containerPort: 7600
           # The web server listens when the node has read its log: up to 10 minutes.
           startupProbe:
             httpGet:
@@ -143,7 +151,7 @@ spec:
     matchLabels:
       app: orders
 ---
-# Only members reach the ports of raftlog and of its admin endpoint.
+# Only members reach the ports of raftlog and of its admin endpoint. Clients reach their own port.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -162,3 +170,83 @@ spec:
       ports:
         - port: 7400
         - port: 7500
+    - from:
+        - podSelector:
+            matchLabels:
+              app: orders-client
+      ports:
+        - port: 7600
+---
+# The same image as a client: no disk and no vote, so it may be scaled and updated freely.
+# Its label is not the members', or the PodDisruptionBudget and update.sh would count its pods.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: orders-client
+spec:
+  replicas: 2
+  selector:
+    matchLabels:
+      app: orders-client
+  template:
+    metadata:
+      labels:
+        app: orders-client
+    spec:
+      containers:
+        - name: orders
+          image: registry.example.com/orders:1
+          env:
+            - name: SERVERS
+              value: orders-nodes:7600
+            - name: JAVA_TOOL_OPTIONS
+              value: -Xmx256m
+            - name: TLS_DIR
+              value: /secrets
+            - name: CLIENT_TOKEN_FILE
+              value: /secrets/token
+          ports:
+            - name: http
+              containerPort: 8080
+          startupProbe:
+            httpGet:
+              path: /alive
+              port: http
+            periodSeconds: 2
+            failureThreshold: 60
+          livenessProbe:
+            httpGet:
+              path: /alive
+              port: http
+          readinessProbe:
+            httpGet:
+              path: /ready
+              port: http
+            periodSeconds: 2
+          resources:
+            requests:
+              cpu: 250m
+              memory: 512Mi
+            limits:
+              memory: 512Mi
+          volumeMounts:
+            - name: secrets
+              mountPath: /secrets
+              readOnly: true
+      volumes:
+        - name: secrets
+          secret:
+            secretName: orders-client
+---
+# HTTP, at any client that is ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: orders-client
+spec:
+  selector:
+    app: orders-client
+  ports:
+    - name: http
+      port: 80
+      targetPort: http

@@ -1,6 +1,7 @@
 #!/bin/sh
-# Makes an authority and an admin token, once, and each time a new certificate for all members.
-# DIRECTORY/node goes to every node. DIRECTORY/ca.key goes to none.
+# Makes an authority, an admin token, and the clients' token and rules, once, and each time a new certificate for all members.
+# The HOSTs are the names by which members and clients dial a member.
+# DIRECTORY/node goes to every member, and DIRECTORY/client to every client. DIRECTORY/ca.key goes to none.
 set -eu
 if [ $# -lt 2 ]; then
   echo "usage: $0 DIRECTORY HOST..." >&2
@@ -33,9 +34,18 @@ anew="or delete $directory/ca.key and $directory/node/ca.crt for a new authority
 new=$(mktemp -d new.XXXXXX)
 trap 'rm -rf -- "$new"' EXIT
 trap 'exit 1' HUP INT TERM
-mkdir "$new/node"
+mkdir "$new/node" "$new/client"
 certificate() { openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc "$@"; }
 [ -f node/token ] || openssl rand -hex 32 >"$new/node/token"
+if [ ! -f node/rules ]; then
+  if [ -f client/token ]; then cp client/token "$new/client"; else openssl rand -hex 32 >"$new/client/token"; fi
+  cat >"$new/node/rules" <<END
+principal orders
+  token $(cat "$new/client/token")
+  allow read orders
+  allow append orders *
+END
+fi
 authority=.
 if [ ! -f ca.key ]; then
   authority=$new
@@ -48,7 +58,10 @@ certificate -subj '/CN=raftlog member' -days 365 -CA "$authority/node/ca.crt" -C
 openssl verify -CAfile "$authority/node/ca.crt" "$new/node/tls.crt" >/dev/null ||
   refuse "the authority has expired or does not fit ca.key: correct that, $anew"
 
-chmod a+rX node "$new"/node/*
+cp "$authority/node/ca.crt" "$new/client"
+mkdir -p client
+chmod a+rX node client "$new"/node/* "$new"/client/*
 [ "$authority" = . ] || mv "$new/ca.key" .
+mv -f "$new"/client/* client
 mv -f "$new"/node/* node
 openssl x509 -in node/tls.crt -noout -enddate

@@ -13,7 +13,8 @@ import io.raftlog.LogRecord;
 import io.raftlog.OffsetOutOfRangeException;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
-import io.raftlog.RaftLogNode;
+import io.raftlog.RaftLogClient;
+import io.raftlog.RaftLogs;
 import io.raftlog.ReadResult;
 import io.raftlog.SequenceGapException;
 import io.raftlog.SequenceReusedException;
@@ -27,6 +28,7 @@ import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The routes of {@link OrdersService}. They run on an event loop, so they must not block. */
@@ -37,12 +39,12 @@ final class OrdersHttp {
   /** Longer than an append may take. */
   private static final int IDLE_SECONDS = 60;
 
-  private final RaftLogNode node;
+  private final RaftLogs node;
   private final RaftLog log;
   private final PrometheusMeterRegistry meters =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
-  OrdersHttp(RaftLogNode node) {
+  OrdersHttp(RaftLogs node) {
     this.node = node;
     log = node.log("orders");
     new RaftLogMetrics(node).bindTo(meters);
@@ -66,7 +68,12 @@ final class OrdersHttp {
     router.errorHandler(400, http -> answer(http, 400, USAGE + "\n"));
     return vertx
         .createHttpServer(
-            new HttpServerOptions().setIdleTimeout(IDLE_SECONDS).setHttp2ClearTextEnabled(false))
+            new HttpServerOptions()
+                .setIdleTimeout(IDLE_SECONDS)
+                // The handler of these two breaks a connection with over 128 pipelined requests.
+                .setPerFrameWebSocketCompressionSupported(false)
+                .setPerMessageWebSocketCompressionSupported(false)
+                .setHttp2ClearTextEnabled(false))
         .requestHandler(router)
         .listen(port, host)
         .await()
@@ -78,7 +85,9 @@ final class OrdersHttp {
   }
 
   private void answerProbe(RoutingContext http, boolean yes) {
-    answer(http, yes ? 200 : 503, log.status() + "\n");
+    Optional<String> problem =
+        node instanceof RaftLogClient client ? client.problem() : Optional.empty();
+    answer(http, yes ? 200 : 503, problem.orElse(log.status().toString()) + "\n");
   }
 
   private void scrape(RoutingContext http) {
@@ -107,7 +116,7 @@ final class OrdersHttp {
     http.next();
   }
 
-  /** A client that got no answer sends the same again, to any instance: it is stored once. */
+  /** A caller that got no answer sends the same again, to any instance: it is stored once. */
   private void append(RoutingContext http) {
     Buffer order = http.body().isEmpty() ? Buffer.buffer() : http.body().buffer();
     long sequence = Long.parseLong(http.pathParam("sequence"));
@@ -138,7 +147,7 @@ final class OrdersHttp {
     }
   }
 
-  /** Clients repeat a request after 503, so a failure that lasts needs another status. */
+  /** Callers repeat a request after 503, so a failure that lasts needs another status. */
   private static int statusOf(Failure failure) {
     Throwable cause = failure.cause();
     if (failure.retry() != Failure.Retry.NEVER) {

@@ -1,8 +1,13 @@
 package io.raftlog.examples.deploy;
 
-
+import io.raftlog.ClientAccess;
+import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
+import io.raftlog.RaftLogs;
 import io.raftlog.admin.AdminServer;
+import io.raftlog.netty.NettyAcceptor;
+import io.raftlog.netty.NettyClients;
+import io.raftlog.netty.NettyDialer;
 import io.raftlog.netty.NettyTransport;
 import io.raftlog.rocksdb.RocksDbStorage;
 import io.raftlog.tls.Certificates;
@@ -10,41 +15,43 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A web service with one node of a cluster inside. {@code PUT /orders/PRODUCER/SEQUENCE} appends,
- * {@code GET /orders/OFFSET} reads from there on, {@code /alive} and {@code /ready} answer probes,
- * and {@code /metrics} is for Prometheus.
+ * A web service with a member or a client of a cluster inside. {@code PUT
+ * /orders/PRODUCER/SEQUENCE} appends, {@code GET /orders/OFFSET} reads from there on, {@code
+ * /alive} and {@code /ready} answer probes, and {@code /metrics} is for Prometheus.
  *
  * <p>It is configured by its environment: {@code NODE_ID}, {@code MEMBERS} (such as {@code
  * n1=host1:7400,n2=host2:7400,n3=host3:7400}), {@code DATA_DIR} and {@code HTTP_PORT} (0: any). It
- * needs either {@code TLS_DIR} or {@code PLAIN_TCP=true}. {@code RAFTLOG_TOKEN_FILE} and {@code
- * ADMIN_ADDRESS} are optional: see docs/operate/deploy.md.
+ * needs either {@code TLS_DIR} or {@code PLAIN_TCP=true}. A client has {@code SERVERS} and {@code
+ * CLIENT_TOKEN_FILE} in place of the first three. docs/operate/deploy.md has the optional
+ * variables.
  */
 public final class OrdersService {
   private OrdersService() {}
 
   /**
-   * Starts the node, then the web server.
+   * Starts the member or the client, then the web server.
    *
    * @param args none
-   * @throws IOException when the web server's port is taken
+   * @throws IOException when the web server's port is taken, or a client's token cannot be read
    */
   public static void main(String[] args) throws IOException {
-    Optional<Certificates> certificates = certificates(System.getenv());
-    RaftLogNode node = startNode(certificates);
-    // SIGTERM: hands leadership over, so that appends elsewhere go on at once.
-    Runtime.getRuntime().addShutdownHook(new Thread(node::close));
-    startAdmin(node, certificates);
+    if (isSet("NODE_ID") == isSet("SERVERS")) {
+      throw new IllegalArgumentException(
+          "set either NODE_ID, for a member, or SERVERS, for a client");
+    }
+    RaftLogs node = isSet("SERVERS") ? startClient() : startMember();
     int port = serve(node, Integer.parseInt(setting("HTTP_PORT")));
     System.out.println("node " + node.id() + " serves HTTP at port " + port);
   }
 
-  private static int serve(RaftLogNode node, int port) throws IOException {
+  private static int serve(RaftLogs node, int port) throws IOException {
     // Otherwise Vert.x writes a cache of files into the temporary directory.
     FileSystemOptions noCache = new FileSystemOptions().setClassPathResolvingEnabled(false);
     Vertx vertx = Vertx.vertx(new VertxOptions().setFileSystemOptions(noCache));
@@ -56,21 +63,56 @@ public final class OrdersService {
     }
   }
 
-  /** A setting that was lost on the way must not turn TLS off. */
+  private static RaftLogNode startMember() {
+    Optional<Certificates> certificates = certificates(System.getenv());
+    RaftLogNode node = startNode(certificates);
+    // SIGTERM: hands leadership over, so that appends elsewhere go on at once.
+    Runtime.getRuntime().addShutdownHook(new Thread(node::close));
+    startAdmin(node, certificates);
+    if (isSet("CLIENT_RULES_FILE")) {
+      NettyAcceptor port =
+          NettyClients.listen(System.getenv().getOrDefault("SERVE_ADDRESS", "0.0.0.0:7600"));
+      certificates.ifPresentOrElse(port::tls, () -> port.withoutTls().membersAreShielded());
+      node.serveClients(port, ClientAccess.ofFile(Path.of(setting("CLIENT_RULES_FILE"))));
+    }
+    return node;
+  }
+
+  private static RaftLogClient startClient() throws IOException {
+    NettyDialer members = NettyClients.dial(setting("SERVERS"));
+    tlsFolder(System.getenv())
+        .ifPresentOrElse(folder -> members.tls(folder.resolve("ca.crt")), members::withoutTls);
+    RaftLogClient.Builder builder = RaftLogClient.builder().cluster("orders").transport(members);
+    if (isSet("HOSTNAME")) {
+      builder.id(setting("HOSTNAME"));
+    }
+    RaftLogClient client =
+        builder.token(Files.readString(Path.of(setting("CLIENT_TOKEN_FILE")))).start();
+    Runtime.getRuntime().addShutdownHook(new Thread(client::close));
+    return client;
+  }
+
   static Optional<Certificates> certificates(Map<String, String> environment) {
+    return tlsFolder(environment)
+        .map(
+            folder ->
+                Certificates.ofPem(
+                    folder.resolve("tls.crt"),
+                    folder.resolve("tls.key"),
+                    folder.resolve("ca.crt")));
+  }
+
+  /** A setting that was lost on the way must not turn TLS off. */
+  private static Optional<Path> tlsFolder(Map<String, String> environment) {
     String folder = environment.getOrDefault("TLS_DIR", "");
     boolean plain = "true".equals(environment.get("PLAIN_TCP"));
     if (folder.isBlank() != plain) {
       throw new IllegalArgumentException(
-          "set either TLS_DIR, to the folder with tls.crt, tls.key and ca.crt (secrets.sh makes"
-              + " them), or PLAIN_TCP=true, which lets every host that reaches the node read and"
+          "set either TLS_DIR, to the folder of a member or a client that secrets.sh"
+              + " makes, or PLAIN_TCP=true, which lets every host that reaches the node read and"
               + " change the log");
     }
-    return plain
-        ? Optional.empty()
-        : Optional.of(
-            Certificates.ofPem(
-                Path.of(folder, "tls.crt"), Path.of(folder, "tls.key"), Path.of(folder, "ca.crt")));
+    return plain ? Optional.empty() : Optional.of(Path.of(folder));
   }
 
   private static RaftLogNode startNode(Optional<Certificates> certificates) {

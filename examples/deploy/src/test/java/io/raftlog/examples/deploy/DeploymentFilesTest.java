@@ -24,6 +24,8 @@ class DeploymentFilesTest {
   @Test
   void shouldGiveEachComposeServiceItsMember() throws IOException {
     Map<String, Object> services = map(yaml(COMPOSE).get(0), "services");
+    assertThat(map(services.remove("client"), "environment"))
+        .containsEntry("SERVERS", String.join(":7600,", services.keySet()) + ":7600");
     assertThat(services).hasSize(3);
     services.forEach(
         (name, service) -> {
@@ -50,6 +52,26 @@ class DeploymentFilesTest {
 
     // then
     assertThat(members(environment(container(set)).get("MEMBERS"))).isEqualTo(pods);
+  }
+
+  @Test
+  void shouldKeepTheMembersSecretsAndLabelFromClients() throws IOException {
+    List<Object> objects = yaml(KUBERNETES);
+    Object clients = kind(objects, "Deployment").get(0);
+    Map<String, Object> members = map(kind(objects, "StatefulSet").get(0), "spec");
+    List<?> secrets = (List<?>) map(clients, "spec", "template", "spec").get("volumes");
+    List<?> mounts = (List<?>) map(yaml(COMPOSE).get(0), "services", "client").get("volumes");
+
+    assertThat(environment(container(clients)))
+        .containsEntry("SERVERS", members.get("serviceName") + ":7600");
+    assertThat(map(clients, "spec", "template", "metadata", "labels").get("app"))
+        .isNotEqualTo(map(members, "selector", "matchLabels").get("app"));
+    assertThat(secrets)
+        .extracting(volume -> map(volume, "secret").get("secretName"))
+        .containsExactly("orders-client");
+    assertThat(mounts)
+        .extracting(mount -> map(mount).get("source"))
+        .containsExactly("./secrets/client");
   }
 
   @Test

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,7 +24,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The service in a process of its own, the only member of its cluster. */
+/**
+ * The service in a process of its own, the only member of its cluster, and in another as a client.
+ */
 @Tag("long")
 class OrdersServiceTest {
   private static final Pattern PORT = Pattern.compile("serves HTTP at port (\\d+)");
@@ -34,7 +37,30 @@ class OrdersServiceTest {
   void shouldStoreAnOrderOnceAndAnswerProbes(@TempDir Path directory) throws Exception {
     // given
     Path output = directory.resolve("output.txt");
-    Process process = start(directory, output);
+    Path clientOutput = directory.resolve("client.txt");
+    String token = "0123456789abcdef";
+    Path tokenFile = Files.writeString(directory.resolve("token"), token + "\n");
+    Path rules =
+        Files.writeString(
+            directory.resolve("rules"), "principal a\ntoken " + token + "\nallow all orders");
+    List<Integer> ports = FreePorts.find(2);
+    String servers = "127.0.0.1:" + ports.get(1);
+    Process process =
+        start(
+            output,
+            Map.of(
+                "NODE_ID",
+                "n1",
+                "MEMBERS",
+                "n1=127.0.0.1:" + ports.get(0),
+                "DATA_DIR",
+                directory.resolve("n1").toString(),
+                "CLIENT_RULES_FILE",
+                rules.toString(),
+                "SERVE_ADDRESS",
+                servers));
+    Process ofClient =
+        start(clientOutput, Map.of("SERVERS", servers, "CLIENT_TOKEN_FILE", tokenFile.toString()));
     try {
       String url = "http://127.0.0.1:" + awaitPort(process, output);
 
@@ -50,24 +76,31 @@ class OrdersServiceTest {
       assertThat(get(url + "/orders/0").body()).isEqualTo("0: order 1\nnext: /orders/1\n");
       assertThat(get(url + "/orders/").statusCode()).isEqualTo(400);
 
+      // and: a client serves the same log
+      String clientUrl = "http://127.0.0.1:" + awaitPort(ofClient, clientOutput);
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> get(clientUrl + "/ready").statusCode() == 200);
+      assertThat(put(clientUrl + "/orders/shop-1/1", "order 2"))
+          .isEqualTo("APPENDED at offset 1\n");
+
       // and: it ends as systemd and Kubernetes ask it to
       process.destroy();
       assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
       assertThat(process.exitValue()).isEqualTo(143);
     } finally {
       process.destroyForcibly();
+      ofClient.destroyForcibly();
     }
   }
 
-  private static Process start(Path directory, Path output) throws IOException {
+  private static Process start(Path output, Map<String, String> role) throws IOException {
     ProcessBuilder builder =
         JavaProcess.QUICK
             .running(OrdersService.class.getName(), List.of())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile());
-    builder.environment().put("NODE_ID", "n1");
-    builder.environment().put("MEMBERS", "n1=" + FreePorts.address());
-    builder.environment().put("DATA_DIR", directory.resolve("n1").toString());
+    builder.environment().putAll(role);
     builder.environment().put("HTTP_PORT", "0");
     builder.environment().put("PLAIN_TCP", "true");
     return builder.start();

@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftlog.ClientAccess;
 import io.raftlog.tls.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -38,6 +40,24 @@ class SecretsScriptTest {
     assertThat(after.keySet()).isEqualTo(before.keySet());
     after.entrySet().removeAll(before.entrySet());
     assertThat(after).containsOnlyKeys("node/tls.crt", "node/tls.key");
+  }
+
+  @Test
+  void shouldAddTheClientsSecretsToThoseOfMembersAlone() throws Exception {
+    for (String file : List.of("node/rules", "client/token", "client/ca.crt", "client")) {
+      Files.delete(folder.resolve(file));
+    }
+
+    assertThat(runScript()).startsWith("0: ");
+
+    Map<String, String> files = files();
+    assertThat(files.keySet())
+        .filteredOn(name -> name.startsWith("client"))
+        .containsExactly("client/ca.crt", "client/token");
+    assertThat(files.get("client/ca.crt")).isEqualTo(files.get("node/ca.crt"));
+    ClientAccess access = ClientAccess.ofFile(folder.resolve("node/rules"));
+    assertThat(access.authenticate(files.get("client/token").strip())).isPresent();
+    assertThat(files.get("client/token")).isNotEqualTo(files.get("node/token"));
   }
 
   @Test

@@ -34,14 +34,18 @@ class OrderServiceIT {
   @BeforeEach
   void start() throws IOException {
     List<Integer> ports = FreePorts.find(3 * IDS.size() + 1);
-    List<String> servers = ports.subList(2 * IDS.size(), 3 * IDS.size()).stream().map(port -> "127.0.0.1:" + port).toList();
+    List<String> servers =
+        ports.subList(2 * IDS.size(), 3 * IDS.size()).stream()
+            .map(port -> "127.0.0.1:" + port)
+            .toList();
     Map<String, String> members = new LinkedHashMap<>();
     for (int i = 0; i < IDS.size(); i++) {
       members.put(IDS.get(i), "127.0.0.1:" + ports.get(i));
     }
     for (int i = 0; i < IDS.size(); i++) {
       String id = IDS.get(i);
-      services.put(id, ServiceProcess.member(id, ports.get(IDS.size() + i), temp, members, servers.get(i)));
+      services.put(
+          id, ServiceProcess.member(id, ports.get(IDS.size() + i), temp, members, servers.get(i)));
     }
     services.put("pod", ServiceProcess.client(ports.get(3 * IDS.size()), temp, servers));
   }

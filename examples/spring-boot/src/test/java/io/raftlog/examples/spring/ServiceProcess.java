@@ -30,20 +30,28 @@ final class ServiceProcess {
   }
 
   /** Starts a member; what it logs goes to a file in the directory. */
-  static ServiceProcess member(String id, int port, Path directory, Map<String, String> members, String forClients)
+  static ServiceProcess member(
+      String id, int port, Path directory, Map<String, String> members, String forClients)
       throws IOException {
     List<String> arguments = new ArrayList<>();
-    arguments.addAll(List.of("--raftlog.serve.address=" + forClients, "--raftlog.serve.token=" + TOKEN));
+    arguments.addAll(
+        List.of("--raftlog.serve.address=" + forClients, "--raftlog.serve.token=" + TOKEN));
     arguments.addAll(List.of("--raftlog.id=" + id, "--raftlog.data=" + directory.resolve(id)));
     members.forEach((member, at) -> arguments.add("--raftlog.members." + member + "=" + at));
     return start(id, port, directory, arguments);
   }
 
   static ServiceProcess client(int port, Path directory, List<String> servers) throws IOException {
-    return start("client", port, directory, List.of("--raftlog.servers=" + String.join(",", servers), "--raftlog.client.token=" + TOKEN));
+    return start(
+        "client",
+        port,
+        directory,
+        List.of(
+            "--raftlog.servers=" + String.join(",", servers), "--raftlog.client.token=" + TOKEN));
   }
 
-  private static ServiceProcess start(String id, int port, Path directory, List<String> role) throws IOException {
+  private static ServiceProcess start(String id, int port, Path directory, List<String> role)
+      throws IOException {
     List<String> arguments = new ArrayList<>(role);
     arguments.addAll(List.of("--server.address=127.0.0.1", "--server.port=" + port));
     Process process =
