@@ -189,8 +189,7 @@ public final class Consumers {
           report.consumers().forEach(entry -> reported.add(entry.presence().id()));
         };
     return bytes -> {
-      Report report = Report.decode(visitor.client(), bytes);
-      Guests.check(report);
+      Report report = Guests.decode(visitor.client(), bytes);
       if (newest.getAndSet(report) == null) {
         threads.executeLater(take, GUEST_NANOS);
       }

@@ -1,8 +1,9 @@
 package io.raftlog.internal.client.consume;
 
 import io.raftlog.ConsumeOptions;
-import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.NodeId;
 import io.raftlog.internal.support.Nanos;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,18 +46,19 @@ final class Guests {
   }
 
   /** Throws for a report that no client sends. */
-  static void check(Report report) {
-    if (report.consumers().size() > Consumers.MAX_CONSUMERS) {
-      throw new IllegalArgumentException(report.consumers().size() + " consumers in a report");
+  static Report decode(NodeId client, ByteBuffer bytes) {
+    if (Report.consumersOf(bytes) > Consumers.MAX_CONSUMERS) {
+      throw new IllegalArgumentException("a report has too many consumers");
     }
+    Report report = Report.decode(client, bytes);
     for (Report.Entry entry : report.consumers()) {
       var unused =
           ConsumeOptions.DEFAULT.withLease(Duration.ofNanos(entry.presence().leaseNanos()));
-      if (entry.status().problem().length() > GroupConsumer.MAX_PROBLEM_CHARS
-          || entry.status().slices().size() > SubscriptionId.MAX_SLICES) {
+      if (entry.status().problem().length() > GroupConsumer.MAX_PROBLEM_CHARS) {
         throw new IllegalArgumentException("the status of a consumer is too long");
       }
     }
+    return report;
   }
 
   /**

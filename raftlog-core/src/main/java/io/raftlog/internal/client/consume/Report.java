@@ -80,6 +80,11 @@ record Report(long session, long stampNanos, Echo echo, List<Entry> consumers, L
     return Fields.decode(bytes, in -> read(from, in));
   }
 
+  /** Counts the consumers of an encoded report, without decoding them. */
+  static int consumersOf(ByteBuffer bytes) {
+    return bytes.getInt(bytes.position() + 4 * Long.BYTES);
+  }
+
   private static Report read(NodeId from, DataInputStream in) throws IOException {
     long session = in.readLong();
     long stampNanos = in.readLong();
@@ -162,6 +167,9 @@ record Report(long session, long stampNanos, Echo echo, List<Entry> consumers, L
 
   private static BitSet readSlices(DataInputStream in) throws IOException {
     byte[] bytes = new byte[in.readUnsignedByte()];
+    if (bytes.length > SubscriptionId.MAX_SLICES / Byte.SIZE) {
+      throw new IOException("too many slices");
+    }
     in.readFully(bytes);
     return BitSet.valueOf(bytes);
   }
