@@ -204,6 +204,24 @@
     </profile>
 
     <profile>
+      <!-- Kills and pauses three members and four clients, which publish and share a subscription. -->
+      <id>clients</id>
+      <modules>
+        <module>verification/trials/modules.xml</module>
+      </modules>
+      <properties>
+        <program.main>io.raftlog.trials.clients.ClientsTrial</program.main>
+        <program.flags>"-Ddata=${project.basedir}/verification/trials/target"</program.flags>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.raftlog</groupId>
+          <artifactId>raftlog-trials</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+
+    <profile>
       <!-- Kills the producer and the consumer of examples/outbox. -->
       <id>outbox</id>
       <modules>

@@ -112,6 +112,21 @@ public final class ChildProcess {
     }
   }
 
+  /** Stops all threads of the process, with SIGSTOP. Needs a POSIX shell. */
+  public void pause() throws IOException, InterruptedException {
+    signal("STOP");
+  }
+
+  /** Lets a paused process run on. */
+  public void resume() throws IOException, InterruptedException {
+    signal("CONT");
+  }
+
+  private void signal(String name) throws IOException, InterruptedException {
+    Process kill = new ProcessBuilder("sh", "-c", "kill -s " + name + " " + pid()).start();
+    TrialException.unless(kill.waitFor() == 0, "SIG" + name + " cannot be sent to " + nodeId);
+  }
+
   /** Kills the process, with SIGKILL where the system has it, and waits until it has ended. */
   public void kill() {
     process.destroyForcibly().onExit().join();
