@@ -55,6 +55,7 @@
     <!-- What we ship with. Check that Maven Central has each file of a new version: it lacks the macOS jar of rocksdbjni 11.8.1. -->
     <gson.version>2.15.0</gson.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <lz4.version>1.14.1</lz4.version>
     <!-- That of Spring Boot 3.5. Not in dependencyManagement, where it would replace that of Spring Boot 4. -->
     <micrometer.version>1.15.12</micrometer.version>
     <netty.version>4.2.18.Final</netty.version>
@@ -159,6 +160,11 @@
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${lz4.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.protobuf</groupId>

@@ -213,6 +213,11 @@ public final class LogOptions {
     return values.retention;
   }
 
+  /** {@return whether records are compressed; see {@link Builder#compression}} */
+  public Compression compression() {
+    return values.compression;
+  }
+
   /**
    * See {@link #DEFAULT_MAX_PRODUCERS}.
    *
@@ -243,6 +248,7 @@ public final class LogOptions {
     private int maxWaitingReads = DEFAULT_MAX_WAITING_READS;
     private long cacheBytes = DEFAULT_CACHE_BYTES;
     private Retention retention = Retention.FOREVER;
+    private Compression compression = Compression.AUTO;
     private int maxProducers = DEFAULT_MAX_PRODUCERS;
     private Duration producerExpiry = DEFAULT_PRODUCER_EXPIRY;
 
@@ -259,6 +265,7 @@ public final class LogOptions {
       maxWaitingReads = from.maxWaitingReads;
       cacheBytes = from.cacheBytes;
       retention = from.retention;
+      compression = from.compression;
       maxProducers = from.maxProducers;
       producerExpiry = from.producerExpiry;
     }
@@ -373,6 +380,21 @@ public final class LogOptions {
      */
     public Builder retention(Retention kept) {
       retention = Objects.requireNonNull(kept, "retention must not be null");
+      return this;
+    }
+
+    /**
+     * Sets whether records are compressed, with LZ4, for the disks and the followers. The leader's
+     * value counts, so set the same on every node. The leader compresses a batch of at least 4 KiB
+     * that shrinks by an eighth, and only while all members are known to run a version that has
+     * compression. A {@link Retention} counts the stored bytes; all other limits count uncompressed
+     * ones.
+     *
+     * @param mode {@link Compression#AUTO} by default
+     * @return this builder
+     */
+    public Builder compression(Compression mode) {
+      compression = Objects.requireNonNull(mode, "compression must not be null");
       return this;
     }
 

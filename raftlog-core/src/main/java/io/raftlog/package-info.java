@@ -4,7 +4,7 @@
  *
  * <ul>
  *   <li><b>A node and its logs:</b> {@link RaftLogNode}, {@link NodeId}, {@link RaftLog}, {@link
- *       LogOptions}, {@link Retention}
+ *       LogOptions}, {@link Retention}, {@link Compression}
  *   <li><b>Clients:</b> {@link RaftLogClient}, {@link RaftLogs}, {@link Commands}, {@link
  *       NamedQueries}
  *   <li><b>Serving clients:</b> {@link ClientEndpoint}, {@link ClientAccess}, {@link ClientRights},

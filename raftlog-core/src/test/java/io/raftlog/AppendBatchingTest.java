@@ -32,6 +32,7 @@ class AppendBatchingTest {
         LogOptions.builder()
             .electionTimeout(HEARTBEAT.multipliedBy(2).plusMillis(1))
             .heartbeatInterval(HEARTBEAT)
+            .compression(Compression.OFF) // the tests tell batches by their size on the disk
             .build();
     cluster = TestCluster.of(3, options);
     cluster.startAll();

@@ -32,6 +32,7 @@ public final class ChaosLog {
   private long syncs;
   private boolean hangs;
   private boolean ignoresTrims;
+  private volatile boolean canRepair;
   private Supplier<? extends Throwable> failure;
   private Throwable readFailure;
   private CountDownLatch readGate = new CountDownLatch(0);
@@ -109,6 +110,10 @@ public final class ChaosLog {
   /** How often this log was synced. */
   synchronized void ignoreTrims() {
     ignoresTrims = true;
+  }
+
+  void allowRepairs() {
+    canRepair = true;
   }
 
   synchronized long syncs() {
@@ -284,6 +289,21 @@ public final class ChaosLog {
         }
         read.forEach(onRead);
         return read;
+      }
+    }
+
+    @Override
+    public boolean canRepair() {
+      return canRepair;
+    }
+
+    @Override
+    public void repair(long fromIndex, List<ByteBuffer> copies) {
+      synchronized (ChaosLog.this) {
+        long index = fromIndex;
+        for (ByteBuffer bytes : copies) {
+          entries.computeIfPresent(index++, (at, entry) -> withBytes(entry, copy(bytes)));
+        }
       }
     }
 

@@ -34,7 +34,7 @@ class SlowLinkContractTest {
   @Test
   void shouldKeepItsLeaderWhileEntriesFillTheLink() {
     // given: one payload takes almost two election timeouts
-    LogOptions patient = LogOptions.builder().electionTimeout(Duration.ofSeconds(2)).build();
+    LogOptions patient = plain().electionTimeout(Duration.ofSeconds(2)).build();
     cluster = TestCluster.started(3, patient);
     String leader = cluster.awaitLeader();
     long term = term();
@@ -55,7 +55,7 @@ class SlowLinkContractTest {
   @Test
   void shouldNotFillTheLinkWithCopiesOfForwardedAppends() {
     // given: the appends together take four seconds, and eight timeouts pass meanwhile
-    cluster = TestCluster.started(3, LogOptions.DEFAULT);
+    cluster = TestCluster.started(3, plain().build());
     String leader = cluster.awaitLeader();
     String follower = cluster.other(leader);
     cluster.network.slow(follower, leader, 2_500_000);
@@ -72,7 +72,7 @@ class SlowLinkContractTest {
   @Test
   void shouldCatchUpOverASlowLink() {
     // given: what a follower lacks is not in its leader's memory, and each 1 MiB takes 700 ms
-    cluster = TestCluster.started(3, LogOptions.builder().cacheBytes(MIB).build());
+    cluster = TestCluster.started(3, plain().cacheBytes(MIB).build());
     String leader = cluster.awaitLeader();
     String follower = cluster.other(leader);
     cluster.stop(follower);
@@ -119,5 +119,10 @@ class SlowLinkContractTest {
         .mapToLong(id -> cluster.log(id).status().term())
         .max()
         .orElseThrow();
+  }
+
+  /** The payloads are zeros, and have to fill the link. */
+  private static LogOptions.Builder plain() {
+    return LogOptions.builder().compression(Compression.OFF);
   }
 }

@@ -22,7 +22,13 @@ final class TrimmedCluster implements AutoCloseable {
 
   TrimmedCluster(int size, Retention retention) {
     nodes =
-        TestCluster.started(size, TestCluster.fast().cacheBytes(0).retention(retention).build());
+        TestCluster.started(
+            size,
+            TestCluster.fast()
+                .compression(Compression.OFF)
+                .cacheBytes(0)
+                .retention(retention)
+                .build());
   }
 
   static byte[] payload(long offset) {

@@ -49,6 +49,14 @@ public interface LogObserver {
   default void written(long nanos) {}
 
   /**
+   * Reports entries that are handed to this node's storage, whichever node has appended them.
+   *
+   * @param bytes their size, without the storage's overhead
+   * @param uncompressedBytes the size that they would have without compression
+   */
+  default void stored(long bytes, long uncompressedBytes) {}
+
+  /**
    * Reports a successful read of the application or of a subscription.
    *
    * @param options the read's options

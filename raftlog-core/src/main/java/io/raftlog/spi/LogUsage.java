@@ -5,7 +5,7 @@ import java.util.OptionalLong;
 /**
  * The space that a log takes on one node.
  *
- * @param retainedBytes the size of the committed entries that are not trimmed, without the
+ * @param retainedBytes the stored size of the committed entries that are not trimmed, without the
  *     storage's overhead. Empty while the log has entries of an older version that this node has
  *     not measured
  * @param tailCacheBytes the newest entries in memory

@@ -12,6 +12,7 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.memory.MemoryNetwork;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -198,8 +200,12 @@ class DamageTest {
     return "<record " + record + ">";
   }
 
+  /** Is compressed to its first half, in which the label stays legible. */
   private static byte[] payload(int record) {
-    return Arrays.copyOf(label(record).getBytes(StandardCharsets.US_ASCII), 100_000);
+    byte[] random = new byte[100_000];
+    new SplittableRandom(record).nextBytes(random);
+    ByteBuffer.wrap(random).put(label(record).getBytes(StandardCharsets.US_ASCII));
+    return Arrays.copyOf(random, 2 * random.length);
   }
 
   private record Found(Path file, int position) {}

@@ -3,6 +3,8 @@ package io.raftlog.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.AppendResult;
+import io.raftlog.Compression;
+import io.raftlog.LogOptions;
 import io.raftlog.RaftLogNode;
 import io.raftlog.memory.MemoryNetwork;
 import java.io.IOException;
@@ -55,7 +57,7 @@ class DirectMemoryTest {
                 .member("n3", "c:1")
                 .transport(network.transport())
                 .storage(RocksDbStorage.at(directory.resolve(id)))
-                .log("orders")
+                .log("orders", LogOptions.builder().compression(Compression.OFF).build())
                 .start());
       }
       return nodes;

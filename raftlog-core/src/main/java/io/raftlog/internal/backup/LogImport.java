@@ -2,6 +2,7 @@ package io.raftlog.internal.backup;
 
 import io.raftlog.LogBackup;
 import io.raftlog.internal.cluster.catalog.StoredCatalog;
+import io.raftlog.internal.core.state.HardState;
 import io.raftlog.internal.format.entry.EntryHeader;
 import io.raftlog.internal.format.entry.EntryKind;
 import io.raftlog.internal.format.entry.EntryLayout;
@@ -136,7 +137,9 @@ public final class LogImport {
     LogBackup backup = reader.finish();
     Checkpoint end = scan.replay.finish();
     adjust.accept(end.tables());
-    long origin = origin(backup.checksum()) ^ ofBackup;
+    long ofFile = origin(backup.checksum()) ^ ofBackup;
+    // No older version can import such a file, so all members get the same origin.
+    long origin = scan.replay.hasCompressed() ? HardState.markMayCompress(ofFile) : ofFile;
     ByteBuffer hardState = ImportState.complete(end, backup.lastTerm(), origin);
     waiter.awaitDurable(writeId);
     shifted.write(new StorageWrite(++writeId, hardState, 0, List.of(), end.encode(), 0));

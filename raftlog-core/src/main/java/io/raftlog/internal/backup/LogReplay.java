@@ -24,6 +24,7 @@ final class LogReplay {
   private Mark last;
   private long lastTerm;
   private long timestamp;
+  private boolean hasCompressed;
   private TimeSteps timeSteps = TimeSteps.NONE;
 
   /** Begins at the base of an encoded checkpoint. An empty buffer stands for no checkpoint. */
@@ -39,6 +40,10 @@ final class LogReplay {
     EntryHeader header = entry.mustBe(last.index() + 1).header();
     if (header.firstOffset() != last.endOffset() || header.term() < lastTerm) {
       throw new MalformedEntryException("entry " + entry.index() + " does not continue the log");
+    }
+    if (entry.isCompressed()) {
+      entry.inflated().checkBody();
+      hasCompressed = true;
     }
     if (entry.index() > from.appliedIndex()) {
       from.tables().feed(entry.checkBody(), subject -> {});
@@ -60,6 +65,10 @@ final class LogReplay {
   /** The last entry that was added; at first the base. */
   Mark last() {
     return last;
+  }
+
+  boolean hasCompressed() {
+    return hasCompressed;
   }
 
   long lastTerm() {

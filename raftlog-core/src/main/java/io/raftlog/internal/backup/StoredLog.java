@@ -144,7 +144,8 @@ public final class StoredLog {
     long index = Math.max(stored.firstIndex(), log.indexOf(from));
     long left = limit;
     while (left > 0 && index <= stored.lastIndex()) {
-      for (LogEntry entry : read(log, index, stored.lastIndex())) {
+      for (LogEntry asStored : read(log, index, stored.lastIndex())) {
+        LogEntry entry = asStored.inflated();
         EntryHeader header = entry.header();
         for (long at = Math.max(from, header.firstOffset()); at < header.endOffset(); at++) {
           if (!entry.isInternal(at) && left-- > 0) {

@@ -13,7 +13,6 @@ import io.raftlog.internal.cluster.catalog.CatalogState;
 import io.raftlog.internal.cluster.catalog.CreatedLog;
 import io.raftlog.internal.cluster.catalog.Decision;
 import io.raftlog.internal.cluster.catalog.LogTemplate;
-import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.port.FeatureLevels;
 import io.raftlog.internal.replica.port.ReplicaConfig;
@@ -179,10 +178,9 @@ public final class LogCalls {
 
   /** A call with the default options may only want to find the log. */
   private void warnOfOptions(CreatedLog log, LogOptions options) {
-    Membership founders = log.template().founders();
-    LogTemplate wanted = LogTemplate.of(options, founders);
-    if (!wanted.equals(log.template())
-        && !wanted.equals(LogTemplate.of(LogOptions.DEFAULT, founders))) {
+    LogTemplate wanted = LogTemplate.of(options, log.template().founders());
+    if (!log.template().isOf(options)
+        && !wanted.equals(LogTemplate.of(LogOptions.DEFAULT, log.template().founders()))) {
       LOG.warn(
           "node={} log={} exists with other options than createLog was given, and keeps its own. Only its retention can be changed, with `raftlog retention`",
           node.id(),
@@ -198,7 +196,7 @@ public final class LogCalls {
         .thenCompose(
             voters ->
                 client
-                    .submit(CatalogCommands.create(name, LogTemplate.of(options, voters)))
+                    .submit(CatalogCommands.create(name, LogTemplate.ofNew(options, voters)))
                     .thenCompose(
                         decision ->
                             decision.kind() == Decision.Kind.OUTDATED

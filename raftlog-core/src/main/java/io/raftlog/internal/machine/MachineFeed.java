@@ -169,7 +169,7 @@ final class MachineFeed<S extends StateMachine> {
       if (entry == null) {
         return false;
       }
-      bytes += entry.length();
+      bytes += entry.inflatedLength();
       while (canRead() && entry.holds(nextOffset)) {
         take(entry, nextOffset++);
         if (nextOffset % RECORDS_PER_CLOCK == 0

@@ -289,7 +289,9 @@ final class LocalLogs implements LogHost {
         options.maxWaitingReads(),
         options.cacheBytes(),
         CHECKPOINT_BYTES,
-        options.retention());
+        options.retention(),
+        options.compression(),
+        ReplicaConfig.MIN_COMPRESSED_BYTES);
   }
 
   /**

@@ -38,8 +38,10 @@ record Received(Envelope envelope, List<LogEntry> entries, ByteBuffer body) {
       }
       case REPAIR_RESPONSE -> {
         long prevIndex = ((RepairResponse) message).index() - 1;
-        yield new Received(
-            envelope, parseEntries(prevIndex, 0, message.term(), joined(body)), NO_BODY);
+        List<LogEntry> copies = parseEntries(prevIndex, 0, message.term(), joined(body));
+        // A copy that a reader would refuse too must not count as a repair, or that would not end.
+        copies.forEach(copy -> copy.inflated().checkBody());
+        yield new Received(envelope, copies, NO_BODY);
       }
       case SNAPSHOT_REQUEST -> new Received(envelope, List.of(), joined(body));
       default -> new Received(envelope, List.of(), NO_BODY);

@@ -12,6 +12,7 @@ import io.raftlog.internal.replica.append.Admission;
 import io.raftlog.internal.replica.append.AppendAccumulator;
 import io.raftlog.internal.replica.append.AppendDispatcher;
 import io.raftlog.internal.replica.append.AppendFailures;
+import io.raftlog.internal.replica.append.EntryCompressor;
 import io.raftlog.internal.replica.append.ForwardedAppends;
 import io.raftlog.internal.replica.append.Leadership;
 import io.raftlog.internal.replica.append.PendingAppends;
@@ -132,8 +133,9 @@ public final class Replica {
         new AppendDispatcher(config, core, accumulator, pending, replicator, ports.wakeUp());
     this.forwarded = new ForwardedAppends(replicator);
     ReadIds readIds = new ReadIds();
+    EntryCompressor compressor = new EntryCompressor(config, core, levels);
     this.leadership =
-        new Leadership(core, tail, applier, levels, readIds, config.maxInFlightBytes());
+        new Leadership(core, tail, applier, levels, compressor, readIds, config.maxInFlightBytes());
     this.readRounds = new ReadRounds(config, core, readIds, completions, replicator);
     this.reading =
         new WaitingReads(config, ports, applier, cache, loop, readRounds, completions, failures);

@@ -8,6 +8,7 @@ import io.raftlog.internal.format.message.RaftMessage;
 import io.raftlog.internal.format.wire.WireCodec;
 import io.raftlog.internal.replica.log.EntryTail;
 import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.log.ReadAhead;
 import io.raftlog.internal.replica.port.FailedRead;
 import io.raftlog.internal.replica.port.FeatureLevels;
 import io.raftlog.internal.replica.port.LoopTasks;
@@ -36,6 +37,7 @@ final class Replicator implements MessageSender {
   private final FollowerLags lags;
   private final FeatureLevels levels;
   private final DiskGuard disks;
+  private final ReadAhead readAhead = new ReadAhead();
 
   Replicator(
       ReplicaConfig config,
@@ -63,7 +65,7 @@ final class Replicator implements MessageSender {
         post(send.envelope(), priority(send), List.of());
         continue;
       }
-      List<ByteBuffer> entries = fromMemory(send, tail);
+      List<LogEntry> entries = fromMemory(send, tail);
       if (entries == null) {
         readThenSend(send);
       } else {
@@ -72,33 +74,33 @@ final class Replicator implements MessageSender {
     }
   }
 
-  private void postEntries(Send send, List<ByteBuffer> entries) {
+  private void postEntries(Send send, List<LogEntry> entries) {
     if (send.entries().maxBytes() > 0) {
       long lastIndex = send.entries().fromIndex() + entries.size() - 1;
-      int bytes = entries.stream().mapToInt(ByteBuffer::remaining).sum();
+      int bytes = entries.stream().mapToInt(LogEntry::inflatedLength).sum();
       if (core.attached(send.envelope(), lastIndex, bytes)) {
         loop.wakeUp();
       }
     }
-    post(send.envelope(), Frame.Priority.BULK, entries);
+    post(send.envelope(), Frame.Priority.BULK, entries.stream().map(LogEntry::bytes).toList());
   }
 
   /** The entries to attach, or null if the first is no longer in memory. */
-  private static @Nullable List<ByteBuffer> fromMemory(Send send, EntryTail tail) {
-    List<ByteBuffer> entries = new ArrayList<>();
+  private static @Nullable List<LogEntry> fromMemory(Send send, EntryTail tail) {
+    List<LogEntry> entries = new ArrayList<>();
     long bytes = 0;
     for (long index = send.entries().fromIndex(); index <= send.entries().toIndex(); index++) {
       LogEntry entry = tail.get(index);
       if (entry == null) {
         break;
       }
-      bytes += entry.length();
+      bytes += entry.inflatedLength();
       if (send.entries().maxBytes() > 0
           && bytes > send.entries().maxBytes()
           && !entries.isEmpty()) {
         break;
       }
-      entries.add(entry.bytes());
+      entries.add(entry);
     }
     return entries.isEmpty() ? null : entries;
   }
@@ -116,7 +118,9 @@ final class Replicator implements MessageSender {
     long fromIndex = send.entries().fromIndex();
     try {
       int maxBytes = send.entries().maxBytes() > 0 ? send.entries().maxBytes() : maxReadBytes;
-      List<LogEntry> entries = LogEntry.read(ports.storage(), fromIndex, maxBytes);
+      List<LogEntry> entries =
+          readAhead.fitting(
+              LogEntry.read(ports.storage(), fromIndex, readAhead.storedBytes(maxBytes)), maxBytes);
       loop.execute(() -> sendCatchUp(new CatchUp(send, entries)));
     } catch (OutOfMemoryError e) {
       // As if the message was lost: the core sends it again.
@@ -128,7 +132,8 @@ final class Replicator implements MessageSender {
   }
 
   private void sendCopy(Send send, List<ByteBuffer> copy) {
-    sendCatchUp(new CatchUp(send, copy.stream().map(LogEntry::parse).toList()));
+    List<LogEntry> entries = copy.stream().map(LogEntry::parse).toList();
+    sendCatchUp(new CatchUp(send, readAhead.fitting(entries, maxReadBytes)));
   }
 
   /**
@@ -149,14 +154,14 @@ final class Replicator implements MessageSender {
     Envelope envelope = catchUp.send().envelope();
     boolean stillLeads =
         envelope.message().term() == core.term() && envelope.from().equals(core.role().leader());
-    List<ByteBuffer> entries = new ArrayList<>();
+    List<LogEntry> entries = new ArrayList<>();
     for (LogEntry entry : catchUp.entries()) {
       if (!stillLeads
           || entry.index() > catchUp.send().entries().toIndex()
           || core.termAt(entry.index()) != entry.term()) {
         break;
       }
-      entries.add(entry.bytes());
+      entries.add(entry);
     }
     if (!entries.isEmpty()) {
       postEntries(catchUp.send(), entries);

@@ -1,5 +1,6 @@
 package io.raftlog.internal.replica;
 
+import io.raftlog.Compression;
 import io.raftlog.NodeId;
 import io.raftlog.Retention;
 import io.raftlog.internal.core.state.CoreConfig;
@@ -65,6 +66,8 @@ public final class Configs {
         MAX_WAITING_READS,
         cacheBytes,
         1 << 20,
-        Retention.FOREVER);
+        Retention.FOREVER,
+        Compression.OFF,
+        ReplicaConfig.MIN_COMPRESSED_BYTES);
   }
 }

@@ -137,7 +137,9 @@ final class VirtualNodes {
             before.maxWaitingReads(),
             before.cacheBytes(),
             before.checkpointBytes(),
-            before.retention());
+            before.retention(),
+            before.compression(),
+            before.minCompressedBytes());
     Loop loop = new Loop(config);
     loops.set(number - 1, loop);
     return loop;

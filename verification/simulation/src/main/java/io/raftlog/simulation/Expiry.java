@@ -46,7 +46,7 @@ final class Expiry {
       EntryHeader header = EntryLayout.header(bytes);
       forgetIdle(header.logTimeNanos());
       if (header.kind() == EntryKind.RECORDS) {
-        for (RunCursor run = new RunCursor(bytes.duplicate()); run.nextRun(); ) {
+        for (RunCursor run = committed.at(index).runs(); run.nextRun(); ) {
           take(header, run);
         }
       }

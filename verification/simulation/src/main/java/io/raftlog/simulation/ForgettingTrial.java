@@ -192,7 +192,7 @@ public final class ForgettingTrial implements SeededRun {
         continue;
       }
       long offset = entry.firstOffset();
-      for (RunCursor run = new RunCursor(entry.bytes().duplicate()); run.nextRun(); ) {
+      for (RunCursor run = committed.at(index).runs(); run.nextRun(); ) {
         int at = run.recordsFrom();
         for (int i = 0; i < run.count() && !run.isControl(); i++) {
           RecordKey key =

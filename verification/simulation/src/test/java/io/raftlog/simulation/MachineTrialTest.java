@@ -39,6 +39,7 @@ class MachineTrialTest {
           "machine.timers.fired",
           "machine.query.linearizable.done",
           "machine.read.hiddenRecords",
+          "compression.entriesWritten",
           "snapshot.installed");
 
   @Test

@@ -1,5 +1,6 @@
 package io.raftlog.internal.cluster.catalog;
 
+import io.raftlog.Compression;
 import io.raftlog.LogOptions;
 import io.raftlog.NodeId;
 import io.raftlog.internal.format.entry.Fields;
@@ -15,22 +16,42 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * The options and the first voters of a created log. Many logs have equal ones, which are stored
  * once.
  *
- * @param values the options, in the order of {@link #of}
+ * @param values the options, in the order of {@link #of}. Versions before feature level 8 keep the
+ *     compression at their end, but do not read it
  * @param founders the membership in the log's first entry
  */
 public record LogTemplate(List<Long> values, Membership founders) {
   /** Stands for a default that depends on each node's heap. */
   private static final long OWN_DEFAULT = -1;
 
+  private static final long COMPRESSION_OFF = 0;
+  private static final long COMPRESSION_ON = 1;
+
+  /**
+   * The template of a log that is created now. It states that the log is compressed by default,
+   * because the formation id of a created log cannot: all versions must derive the same one.
+   */
+  public static LogTemplate ofNew(LogOptions options, Membership present) {
+    return of(
+        options,
+        options.compression() == Compression.OFF ? Compression.OFF : Compression.ON,
+        present);
+  }
+
   /** The template of a log that begins with the voters of a membership. */
   public static LogTemplate of(LogOptions options, Membership present) {
+    return of(options, options.compression(), present);
+  }
+
+  private static LogTemplate of(LogOptions options, Compression compression, Membership present) {
     List<Long> values =
-        LongStream.concat(
+        Stream.of(
                 LongStream.of(
                     options.electionTimeout().toNanos(),
                     options.heartbeatInterval().toNanos(),
@@ -44,13 +65,35 @@ public record LogTemplate(List<Long> values, Membership founders) {
                     options.maxInFlightAppends(),
                     options.maxWaitingReads(),
                     replace(options.cacheBytes(), LogOptions.DEFAULT_CACHE_BYTES, OWN_DEFAULT)),
-                RetentionCodec.encode(options.retention()))
+                RetentionCodec.encode(options.retention()),
+                encode(compression))
+            .flatMapToLong(part -> part)
             .boxed()
             .toList();
     LogSettings settings =
         new LogSettings(options.maxProducers(), options.producerExpiry().toNanos());
     return new LogTemplate(
         values, new Membership(present.voters(), List.of(), settings, present.planVersion()));
+  }
+
+  private static LongStream encode(Compression compression) {
+    return switch (compression) {
+      case AUTO -> LongStream.empty();
+      case ON -> LongStream.of(COMPRESSION_ON);
+      case OFF -> LongStream.of(COMPRESSION_OFF);
+    };
+  }
+
+  private static Compression decodeCompression(Iterator<Long> rest) {
+    if (!rest.hasNext()) {
+      return Compression.AUTO;
+    }
+    return rest.next() == COMPRESSION_OFF ? Compression.OFF : Compression.ON;
+  }
+
+  /** Whether these options make this template, in this version or in one without compression. */
+  public boolean isOf(LogOptions options) {
+    return equals(ofNew(options, founders)) || equals(of(options, founders));
   }
 
   /** The template of a log in a backup. Its founders only carry the settings. */
@@ -73,6 +116,7 @@ public record LogTemplate(List<Long> values, Membership founders) {
         .maxWaitingReads(value.next().intValue())
         .cacheBytes(replace(value.next(), OWN_DEFAULT, LogOptions.DEFAULT_CACHE_BYTES))
         .retention(RetentionCodec.decode(value::next))
+        .compression(decodeCompression(value))
         .maxProducers(founders.settings().maxProducers())
         .producerExpiry(Duration.ofNanos(founders.settings().producerExpiryNanos()))
         .build();

@@ -17,6 +17,12 @@ public record HardState(long term, @Nullable NodeId votedFor, UUID formation) {
   /** The hard state of a replica whose storage is empty. */
   public static final HardState EMPTY = new HardState(0, null, Envelope.UNFORMED);
 
+  /**
+   * The first 32 bits of the id of a log that began with feature level 8 or later: "RLv8". Older
+   * versions keep and pass on the id like any other, and a node with an emptied disk gets it back.
+   */
+  private static final int MAY_COMPRESS = 0x524C7638;
+
   /** The hard state of an imported log, which is not formed yet. The origin identifies the file. */
   public static HardState imported(long term, long origin) {
     return new HardState(term, null, new UUID(origin == 0 ? 1 : origin, 0));
@@ -33,7 +39,17 @@ public record HardState(long term, @Nullable NodeId votedFor, UUID formation) {
   public HardState formedAnew(long upper, long lower) {
     long origin = formation.getMostSignificantBits();
     long own = origin == 0 ? lower : (lower << Integer.SIZE) | Integer.toUnsignedLong((int) origin);
-    return formedAs(new UUID(origin == 0 ? upper : origin, own == 0 ? 1 : own));
+    return formedAs(new UUID(origin == 0 ? markMayCompress(upper) : origin, own == 0 ? 1 : own));
+  }
+
+  /** Marks the upper half of a new log's id; see {@link #mayCompress}. */
+  public static long markMayCompress(long upper) {
+    return ((long) MAY_COMPRESS << Integer.SIZE) | Integer.toUnsignedLong((int) upper);
+  }
+
+  /** Whether the log has no older format to keep, so that it is compressed by default. */
+  public boolean mayCompress() {
+    return (int) (formation.getMostSignificantBits() >>> Integer.SIZE) == MAY_COMPRESS;
   }
 
   /** Whether a formation began with an import. */

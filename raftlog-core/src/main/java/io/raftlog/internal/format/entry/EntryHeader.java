@@ -56,4 +56,10 @@ public record EntryHeader(
   public long endOffset() {
     return firstOffset + recordCount;
   }
+
+  /** The header of the same entry in its other form, compressed or plain. */
+  public EntryHeader withLength(int bytes) {
+    return new EntryHeader(
+        kind, bytes, recordCount, index, term, firstOffset, timestamp, logTimeNanos);
+  }
 }

@@ -4,7 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The byte layout of an entry, format version 1. All numbers are big-endian.
+ * The byte layout of an entry, format version 1. All numbers are big-endian. Version 2 has the same
+ * header, and the body of a {@link CompressedEntry}.
  *
  * <pre>
  *  0  u16  magic 0x524C ("RL")
@@ -72,6 +73,7 @@ public final class EntryLayout {
 
   static final short MAGIC = 0x524C;
   static final byte VERSION = 1;
+  static final byte COMPRESSED_VERSION = 2;
 
   static final int KIND = 3;
   static final int CRC = 4;
@@ -113,12 +115,16 @@ public final class EntryLayout {
    * @param header what to write; its length must be the buffer's
    */
   public static void putHeader(ByteBuffer entry, EntryHeader header) {
+    putHeader(entry, header, VERSION);
+  }
+
+  static void putHeader(ByteBuffer entry, EntryHeader header, byte version) {
     if (header.length() != entry.limit()) {
       throw new IllegalArgumentException(
           "header says " + header.length() + " bytes, the entry has " + entry.limit());
     }
     entry.putShort(0, MAGIC);
-    entry.put(2, VERSION);
+    entry.put(2, version);
     entry.put(KIND, header.kind().code());
     entry.putInt(LENGTH, header.length());
     entry.putInt(RECORD_COUNT, header.recordCount());
@@ -148,9 +154,14 @@ public final class EntryLayout {
           "an entry begins with 0x524c, found 0x"
               + Integer.toHexString(buffer.getShort(at) & 0xffff));
     }
-    if (buffer.get(at + 2) != VERSION) {
+    if (buffer.get(at + 2) != VERSION && !isCompressed(buffer)) {
       throw new MalformedEntryException(
-          "entry format version " + buffer.get(at + 2) + ", this version reads " + VERSION);
+          "entry format version "
+              + buffer.get(at + 2)
+              + ", this version reads "
+              + VERSION
+              + " and "
+              + COMPRESSED_VERSION);
     }
     int length = buffer.getInt(at + LENGTH);
     if (length < HEADER_BYTES || length > buffer.remaining()) {
@@ -175,6 +186,11 @@ public final class EntryLayout {
         buffer.getLong(at + FIRST_OFFSET),
         buffer.getLong(at + TIMESTAMP),
         buffer.getLong(at + LOG_TIME));
+  }
+
+  /** Whether the entry at the buffer's position is a {@link CompressedEntry}. */
+  public static boolean isCompressed(ByteBuffer entry) {
+    return entry.get(entry.position() + 2) == COMPRESSED_VERSION;
   }
 
   private static int crc(ByteBuffer buffer, int at, int length) {

@@ -7,11 +7,15 @@ import java.util.zip.CRC32C;
  * Walks over the runs of a records entry, and over the records of a run; see {@link EntryLayout}.
  * It checks every length before it follows it, since the bytes may come from another node. Owned by
  * one thread; the buffer is only read.
+ *
+ * <p>In the outline of a {@link CompressedEntry}, the runs have {@link #crcs} but no records.
  */
 public final class RunCursor {
   private final ByteBuffer entry;
   private final int end;
+  private final boolean isOutline;
   private int next;
+  private int runAt;
   private int runEnd;
   private ProducerId producer = ProducerId.NONE;
   private long firstSequence;
@@ -23,12 +27,23 @@ public final class RunCursor {
   /**
    * Begins before the first run.
    *
-   * @param entry the whole entry from position to limit, header included; the header is not read
+   * @param entry the whole plain entry from position to limit, header included; the header is not
+   *     read
    */
   public RunCursor(ByteBuffer entry) {
+    this(entry, entry.position() + EntryLayout.HEADER_BYTES, entry.limit(), false);
+  }
+
+  private RunCursor(ByteBuffer entry, int from, int to, boolean isOutline) {
     this.entry = entry;
-    this.next = entry.position() + EntryLayout.HEADER_BYTES;
-    this.end = entry.limit();
+    this.next = from;
+    this.end = to;
+    this.isOutline = isOutline;
+  }
+
+  /** Begins before the first run of an outline, which ends before {@code to}. */
+  static RunCursor ofOutline(ByteBuffer entry, int from, int to) {
+    return new RunCursor(entry, from, to, true);
   }
 
   /**
@@ -51,11 +66,11 @@ public final class RunCursor {
     int idLength = entry.get(at + EntryLayout.RUN_ID_LENGTH) & 0xff;
     check(length >= EntryLayout.RUN_ID && length <= end - at && idLength > 0, at);
     recordsFrom = at + EntryLayout.RUN_ID + idLength;
+    runAt = at;
     runEnd = at + length;
+    int leastRecordBytes = isOutline ? Integer.BYTES : EntryLayout.RECORD_HEADER_BYTES;
     boolean fits =
-        recordsFrom <= runEnd
-            && count >= 0
-            && count <= (runEnd - recordsFrom) / EntryLayout.RECORD_HEADER_BYTES;
+        recordsFrom <= runEnd && count >= 0 && count <= (runEnd - recordsFrom) / leastRecordBytes;
     check(fits && firstSequence >= 0 && firstSequence + count >= firstSequence, at);
     check(isControl() ? isControlWellFormed() : count > 0 && registration >= 0, at);
     if (!producer.equalsBytes(entry, at + EntryLayout.RUN_ID, idLength)) {
@@ -143,7 +158,7 @@ public final class RunCursor {
               second,
               first,
               count,
-              entry.slice(recordsFrom, runEnd - recordsFrom));
+              entry.slice(recordsFrom, isOutline ? 0 : runEnd - recordsFrom));
       case REMOVAL -> new ControlRun.Removal(new SubscriptionId(producer), second);
       case PRECEDENCE -> new ControlRun.Precedence();
       case SEEK -> seek();
@@ -204,6 +219,9 @@ public final class RunCursor {
    * @throws MalformedEntryException when the record does not fit into the run
    */
   public int after(int at) {
+    if (isOutline) {
+      throw new IllegalStateException("an outline has no records");
+    }
     check(runEnd - at >= EntryLayout.RECORD_HEADER_BYTES, at);
     int length = entry.getInt(at);
     int bodyAt = at + EntryLayout.RECORD_HEADER_BYTES;
@@ -224,12 +242,30 @@ public final class RunCursor {
     int[] crcs = new int[count];
     int at = count == 0 ? runEnd : recordsFrom;
     for (int i = 0; i < count; i++) {
-      int following = after(at);
-      crcs[i] = entry.getInt(at + EntryLayout.RECORD_CRC);
+      int following = isOutline ? at + Integer.BYTES : after(at);
+      crcs[i] = entry.getInt(isOutline ? at : at + EntryLayout.RECORD_CRC);
       at = following;
     }
     check(at == runEnd, at);
     return crcs;
+  }
+
+  /** The length of this run in an outline. */
+  int outlineBytes() {
+    return keptBytes() + count * Integer.BYTES;
+  }
+
+  /** Writes this run's outline at the buffer's position. */
+  void putOutline(ByteBuffer to) {
+    to.putInt(outlineBytes()).put(entry.slice(runAt + Integer.BYTES, keptBytes() - Integer.BYTES));
+    for (int crc : crcs()) {
+      to.putInt(crc);
+    }
+  }
+
+  /** The bytes before the records; all of a run that has none. */
+  private int keptBytes() {
+    return (count == 0 ? runEnd : recordsFrom) - runAt;
   }
 
   /**

@@ -128,6 +128,17 @@ final class ObservedLog implements Probe {
   }
 
   @Override
+  public void stored(long bytes, long uncompressedBytes) {
+    for (LogObserver observer : targets) {
+      try {
+        observer.stored(bytes, uncompressedBytes);
+      } catch (Throwable e) {
+        failures.report(log.id(), e);
+      }
+    }
+  }
+
+  @Override
   public void written(long nanos) {
     for (LogObserver observer : targets) {
       try {

@@ -61,6 +61,7 @@ public final class Admission {
   private final ReplicatedTables tables;
   private final ReplicatedTables committed;
   private final FeatureLevels levels;
+  private final EntryCompressor compressor;
   private final ReadIds readIds;
   private final long maxParkedBytes;
   private final Map<Long, Parked> parked = new HashMap<>();
@@ -89,6 +90,7 @@ public final class Admission {
       ReplicatedTables tables,
       ReplicatedTables committed,
       FeatureLevels levels,
+      EntryCompressor compressor,
       ReadIds readIds,
       long maxParkedBytes) {
     this.core = core;
@@ -96,6 +98,7 @@ public final class Admission {
     this.tables = tables;
     this.committed = committed;
     this.levels = levels;
+    this.compressor = compressor;
     this.readIds = readIds;
     this.maxParkedBytes = maxParkedBytes;
   }
@@ -227,7 +230,7 @@ public final class Admission {
         new AdmissionBatch(core, tail, tables, committed, draft, origin, verdicts, forGood);
     LogEntry entry = batch.take();
     if (entry != null) {
-      append(entry);
+      append(compressor.maybeCompress(entry));
       if (origin.node().equals(core.config().self())) {
         ownUncommitted.add(entry.extent());
         ownUncommittedBytes += entry.length();

@@ -19,6 +19,7 @@ public final class Leadership {
   private final EntryTail tail;
   private final LogApplier applier;
   private final FeatureLevels levels;
+  private final EntryCompressor compressor;
   private final ReadIds readIds;
   private final long maxParkedBytes;
   private @Nullable Admission admission;
@@ -29,12 +30,14 @@ public final class Leadership {
       EntryTail tail,
       LogApplier applier,
       FeatureLevels levels,
+      EntryCompressor compressor,
       ReadIds readIds,
       long maxParkedBytes) {
     this.core = core;
     this.tail = tail;
     this.applier = applier;
     this.levels = levels;
+    this.compressor = compressor;
     this.readIds = readIds;
     this.maxParkedBytes = maxParkedBytes;
   }
@@ -69,6 +72,7 @@ public final class Leadership {
               applier.tablesWithTail(),
               applier.tables(),
               levels,
+              compressor,
               readIds,
               maxParkedBytes);
       admission = current;

@@ -5,6 +5,7 @@ import io.raftlog.internal.core.state.HardState;
 import io.raftlog.spi.StoredState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.LongStream;
 
 /** Reads and makes the hard states that an export and an import need. */
 public final class ImportState {
@@ -52,7 +53,9 @@ public final class ImportState {
 
   /** Whether the log is a whole import of this origin, and has never been formed. */
   public static boolean isUnused(StoredState stored, long origin) {
-    return hardState(stored).formation().equals(HardState.imported(0, origin).formation());
+    return LongStream.of(origin, HardState.markMayCompress(origin))
+        .mapToObj(upper -> HardState.imported(0, upper).formation())
+        .anyMatch(hardState(stored).formation()::equals);
   }
 
   /** The hard state; an empty one if there is none, or an import is incomplete. */

@@ -104,12 +104,20 @@ public final class Journal implements StorageListener {
       TimeSteps timeSteps,
       EntryTail tail) {
     List<StoredEntry> entries = new ArrayList<>();
+    long bytes = 0;
+    long inflatedBytes = 0;
     for (long index = write.fromIndex(); index <= write.toIndex(); index++) {
       LogEntry entry = tail.get(index);
       if (entry == null) {
         throw new IllegalStateException("entry " + index + " is not in memory to be written");
       }
       entries.add(entry.stored());
+      bytes += entry.length();
+      inflatedBytes += entry.inflatedLength();
+    }
+    Probe observed = probe;
+    if (observed != null && bytes > 0) {
+      observed.stored(bytes, inflatedBytes);
     }
     lastWriteId++;
     inFlight.add(new InFlight(lastWriteId, write.writeId(), nowNanos));

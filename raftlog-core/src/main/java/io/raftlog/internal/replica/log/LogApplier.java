@@ -155,7 +155,7 @@ public final class LogApplier {
     appliedTimestamp = entry.header().timestamp();
     tables.feed(entry, listener::settle);
     marks.add(entry.header());
-    appliedBytes += entry.length();
+    appliedBytes += entry.inflatedLength();
   }
 
   /**
@@ -233,7 +233,7 @@ public final class LogApplier {
     return appliedIndex;
   }
 
-  /** Bytes of all entries applied since this replica was started. */
+  /** Inflated bytes of all entries applied since this replica was started. */
   public long appliedBytes() {
     return appliedBytes;
   }

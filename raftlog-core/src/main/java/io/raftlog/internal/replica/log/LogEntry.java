@@ -1,6 +1,7 @@
 package io.raftlog.internal.replica.log;
 
 import io.raftlog.LogRecord;
+import io.raftlog.internal.format.entry.CompressedEntry;
 import io.raftlog.internal.format.entry.EntryHeader;
 import io.raftlog.internal.format.entry.EntryKind;
 import io.raftlog.internal.format.entry.EntryLayout;
@@ -14,10 +15,15 @@ import io.raftlog.spi.StoredEntry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A checked entry in memory. Immutable, shared by the loop and by readers; its bytes never change.
+ *
+ * <p>A compressed entry is inflated when its records are first needed, and keeps the plain form for
+ * all its readers.
  */
 public final class LogEntry {
   private final EntryHeader header;
@@ -27,7 +33,11 @@ public final class LogEntry {
   /** Built on first use; threads that race build equal ones. */
   private volatile @Nullable RecordIndex records;
 
+  /** The plain form of a compressed entry, once it is known. Null if this entry is plain. */
+  private final @Nullable AtomicReference<@Nullable LogEntry> plain;
+
   private LogEntry(EntryHeader header, ByteBuffer bytes) {
+    this.plain = EntryLayout.isCompressed(bytes) ? new AtomicReference<>() : null;
     this.header = header;
     this.bytes = bytes;
     this.extent = Extent.of(header, bytes);
@@ -77,6 +87,37 @@ public final class LogEntry {
     return new LogEntry(header, body);
   }
 
+  /** This plain records entry, compressed; or itself if that takes more than {@code maxBytes}. */
+  public LogEntry compressedTo(int maxBytes) {
+    ByteBuffer compressed = CompressedEntry.tryCompress(header, bytes, maxBytes);
+    if (compressed == null) {
+      return this;
+    }
+    LogEntry entry = new LogEntry(header.withLength(compressed.limit()), compressed);
+    Objects.requireNonNull(entry.plain).set(this);
+    return entry;
+  }
+
+  public boolean isCompressed() {
+    return plain != null;
+  }
+
+  /** Whether this entry is compressed, and has its plain form too. */
+  boolean isInflated() {
+    return plain != null && plain.get() != null;
+  }
+
+  /**
+   * The plain form of this entry. It is not kept, so a pass over many entries needs little memory.
+   *
+   * @throws MalformedEntryException when the entry cannot be inflated
+   */
+  public LogEntry inflated() {
+    return isCompressed()
+        ? new LogEntry(header.withLength(inflatedLength()), CompressedEntry.inflate(header, bytes))
+        : this;
+  }
+
   public EntryHeader header() {
     return header;
   }
@@ -93,8 +134,19 @@ public final class LogEntry {
     return header.term();
   }
 
+  /** The bytes that are stored and sent. */
   public int length() {
     return header.length();
+  }
+
+  /** The bytes of the plain form, which limits count. */
+  public int inflatedLength() {
+    return extent.bytes();
+  }
+
+  /** The bytes that caches count: both forms, since a reader may inflate the entry at any time. */
+  public int heapBytes() {
+    return isCompressed() ? length() + inflatedLength() : length();
   }
 
   /** The whole entry; to be read only through a duplicate. */
@@ -121,8 +173,9 @@ public final class LogEntry {
     return TrimState.decode(bytes.duplicate().position(EntryLayout.HEADER_BYTES));
   }
 
+  /** The runs. Those of a compressed entry have no records, only their checksums. */
   RunCursor runs() {
-    return new RunCursor(bytes.duplicate());
+    return isCompressed() ? CompressedEntry.outline(bytes) : new RunCursor(bytes.duplicate());
   }
 
   /**
@@ -163,10 +216,40 @@ public final class LogEntry {
   private RecordIndex recordIndex() {
     RecordIndex index = records;
     if (index == null) {
-      index = RecordIndex.of(this);
+      index = plain == null ? RecordIndex.of(this) : keepInflated(plain).recordIndex();
       records = index;
     }
     return index;
+  }
+
+  /** Threads that race all get the same copy, which is the one that budgets count. */
+  private LogEntry keepInflated(AtomicReference<@Nullable LogEntry> kept) {
+    if (kept.get() == null) {
+      kept.compareAndSet(null, inflated());
+    }
+    return Objects.requireNonNull(kept.get());
+  }
+
+  /**
+   * Inflates the entry if it is compressed, so that reading its records cannot fail later.
+   *
+   * @throws MalformedEntryException when the entry cannot be inflated
+   */
+  public LogEntry prepareRecords() {
+    if (isCompressed()) {
+      var unused = recordIndex();
+    }
+    return this;
+  }
+
+  /** The same, but returns false if the entry cannot be inflated, or the heap has no room. */
+  public boolean tryPrepareRecords() {
+    try {
+      prepareRecords();
+      return true;
+    } catch (MalformedEntryException | OutOfMemoryError e) {
+      return false;
+    }
   }
 
   /** Checks that the entry has the expected index. */
@@ -179,10 +262,12 @@ public final class LogEntry {
 
   /**
    * Checks what the checksum does not prove: that the body has the structure that the header
-   * states.
+   * states. Of a compressed entry, only the outline is checked.
    */
   public LogEntry checkBody() {
-    if (holdsRecords()) {
+    if (isCompressed()) {
+      checkOutline();
+    } else if (holdsRecords()) {
       records = RecordIndex.of(this);
     } else if (header.kind() == EntryKind.NO_OP && header.length() != EntryLayout.HEADER_BYTES) {
       throw new MalformedEntryException("a no-op has no body");
@@ -190,5 +275,16 @@ public final class LogEntry {
       throw new MalformedEntryException("a trim beyond the end of the log");
     }
     return this;
+  }
+
+  private void checkOutline() {
+    long count = 0;
+    for (RunCursor run = runs(); run.nextRun(); ) {
+      count += run.crcs().length;
+    }
+    if (count != header.recordCount()) {
+      throw new MalformedEntryException(
+          count + " records, the header says " + header.recordCount());
+    }
   }
 }

@@ -70,15 +70,15 @@ public final class TailCache {
       }
     }
     slots.set((int) (entry.index() & (slots.length() - 1)), entry);
-    ages[(int) (entry.index() & (ages.length - 1))] = room.add(entry.length());
-    bytes.addAndGet(entry.length());
+    ages[(int) (entry.index() & (ages.length - 1))] = room.add(entry.heapBytes());
+    bytes.addAndGet(entry.heapBytes());
     countedBytes += counted(entry);
     demand.added(entry.header().firstOffset());
     range = new Range(slots, now.from(), entry.index());
   }
 
   private static int counted(LogEntry entry) {
-    return Math.max(MIN_ENTRY_BYTES, entry.length());
+    return Math.max(MIN_ENTRY_BYTES, entry.heapBytes());
   }
 
   /** Removes all entries; the next one has this index. Loop thread only. */
@@ -145,9 +145,9 @@ public final class TailCache {
   private void remove(Range now, long index) {
     LogEntry removed = now.slots().getAndSet((int) (index & (now.slots().length() - 1)), null);
     if (removed != null) {
-      bytes.addAndGet(-removed.length());
+      bytes.addAndGet(-removed.heapBytes());
       countedBytes -= counted(removed);
-      room.remove(removed.length());
+      room.remove(removed.heapBytes());
     }
   }
 

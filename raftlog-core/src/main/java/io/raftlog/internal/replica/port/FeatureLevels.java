@@ -41,8 +41,11 @@ public final class FeatureLevels {
   /** Seeks, and subscriptions with slices. */
   public static final int SEEKS = 7;
 
+  /** Compressed entries. */
+  public static final int COMPRESSION = 8;
+
   /** The level of this version. */
-  public static final int OWN = SEEKS;
+  public static final int OWN = COMPRESSION;
 
   /** Each peer's level; 0 for a version that sends none. */
   private final Map<NodeId, Integer> levels = new ConcurrentSkipListMap<>();

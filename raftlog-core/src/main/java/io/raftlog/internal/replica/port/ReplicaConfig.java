@@ -1,5 +1,6 @@
 package io.raftlog.internal.replica.port;
 
+import io.raftlog.Compression;
 import io.raftlog.Retention;
 import io.raftlog.internal.core.state.CoreConfig;
 
@@ -20,6 +21,8 @@ import io.raftlog.internal.core.state.CoreConfig;
  *     the tables are large
  * @param retention what the log keeps while this replica leads, unless the log itself has a
  *     retention
+ * @param compression whether this replica compresses new entries while it leads
+ * @param minCompressedBytes shorter entries stay plain
  */
 public record ReplicaConfig(
     String logId,
@@ -33,7 +36,15 @@ public record ReplicaConfig(
     int maxWaitingReads,
     long cacheBytes,
     long checkpointBytes,
-    Retention retention) {
+    Retention retention,
+    Compression compression,
+    int minCompressedBytes) {
+  /**
+   * The shortest entry that a node compresses: 4 KiB. A disk writes no less, and a single small
+   * append costs no more than without compression.
+   */
+  public static final int MIN_COMPRESSED_BYTES = 4 << 10;
+
   /**
    * Bytes of messages, and the same again of this node's appends, that one round of the loop takes
    * before it sends heartbeats: 4 MiB. That is milliseconds of work, or tens of them on a slow

@@ -57,7 +57,9 @@ final class BudgetedResults {
     // A large record that is nearly all of its entry is not copied, so that its readers share it.
     LogEntry first = entries.get(0);
     boolean isView =
-        count == 1 && first.length() >= MIN_SHARED_BYTES && 8 * bytes >= 7L * first.length();
+        count == 1
+            && first.inflatedLength() >= MIN_SHARED_BYTES
+            && 8 * bytes >= 7L * first.inflatedLength();
     if (!budget.tryHold(lease, isView ? costOfViews(List.of(first), 1) : Cost.of(bytes))) {
       throw new NoRoomException(lease, bytes);
     }
@@ -72,10 +74,10 @@ final class BudgetedResults {
     List<Shared> shared = new ArrayList<>(0);
     long ownBytes = (long) records * RECORD_OVERHEAD_BYTES;
     for (LogEntry entry : entries) {
-      if (entry.length() >= MIN_SHARED_BYTES) {
-        shared.add(new Shared(entry, entry.length()));
+      if (entry.inflatedLength() >= MIN_SHARED_BYTES) {
+        shared.add(new Shared(entry, entry.inflatedLength()));
       } else {
-        ownBytes += entry.length();
+        ownBytes += entry.inflatedLength();
       }
     }
     return new Cost(shared, ownBytes);

@@ -60,7 +60,7 @@ final class CatchUpPacer {
     }
     byEndOffset.put(
         entries.get(entries.size() - 1).header().endOffset(),
-        new Load(began, entries.stream().mapToLong(LogEntry::length).sum()));
+        new Load(began, entries.stream().mapToLong(LogEntry::heapBytes).sum()));
     return entries;
   }
 

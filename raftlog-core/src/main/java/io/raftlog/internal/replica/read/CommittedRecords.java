@@ -14,6 +14,7 @@ import io.raftlog.internal.replica.append.AppendFailures;
 import io.raftlog.internal.replica.log.CommittedRange;
 import io.raftlog.internal.replica.log.LogApplier;
 import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.log.ReadAhead;
 import io.raftlog.internal.replica.log.TailCache;
 import io.raftlog.internal.replica.memory.ReadLease;
 import io.raftlog.internal.replica.port.FailedRead;
@@ -48,6 +49,9 @@ final class CommittedRecords {
   /** Bytes that are read from the storage at once, so that the next reads find them in memory. */
   private static final int READ_AHEAD_BYTES = 1 << 20;
 
+  /** How many times as much may be read ahead in inflated bytes: two threads inflate them. */
+  private static final int INFLATED_AHEAD = 2;
+
   /** In place of an offset: wherever the log ends when the read is served. */
   static final long END = -1;
 
@@ -58,6 +62,7 @@ final class CommittedRecords {
   private final LoopTasks loop;
   private final StoredEntryCache cold;
   private final CatchUpPacer pacer;
+  private final ReadAhead readAhead = new ReadAhead();
 
   /**
    * Reads that the reading executor has not finished. A disk that hangs may block its threads for
@@ -169,6 +174,8 @@ final class CommittedRecords {
       return CompletableFuture.failedFuture(noMemory());
     } catch (NoRoomException e) {
       return readStored(from, maxRecords, view, e.lease); // which can wait for room
+    } catch (MalformedEntryException e) {
+      return CompletableFuture.failedFuture(unreadable("offset " + from, e, false));
     }
     if (!needsStorage(found)) {
       return CompletableFuture.completedFuture(found);
@@ -202,9 +209,10 @@ final class CommittedRecords {
    */
   CompletableFuture<LogEntry> entry(long offset) {
     LogEntry known = inMemory(offset);
-    return known == null
-        ? onReadingThread("offset " + offset, true, () -> loaded(offset, false))
-        : CompletableFuture.completedFuture(known);
+    // A state machine would take a failure to inflate for a failure of its command.
+    return known != null && known.tryPrepareRecords()
+        ? CompletableFuture.completedFuture(known)
+        : onReadingThread("offset " + offset, true, () -> loaded(offset, false).prepareRecords());
   }
 
   /**
@@ -233,6 +241,7 @@ final class CommittedRecords {
       next = entry.firstVisible(from + records.size() - before);
       boolean hasRoom = records.size() < most && bytes < MAX_RESULT_BYTES;
       entry = hasRoom && next > from && next < view.endOffset() ? inMemory(next) : null;
+      entry = entry != null && entry.tryPrepareRecords() ? entry : null; // the next read reports it
     }
     applier.hidden().add(offset, records.isEmpty() ? next : records.get(0).offset());
     ReadResult whole = result(next, records, view);
@@ -474,7 +483,8 @@ final class CommittedRecords {
     long index = ports.storage().indexOf(offset);
     List<LogEntry> entries = new ArrayList<>();
     try {
-      for (ByteBuffer bytes : ports.storage().read(index, maxBytes)) {
+      int storedBytes = Math.min(maxBytes, readAhead.storedBytes(INFLATED_AHEAD * maxBytes));
+      for (ByteBuffer bytes : ports.storage().read(index, storedBytes)) {
         if (index < cachedFrom) {
           entries.add(LogEntry.parse(bytes).mustBe(index).checkBody());
         }
@@ -488,7 +498,14 @@ final class CommittedRecords {
     if (entries.isEmpty() || !entries.get(0).holds(offset)) {
       throw StorageException.corrupted("the storage does not hold offset " + offset, null);
     }
-    return entries;
+    List<LogEntry> fitting = readAhead.fitting(entries, INFLATED_AHEAD * maxBytes);
+    ReadAhead.inflateFromTheEnd(fitting, ports.blockingReads());
+    try {
+      fitting.get(0).prepareRecords();
+    } catch (MalformedEntryException e) {
+      throw new DamagedEntryException(fitting.get(0).index(), e);
+    }
+    return fitting;
   }
 
   private RaftLogException unreadable(String what, Throwable cause, boolean stops) {

@@ -42,8 +42,8 @@ final class StoredEntryCache {
     long offset = entry.header().firstOffset();
     lock.lock();
     try {
-      long age = room.add(entry.length());
-      bytes += entry.length();
+      long age = room.add(entry.heapBytes());
+      bytes += entry.heapBytes();
       Kept replaced = byFirstOffset.put(offset, new Kept(entry, age));
       if (replaced != null) {
         offsetByAge.remove(replaced.age());
@@ -91,8 +91,8 @@ final class StoredEntryCache {
   }
 
   private void removed(Kept kept) {
-    bytes -= kept.entry().length();
-    room.remove(kept.entry().length());
+    bytes -= kept.entry().heapBytes();
+    room.remove(kept.entry().heapBytes());
   }
 
   long bytes() {

@@ -12,9 +12,12 @@ import static io.raftlog.internal.cluster.catalog.SampleCatalog.ORIGIN;
 import static io.raftlog.internal.cluster.catalog.SampleCatalog.OWN_DEFAULTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.Compression;
 import io.raftlog.LogOptions;
 import io.raftlog.NodeId;
+import io.raftlog.Retention;
 import io.raftlog.internal.cluster.catalog.CatalogCommands.Kind;
+import io.raftlog.internal.core.state.HardState;
 import io.raftlog.internal.format.entry.Fields;
 import io.raftlog.internal.format.entry.GoldenBytes;
 import io.raftlog.internal.format.entry.Member;
@@ -167,10 +170,32 @@ class CatalogGoldenTest {
     assertThat(read.options()).as(WHEN_CHANGED).usingRecursiveComparison().isEqualTo(options);
   }
 
+  @Test
+  void shouldCompressANewLogByDefaultButNoOlderOne() {
+    LogTemplate older = Fields.decode(golden("catalog/template"), LogTemplate::read);
+    LogTemplate created = LogTemplate.ofNew(OPTIONS, older.founders());
+
+    assertThat(created.options().compression()).isEqualTo(Compression.ON);
+    assertThat(List.of(older, created)).allMatch(template -> template.isOf(OPTIONS));
+    assertThat(
+            new HardState(1, null, new CreatedLog("orders", 2, older).formation(ORIGIN))
+                .mayCompress())
+        .isFalse();
+  }
+
   static Stream<Arguments> templates() {
     return Stream.of(
         Arguments.of("catalog/template", OPTIONS),
         Arguments.of("catalog/template_own_defaults", OWN_DEFAULTS),
+        Arguments.of(
+            "catalog/template_compressed",
+            LogOptions.builder().compression(Compression.ON).build()),
+        Arguments.of(
+            "catalog/template_plain",
+            LogOptions.builder()
+                .retention(Retention.ofMaxBytes(9))
+                .compression(Compression.OFF)
+                .build()),
         Arguments.of(
             "catalog/template_ceiling",
             LogOptions.builder().retention(OPTIONS.retention().withMaxBytes(50L << 30)).build()));

@@ -71,6 +71,17 @@ class EntryGoldenTest {
     }
   }
 
+  /** A new version of the codec may write another block. Then keep reading this file too. */
+  @Test
+  void shouldWriteAndInflateTheGoldenBytesOfACompressedEntry() {
+    ByteBuffer plain = SampleEntries.repetitiveRecords();
+
+    GoldenBytes.assertGolden(
+        "entry/records_compressed", SampleEntries.compressed(plain), WHEN_CHANGED);
+    ByteBuffer golden = ByteBuffer.wrap(GoldenBytes.read("entry/records_compressed"));
+    assertThat(CompressedEntry.inflate(EntryLayout.header(golden), golden)).isEqualTo(plain);
+  }
+
   @ParameterizedTest
   @EnumSource
   void shouldReadTheGoldenHeader(EntryKind kind) {

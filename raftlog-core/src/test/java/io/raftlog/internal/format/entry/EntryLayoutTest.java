@@ -57,12 +57,12 @@ class EntryLayoutTest {
   @Test
   void shouldSayWhichVersionItFound() {
     // given
-    ByteBuffer entry = SampleEntries.of(EntryKind.NO_OP).put(2, (byte) 2);
+    ByteBuffer entry = SampleEntries.of(EntryKind.NO_OP).put(2, (byte) 3);
 
     // then
     assertThatThrownBy(() -> EntryLayout.header(entry))
         .isInstanceOf(MalformedEntryException.class)
-        .hasMessage("entry format version 2, this version reads 1");
+        .hasMessage("entry format version 3, this version reads 1 and 2");
   }
 
   @Test

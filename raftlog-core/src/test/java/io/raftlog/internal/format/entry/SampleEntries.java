@@ -55,6 +55,35 @@ final class SampleEntries {
     append(draft, ORDERS, 42, "one");
     append(draft, ORDERS, 43, "two", "");
     append(draft, BILLING, 0, "漢");
+    return sealed(draft);
+  }
+
+  /** Records that shrink, of two producers and of a commit, between runs without records. */
+  static ByteBuffer repetitiveRecords() {
+    String text = "GET /orders HTTP/1.1\n".repeat(20);
+    EntryDraft draft = new EntryDraft(0);
+    CONTROL_RUNS.forEach(draft::append);
+    append(draft, ORDERS, 42, text, "");
+    RecordBodies keyed =
+        RecordBodies.ofMessages(List.of(Message.of(utf8(text)).withKey(utf8("k"))));
+    int unused = draft.append(BILLING, 17, 0, keyed);
+    draft.append(new ControlRun.Position(new SubscriptionId(ORDERS), 19, 5).with(List.of(keyed)));
+    draft.append(
+        new ControlRun.Seek(0, 7, SubscriptionId.of("mails"), ControlRun.Seek.Mode.SLICE, 2, 1));
+    return sealed(draft);
+  }
+
+  static ByteBuffer single(byte[] payload) {
+    EntryDraft draft = new EntryDraft(0);
+    int unused = draft.append(ORDERS, 0, 0, RecordBodies.of(List.of(payload)));
+    return sealed(draft);
+  }
+
+  static ByteBuffer compressed(ByteBuffer plain) {
+    return CompressedEntry.tryCompress(EntryLayout.header(plain), plain, plain.limit() - 1);
+  }
+
+  private static ByteBuffer sealed(EntryDraft draft) {
     ByteBuffer entry = draft.finish();
     EntryLayout.putHeader(entry, header(EntryKind.RECORDS, entry, draft.recordCount()));
     return entry;

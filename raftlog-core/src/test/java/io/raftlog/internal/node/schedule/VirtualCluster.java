@@ -1,6 +1,7 @@
 package io.raftlog.internal.node.schedule;
 
 import io.raftlog.AppendResult;
+import io.raftlog.Compression;
 import io.raftlog.DiskSpace;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
@@ -124,7 +125,9 @@ final class VirtualCluster {
                 100,
                 1 << 20,
                 1 << 20,
-                retention);
+                retention,
+                Compression.AUTO,
+                ReplicaConfig.MIN_COMPRESSED_BYTES);
         replicas.add(new Replica(config, codec, ports, journal, now));
         scheduler.add(slot, replicas.get(i));
       }

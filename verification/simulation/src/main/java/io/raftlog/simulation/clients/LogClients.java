@@ -245,18 +245,22 @@ public final class LogClients {
                   + ", not "
                   + records.size());
       if (EntryLayout.header(entry.bytes()).kind() == EntryKind.RECORDS) {
-        addRuns(entry, records, registrations, positions);
+        addRuns(committed.at(index), records, registrations, positions);
       }
     }
     return records;
   }
 
   private void addRuns(
-      StoredEntry entry, List<RecordKey> into, Registrations registrations, Positions positions) {
-    for (RunCursor run = new RunCursor(entry.bytes().duplicate()); run.nextRun(); ) {
-      registrations.add(entry.index(), run);
+      CommittedLog.Committed entry,
+      List<RecordKey> into,
+      Registrations registrations,
+      Positions positions) {
+    long index = entry.entry().index();
+    for (RunCursor run = entry.runs(); run.nextRun(); ) {
+      registrations.add(index, run);
       if (run.isControl() && run.control() instanceof ControlRun.OfSubscription control) {
-        positions.add(entry.index(), control);
+        positions.add(index, control);
       }
       int at = run.recordsFrom();
       for (int i = 0; i < run.count(); i++) {

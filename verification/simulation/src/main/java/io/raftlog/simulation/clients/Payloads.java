@@ -44,8 +44,11 @@ public final class Payloads {
         new SeededRandom(key.producer().hashCode() * 31L + key.sequence() * 7 + key.version());
     int length = Math.max(name.length, (int) filler.between(0, maxBytes));
     byte[] bytes = new byte[length];
+    // Most payloads repeat a few random bytes, so that they shrink. The others are random
+    // throughout.
+    int period = filler.chance(0.8) ? (int) filler.between(1, 12) : length;
     for (int i = name.length; i < length; i++) {
-      bytes[i] = (byte) filler.nextLong();
+      bytes[i] = i - period < name.length ? (byte) filler.nextLong() : bytes[i - period];
     }
     System.arraycopy(name, 0, bytes, 0, name.length);
     return bytes;

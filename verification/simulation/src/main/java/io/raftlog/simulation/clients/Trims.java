@@ -58,7 +58,7 @@ final class Trims {
       EntryHeader header = EntryLayout.header(entry);
       if (header.kind() == EntryKind.RECORDS) {
         bytes += header.length();
-        for (RunCursor run = new RunCursor(entry.duplicate()); run.nextRun(); ) {
+        for (RunCursor run = committed.at(index).runs(); run.nextRun(); ) {
           if (run.isControl() && run.control() instanceof ControlRun.OfSubscription control) {
             positions.add(index, control);
           }

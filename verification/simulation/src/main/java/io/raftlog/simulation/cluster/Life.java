@@ -1,5 +1,6 @@
 package io.raftlog.simulation.cluster;
 
+import io.raftlog.Compression;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
@@ -40,6 +41,7 @@ public final class Life implements SimulatedProcess {
   private final SimulatedClock clock;
   private final SeededRandom random;
   private final String session;
+  private final Compression compression;
   private final WireCodec codec = new WireCodec();
   private final Map<String, Replica> replicas = new TreeMap<>();
   private final Map<String, ObservedReplica> observed = new TreeMap<>();
@@ -60,6 +62,7 @@ public final class Life implements SimulatedProcess {
     this.clock = node.clock();
     this.random = world.newRandom();
     this.session = node.id() + "#" + count;
+    this.compression = world.formats.start(node.id(), world.now());
     this.deliveries = new SimulatedDeliveries(world, this, world.randomAside(session.hashCode()));
     this.subscriptions = new Subscriptions(deliveries);
     Settings.ReplicaSettings s = world.settings.replica();
@@ -141,6 +144,7 @@ public final class Life implements SimulatedProcess {
             rules.committed(),
             journal,
             (log, write) -> {
+              world.formats.onWrite(write);
               ObservedReplica replica = observed.get(logId);
               if (replica != null) {
                 rules.onWrite(replica, write);
@@ -210,7 +214,9 @@ public final class Life implements SimulatedProcess {
         MAX_WAITING_READS,
         s.cacheBytes(),
         s.checkpointBytes(),
-        world.settings.trims().retention());
+        world.settings.trims().retention(),
+        compression,
+        world.formats.minCompressedBytes);
   }
 
   private void sendFrame(NodeId to, Frame frame) {
@@ -341,7 +347,7 @@ public final class Life implements SimulatedProcess {
   }
 
   void receive(String logId, Envelope envelope, List<ByteBuffer> body) {
-    replica(logId).receive(envelope, body);
+    replica(logId).receive(world.formats.asSent(envelope), body);
     if (envelope.message() instanceof SnapshotRequest request
         && request.position() == 0
         && body.get(0).limit() > 0) {

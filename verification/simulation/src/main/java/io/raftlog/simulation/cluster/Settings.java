@@ -174,12 +174,14 @@ public record Settings(
 
   private static WorkloadSettings workload(SeededRandom random) {
     boolean idle = random.chance(0.05);
+    // Only long payloads make up for the outline and the second header of a compressed entry.
+    long leastLimit = random.aside(5).chance(0.6) ? 440 : 0;
     return new WorkloadSettings(
         (int) random.between(1, 6),
         (int) random.between(1, 4),
         (int) random.logUniform(1, 16),
         random.logUniform(idle ? 2_000 : 30, idle ? 10_000 : 1_000) * MILLI,
-        (int) random.logUniform(8, 300),
+        (int) Math.max(leastLimit, random.logUniform(8, 300)),
         (int) random.between(1, 4),
         random.chance(0.5) ? 0 : random.nextDouble() * 0.3,
         random.chance(0.5) ? 0 : random.nextDouble() * 0.1);

@@ -18,6 +18,7 @@ public final class World {
   public final EventQueue queue = new EventQueue();
   public final Counters counters = new Counters();
   public final Trace trace;
+  public final Formats formats;
   private final SeededRandom seeds;
   private @Nullable Violation violation;
   private @Nullable Milestone milestone;
@@ -34,6 +35,7 @@ public final class World {
     this.settings = settings;
     this.seeds = seeds;
     this.trace = trace;
+    this.formats = new Formats(seeds.aside(8), counters);
   }
 
   /**

@@ -4,7 +4,9 @@ import io.raftlog.Retention;
 import io.raftlog.internal.format.entry.EntryKind;
 import io.raftlog.internal.format.entry.EntryLayout;
 import io.raftlog.internal.format.entry.Membership;
+import io.raftlog.internal.format.entry.RunCursor;
 import io.raftlog.internal.format.entry.TrimState;
+import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.spi.StoredEntry;
 import java.nio.ByteBuffer;
@@ -26,7 +28,12 @@ public final class CommittedLog {
    * @param prefixHash the hash of this entry and all before it
    * @param inTerm the term in which it was committed, or a later one
    */
-  public record Committed(StoredEntry entry, long prefixHash, long inTerm) {}
+  public record Committed(StoredEntry entry, long prefixHash, long inTerm) {
+    /** The runs of a records entry, from its plain form. So no check relies on an outline. */
+    public RunCursor runs() {
+      return new RunCursor(LogEntry.parse(entry.bytes()).inflated().bytes());
+    }
+  }
 
   private final List<Committed> entries = new ArrayList<>();
 

@@ -12,7 +12,10 @@ import java.nio.ByteBuffer;
  * @param poisons a bit for each node on which it throws
  */
 record Command(int number, int request, int timerMillis, int poisons) {
-  static final int BYTES = 4 * Integer.BYTES;
+  private static final int BYTES = 4 * Integer.BYTES;
+
+  /** Every fourth command ends with zeros, so that its entry is worth compressing. */
+  private static final int PADDED_BYTES = 240;
 
   /** Poisons all nodes, also those with corrected code. */
   static final int ALL = -1;
@@ -23,7 +26,7 @@ record Command(int number, int request, int timerMillis, int poisons) {
   }
 
   byte[] encode() {
-    return ByteBuffer.allocate(BYTES)
+    return ByteBuffer.allocate(number % 4 == 0 ? PADDED_BYTES : BYTES)
         .putInt(number)
         .putInt(request)
         .putInt(timerMillis)

@@ -46,7 +46,7 @@ final class Transcript {
   private static final String SAVE_FAILURES = "machine.log.failedSaves";
 
   /** What a command counts for, see {@link StateOptions#snapshotBytes}. */
-  private static final int COMMAND_BYTES = Command.BYTES + 64;
+  private static final int COMMAND_OVERHEAD_BYTES = 64;
 
   /** A record; an internal one has no command. */
   record Line(LogRecord record, long logTimeNanos, @Nullable Command command) {
@@ -165,7 +165,7 @@ final class Transcript {
   }
 
   private void addCommits(LogEntry entry) {
-    for (RunCursor run = new RunCursor(entry.bytes().duplicate()); run.nextRun(); ) {
+    for (RunCursor run = new RunCursor(entry.inflated().bytes().duplicate()); run.nextRun(); ) {
       ControlRun control = run.isControl() ? run.control() : null;
       if (control instanceof ControlRun.Claim claim
           && claim.subscription().equals(SubscriptionId.APPLIED)) {
@@ -194,7 +194,13 @@ final class Transcript {
   }
 
   boolean isSnapshotDue(long snapshotBytes) {
-    long bytes = (long) COMMAND_BYTES * commands(snapshotOffset, lines.size()).size();
+    long bytes =
+        lines.stream()
+            .skip(snapshotOffset)
+            .map(Line::command)
+            .mapToLong(
+                command -> command == null ? 0 : COMMAND_OVERHEAD_BYTES + command.encode().length)
+            .sum();
     return bytes >= Math.max(snapshotBytes, lengths.getOrDefault(snapshotOffset, 0L))
         || skips.stream().anyMatch(skip -> skip.offset() > snapshotOffset);
   }

@@ -26,6 +26,10 @@ import java.util.stream.Stream;
 final class Application {
   private static final List<String> NAMES = List.of("topic-a", "topic-b", "topic-c");
   private static final int MAX_LIST = 30;
+
+  /** Zeros, and enough of them to be compressed. */
+  private static final int PAYLOAD_BYTES = 200;
+
   private static final int KEYS = 12;
 
   /** Few, since the operator skips each by hand. */
@@ -142,7 +146,7 @@ final class Application {
   private Message message() {
     boolean isBad = badRecords < MAX_BAD_RECORDS && random.chance(0.02);
     badRecords += isBad ? 1 : 0;
-    Message message = Message.of(new byte[isBad ? 0 : 8]);
+    Message message = Message.of(new byte[isBad ? 0 : PAYLOAD_BYTES]);
     return random.chance(0.7) ? message.withKey(new byte[] {(byte) random.nextInt(KEYS)}) : message;
   }
 

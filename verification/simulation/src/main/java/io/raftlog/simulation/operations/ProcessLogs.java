@@ -54,6 +54,9 @@ final class ProcessLogs implements LogHost {
                 throw new UnsupportedOperationException(method.getName());
               });
 
+  /** Far less than a real node's, since the entries of a run are short. */
+  private static final int MIN_COMPRESSED_BYTES = 256;
+
   private static final long CLOSE_POLL_NANOS = 10_000_000;
 
   final Scheduler scheduler;
@@ -157,7 +160,9 @@ final class ProcessLogs implements LogHost {
         options.maxWaitingReads(),
         drawn.cacheBytes(),
         drawn.checkpointBytes(),
-        options.retention());
+        options.retention(),
+        options.compression(),
+        MIN_COMPRESSED_BYTES);
   }
 
   @Override

@@ -35,7 +35,8 @@ class MutantsTest {
               MachineMutants.ALL,
               MemberMutants.ALL,
               AgentMutants.ALL,
-              ConsumerMutants.ALL)
+              ConsumerMutants.ALL,
+              CompressionMutants.ALL)
           .flatMap(List::stream)
           .toList();
 
@@ -190,7 +191,7 @@ class MutantsTest {
 
             A mutant is raftlog's code with one bug, compiled from the present sources in tests only. The simulator must find
             all %d. Those of consensus, producers and storage repeat bugs that other systems have shipped; those of state
-            machines, members and consumers are typical mistakes. [Their source](../../verification/simulation/src/main/java/io/raftlog/simulation/mutants)
+            machines, members, consumers and compression are typical mistakes. [Their source](../../verification/simulation/src/main/java/io/raftlog/simulation/mutants)
             names each bug.
 
             `mvn verify` checks that every mutant fits the sources, and CI runs a share. A run of all writes this page:

@@ -40,7 +40,8 @@ public final class LoadedNode implements AutoCloseable, BooleanSupplier, LongSup
 
   private void append(String producer, long first) {
     for (long sequence = first; !stopped; sequence++) {
-      log().append(producer, sequence, new byte[100]).join();
+      // A new log would compress the long ones, and then no node could go back.
+      log().append(producer, sequence, new byte[sequence % 8 == 0 ? 5_000 : 100]).join();
       acknowledged = sequence + 1;
     }
   }

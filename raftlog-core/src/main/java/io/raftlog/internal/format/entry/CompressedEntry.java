@@ -1,0 +1,178 @@
+package io.raftlog.internal.format.entry;
+
+import java.nio.ByteBuffer;
+import net.jpountz.lz4.LZ4Compressor;
+import net.jpountz.lz4.LZ4Exception;
+import net.jpountz.lz4.LZ4Factory;
+import net.jpountz.lz4.LZ4SafeDecompressor;
+import net.jpountz.util.Utils;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compresses and inflates records entries. A compressed entry has format version 2, of feature
+ * level 8. Its header is that of {@link EntryLayout}, with the length and the CRC of the compressed
+ * form, so damage is found without inflating.
+ *
+ * <pre>
+ * 56  u32  length of the plain entry
+ * 60  u32  length of the outline
+ * 64       outline: the plain entry's runs, with only the u32 CRC32C of each record
+ *          one LZ4 block: the whole plain entry, with its own header and CRC
+ * </pre>
+ *
+ * The outline has all that the tables need, so only a reader of records inflates. Any thread.
+ */
+public final class CompressedEntry {
+  /** The longest plain entry that is compressed or inflated: 16 MiB, the largest batch. */
+  public static final int MAX_INFLATED_BYTES = 16 << 20;
+
+  /** No byte of an LZ4 block stands for more bytes than this. */
+  private static final int MAX_RATIO = 255;
+
+  private static final int INFLATED_LENGTH = EntryLayout.HEADER_BYTES;
+  private static final int OUTLINE_LENGTH = INFLATED_LENGTH + Integer.BYTES;
+  private static final int OUTLINE = OUTLINE_LENGTH + Integer.BYTES;
+
+  private static final LZ4Compressor COMPRESSOR = fastestJavaCompressor();
+
+  /** Plain Java, in which the JVM checks every access: a block may be damaged. */
+  private static final LZ4SafeDecompressor DECOMPRESSOR =
+      LZ4Factory.safeInstance().safeDecompressor();
+
+  private CompressedEntry() {}
+
+  /**
+   * The compressor that reads words with Unsafe is nearly twice as fast, and writes the same
+   * blocks.
+   */
+  @SuppressWarnings("deprecation") // because of that factory's decompressor, which is not used
+  private static LZ4Compressor fastestJavaCompressor() {
+    try {
+      if (Utils.isUnalignedAccessAllowed()) {
+        return LZ4Factory.unsafeInsecureInstance().fastCompressor();
+      }
+    } catch (LinkageError | AssertionError | UnsupportedOperationException e) {
+      // This JVM refuses Unsafe.
+    }
+    return LZ4Factory.safeInstance().fastCompressor();
+  }
+
+  /**
+   * Compresses a records entry.
+   *
+   * @param header the plain entry's header
+   * @param plain the plain entry with that header, from position 0 to its limit
+   * @return the compressed entry; null if it would be longer than {@code maxBytes}, or the plain
+   *     one is longer than {@link #MAX_INFLATED_BYTES}
+   */
+  public static @Nullable ByteBuffer tryCompress(
+      EntryHeader header, ByteBuffer plain, int maxBytes) {
+    int outlineBytes = outlineBytes(plain);
+    int blockAt = OUTLINE + outlineBytes;
+    if (header.length() > MAX_INFLATED_BYTES || blockAt >= maxBytes) {
+      return null;
+    }
+    // Room for the longest block, so that the compressor never comes near the array's end.
+    int mostBytes = COMPRESSOR.maxCompressedLength(header.length());
+    ByteBuffer room = ByteBuffer.allocate(blockAt + mostBytes);
+    int length = blockAt + COMPRESSOR.compress(plain, 0, header.length(), room, blockAt, mostBytes);
+    if (length > maxBytes) {
+      return null;
+    }
+    room.position(INFLATED_LENGTH).putInt(header.length()).putInt(outlineBytes);
+    putOutline(plain, room);
+    // A copy, since caches keep the whole array.
+    ByteBuffer entry = ByteBuffer.allocate(length).put(0, room, 0, length);
+    EntryLayout.putHeader(entry, header.withLength(length), EntryLayout.COMPRESSED_VERSION);
+    return entry;
+  }
+
+  private static int outlineBytes(ByteBuffer plain) {
+    int bytes = 0;
+    for (RunCursor run = new RunCursor(plain); run.nextRun(); ) {
+      bytes += run.outlineBytes();
+    }
+    return bytes;
+  }
+
+  private static void putOutline(ByteBuffer plain, ByteBuffer to) {
+    for (RunCursor run = new RunCursor(plain); run.nextRun(); ) {
+      run.putOutline(to);
+    }
+  }
+
+  /**
+   * Checks the lengths in a compressed entry. Allocates nothing.
+   *
+   * @param entry from position 0 to its limit; its header has been checked
+   * @return the length of the plain entry
+   * @throws MalformedEntryException when no plain entry can have that length
+   */
+  public static int inflatedLength(EntryHeader header, ByteBuffer entry) {
+    if (header.kind() != EntryKind.RECORDS || header.length() <= OUTLINE) {
+      throw new MalformedEntryException("a compressed entry without records: " + header);
+    }
+    int inflated = entry.getInt(INFLATED_LENGTH);
+    int outline = entry.getInt(OUTLINE_LENGTH);
+    long block = (long) header.length() - OUTLINE - outline;
+    if (outline < 0
+        || inflated <= header.length()
+        || inflated > Math.min(MAX_INFLATED_BYTES, MAX_RATIO * block)) {
+      throw new MalformedEntryException(
+          "a compressed entry of "
+              + header.length()
+              + " bytes states an outline of "
+              + outline
+              + " and a plain entry of "
+              + inflated);
+    }
+    return inflated;
+  }
+
+  /** The runs of an entry that has passed {@link #inflatedLength}, without their records. */
+  public static RunCursor outline(ByteBuffer entry) {
+    return RunCursor.ofOutline(entry, OUTLINE, OUTLINE + entry.getInt(OUTLINE_LENGTH));
+  }
+
+  /**
+   * Inflates an entry into a new array, so no earlier bytes can show through.
+   *
+   * @param entry from position 0 to its limit; its header has been checked
+   * @return the plain entry, whose CRC has been checked
+   * @throws MalformedEntryException when the block is not the entry that header and outline state
+   */
+  public static ByteBuffer inflate(EntryHeader header, ByteBuffer entry) {
+    int length = inflatedLength(header, entry);
+    int outlineBytes = entry.getInt(OUTLINE_LENGTH);
+    ByteBuffer block =
+        entry.slice(OUTLINE + outlineBytes, header.length() - OUTLINE - outlineBytes);
+    ByteBuffer plain = ByteBuffer.allocate(length);
+    boolean isWhole;
+    try {
+      isWhole = decompress(block, plain.array()) == length;
+    } catch (LZ4Exception | IndexOutOfBoundsException e) {
+      throw new MalformedEntryException("entry " + header.index() + " cannot be inflated: " + e);
+    }
+    if (!isWhole
+        || !EntryLayout.header(plain).equals(header.withLength(length))
+        || EntryLayout.isCompressed(plain)
+        || !hasOutline(plain, entry.slice(OUTLINE, outlineBytes))) {
+      throw new MalformedEntryException("entry " + header.index() + " inflates to another entry");
+    }
+    return plain;
+  }
+
+  private static int decompress(ByteBuffer block, byte[] to) {
+    // The library is much slower on a direct or read-only buffer than a copy is.
+    ByteBuffer from =
+        block.hasArray() ? block : ByteBuffer.allocate(block.limit()).put(block).flip();
+    return DECOMPRESSOR.decompress(
+        from.array(), from.arrayOffset(), from.limit(), to, 0, to.length);
+  }
+
+  private static boolean hasOutline(ByteBuffer plain, ByteBuffer outline) {
+    ByteBuffer expected = ByteBuffer.allocate(outlineBytes(plain));
+    putOutline(plain, expected);
+    return expected.flip().equals(outline);
+  }
+}

@@ -1,0 +1,69 @@
+package io.raftlog.internal.replica.append;
+
+import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.port.FeatureLevels;
+import io.raftlog.internal.replica.port.ReplicaConfig;
+
+/**
+ * Decides which of a leader's new entries are compressed. Owned by the loop thread.
+ *
+ * <p>The leader compresses an entry after its admission. So forwarded and partly accepted batches
+ * need no way of their own, and the node that chooses the format knows the members' versions at
+ * first hand.
+ */
+public final class EntryCompressor {
+  /** An entry stays plain unless compression saves this part of it: an eighth. */
+  private static final int LEAST_SAVING = 8;
+
+  /** The most entries that are left plain between two attempts. */
+  static final int MAX_SKIPPED = 63;
+
+  private final ReplicaConfig config;
+  private final RaftCore core;
+  private final FeatureLevels levels;
+
+  /** The entries to skip after the next failed attempt; doubles with each one. */
+  private int pause;
+
+  private int toSkip;
+
+  public EntryCompressor(ReplicaConfig config, RaftCore core, FeatureLevels levels) {
+    this.config = config;
+    this.core = core;
+    this.levels = levels;
+  }
+
+  /** Returns a records entry in the form in which it is stored and sent. */
+  LogEntry maybeCompress(LogEntry plain) {
+    if (plain.length() < config.minCompressedBytes()
+        || levels.common() < FeatureLevels.COMPRESSION
+        || !isWanted()) {
+      return plain;
+    }
+    if (toSkip > 0) {
+      toSkip--;
+      return plain;
+    }
+    LogEntry entry = attempt(plain);
+    toSkip = entry.isCompressed() ? 0 : pause;
+    pause = entry.isCompressed() ? 0 : Math.min(2 * pause + 1, MAX_SKIPPED);
+    return entry;
+  }
+
+  private boolean isWanted() {
+    return switch (config.compression()) {
+      case AUTO -> core.hardState().mayCompress();
+      case ON -> true;
+      case OFF -> false;
+    };
+  }
+
+  private static LogEntry attempt(LogEntry plain) {
+    try {
+      return plain.compressedTo(plain.length() - plain.length() / LEAST_SAVING);
+    } catch (OutOfMemoryError e) {
+      return plain; // the leader's tables have the entry already, so it must be appended
+    }
+  }
+}

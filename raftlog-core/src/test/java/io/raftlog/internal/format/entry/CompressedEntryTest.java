@@ -1,0 +1,169 @@
+package io.raftlog.internal.format.entry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlog.internal.replica.log.LogEntry;
+import java.nio.ByteBuffer;
+import java.util.SplittableRandom;
+import net.jpountz.lz4.LZ4Factory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CompressedEntryTest {
+  private static final int INFLATED_LENGTH = 56;
+  private static final int OUTLINE_LENGTH = 60;
+
+  private final ByteBuffer plain = SampleEntries.repetitiveRecords();
+  private final EntryHeader header = EntryLayout.header(plain);
+  private final ByteBuffer compressed = SampleEntries.compressed(plain);
+
+  @Test
+  void shouldHaveEveryRunAndChecksumInTheOutline() {
+    RunCursor outline = CompressedEntry.outline(compressed);
+
+    for (RunCursor run = new RunCursor(plain); run.nextRun(); ) {
+      assertThat(outline.nextRun()).isTrue();
+      assertThat(outline.crcs()).isEqualTo(run.crcs());
+      assertThat(outline.producer()).isEqualTo(run.producer());
+      assertThat(outline.firstSequence()).isEqualTo(run.firstSequence());
+      assertThat(outline.registration()).isEqualTo(run.registration());
+      if (run.count() == 0) {
+        assertThat(outline.control()).isEqualTo(run.control());
+      }
+    }
+    assertThat(outline.nextRun()).isFalse();
+  }
+
+  @Test
+  void shouldInflateFromAnyKindOfBuffer() {
+    ByteBuffer within = ByteBuffer.allocate(compressed.limit() + 9);
+    within.put(4, compressed, 0, compressed.limit()).position(4);
+    ByteBuffer direct = ByteBuffer.allocateDirect(compressed.limit());
+    direct.put(0, compressed, 0, compressed.limit());
+
+    for (ByteBuffer bytes : new ByteBuffer[] {within, direct, compressed.asReadOnlyBuffer()}) {
+      assertThat(LogEntry.parse(bytes).checkBody().inflated().bytes()).isEqualTo(plain);
+    }
+  }
+
+  @Test
+  void shouldGiveTheSameBytesOrNoneForEveryLimit() {
+    for (int limit = 0; limit < plain.limit(); limit++) {
+      ByteBuffer entry = CompressedEntry.tryCompress(header, plain, limit);
+
+      assertThat(entry).isEqualTo(limit < compressed.limit() ? null : compressed);
+    }
+  }
+
+  /** The JVM checks no access of the compressor that is used, but each of the other one. */
+  @Test
+  void shouldWriteTheBlocksOfThePlainJavaCompressor() {
+    SplittableRandom random = new SplittableRandom(2);
+    for (int i = 0; i < 300; i++) {
+      byte[] payload = new byte[random.nextInt(1 << random.nextInt(1, 19))];
+      for (int at = 0; at < payload.length; ) {
+        int back = random.nextInt(Math.min(at, 70_000) + 1);
+        int end = Math.min(payload.length, at + 1 + random.nextInt(40));
+        for (; at < end; at++) {
+          payload[at] = back == 0 || back % 5 == 0 ? (byte) random.nextInt() : payload[at - back];
+        }
+      }
+      ByteBuffer entry = SampleEntries.single(payload);
+      byte[] block =
+          LZ4Factory.safeInstance().fastCompressor().compress(SampleEntries.bytes(entry));
+
+      ByteBuffer written = CompressedEntry.tryCompress(EntryLayout.header(entry), entry, 1 << 20);
+
+      assertThat(
+              written
+                  .slice(written.limit() - block.length, block.length)
+                  .mismatch(ByteBuffer.wrap(block)))
+          .isEqualTo(-1);
+    }
+  }
+
+  @Test
+  void shouldInflateTheLongestEntryThatShrinksMost() {
+    int overhead = SampleEntries.single(new byte[0]).limit();
+    ByteBuffer longest =
+        SampleEntries.single(new byte[CompressedEntry.MAX_INFLATED_BYTES - overhead]);
+    ByteBuffer longer =
+        SampleEntries.single(new byte[CompressedEntry.MAX_INFLATED_BYTES - overhead + 1]);
+
+    ByteBuffer inflated = LogEntry.parse(SampleEntries.compressed(longest)).inflated().bytes();
+
+    assertThat(inflated.mismatch(longest)).isEqualTo(-1);
+    assertThat(CompressedEntry.tryCompress(EntryLayout.header(longer), longer, 1 << 20)).isNull();
+  }
+
+  @Test
+  void shouldFindEveryFlippedBitWithoutInflating() {
+    for (int bit = 0; bit < 8 * compressed.limit(); bit++) {
+      ByteBuffer damaged = copy();
+      damaged.put(bit / 8, (byte) (damaged.get(bit / 8) ^ (1 << (bit % 8))));
+
+      assertThatThrownBy(() -> LogEntry.parse(damaged)).isInstanceOf(MalformedEntryException.class);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"56,-1", "56,0", "56,1000000", "56,2147483647", "60,-1", "60,2147483647"})
+  void shouldRefuseAnImpossibleLengthBeforeItTakesMemory(int at, int length) {
+    ByteBuffer entry = resealed(copy().putInt(at, length));
+
+    assertThatThrownBy(() -> LogEntry.parse(entry))
+        .isInstanceOf(MalformedEntryException.class)
+        .hasMessageContaining("states an outline");
+  }
+
+  @Test
+  void shouldRefuseMoreThanTheLargestBatchEvenFromALongBlock() {
+    ByteBuffer entry = ByteBuffer.allocate(1 << 17);
+    entry.putInt(INFLATED_LENGTH, CompressedEntry.MAX_INFLATED_BYTES + 1).putInt(OUTLINE_LENGTH, 0);
+
+    assertThatThrownBy(() -> LogEntry.parse(resealed(entry)))
+        .isInstanceOf(MalformedEntryException.class);
+  }
+
+  /** Damage before the checksum was computed, as a faulty leader would make it. */
+  @Test
+  void shouldNeverInflateToOtherBytesThoughTheChecksumMatches() {
+    SplittableRandom random = new SplittableRandom(1);
+    int refused = 0;
+    for (int i = 0; i < 20_000; i++) {
+      ByteBuffer damaged = copy();
+      for (int changes = random.nextInt(1, 4); changes > 0; changes--) {
+        damaged.put(random.nextInt(INFLATED_LENGTH, damaged.limit()), (byte) random.nextInt());
+      }
+      try {
+        assertThat(LogEntry.parse(resealed(damaged)).checkBody().inflated().bytes())
+            .isEqualTo(plain);
+      } catch (MalformedEntryException e) {
+        refused++;
+      }
+    }
+    assertThat(refused).isGreaterThan(19_000);
+  }
+
+  @Test
+  void shouldCountTheInflatedBytesAndStoreTheOthers() {
+    LogEntry entry = LogEntry.parse(compressed);
+
+    assertThat(entry.extent().bytes()).isEqualTo(plain.limit());
+    assertThat(entry.heapBytes()).isEqualTo(plain.limit() + compressed.limit());
+    assertThat(entry.stored().bytes()).isEqualTo(compressed);
+    assertThat(entry.record(header.firstOffset()))
+        .isEqualTo(LogEntry.parse(plain).record(header.firstOffset()));
+  }
+
+  private ByteBuffer copy() {
+    return ByteBuffer.wrap(SampleEntries.bytes(compressed));
+  }
+
+  private ByteBuffer resealed(ByteBuffer entry) {
+    EntryLayout.putHeader(entry, header.withLength(entry.limit()), EntryLayout.COMPRESSED_VERSION);
+    return entry;
+  }
+}
