@@ -32,6 +32,8 @@ final class LogMeters implements LogObserver {
   private final Counter duplicateAppends;
   private final Counter appendedRecords;
   private final Counter appendedBytes;
+  private final Counter storedBytes;
+  private final Counter uncompressedBytes;
   private final Timer appendDuration;
   private final FailureCounters appendFailures;
   private final Counter reads;
@@ -61,6 +63,12 @@ final class LogMeters implements LogObserver {
     appendedRecords =
         meters.counter("raftlog.append.records", "Records that this node's appends added");
     appendedBytes = meters.byteCounter("raftlog.append.size", "Size of the appended records");
+    MeterGroup ofMember = meters.onlyIf(node.isMember);
+    storedBytes =
+        ofMember.byteCounter("raftlog.stored.size", "Size of the entries that this node stored");
+    uncompressedBytes =
+        ofMember.byteCounter(
+            "raftlog.stored.uncompressed", "Size of the stored entries without compression");
     appendDuration =
         meters.timer("raftlog.append.duration", "Time from call to acknowledgement, of a sample");
     appendFailures = FailureCounters.ofAppends(meters);
@@ -175,6 +183,12 @@ final class LogMeters implements LogObserver {
   @Override
   public void appendFailed(RaftLogException cause) {
     appendFailures.count(cause);
+  }
+
+  @Override
+  public void stored(long bytes, long uncompressed) {
+    storedBytes.increment((double) bytes);
+    uncompressedBytes.increment((double) uncompressed);
   }
 
   @Override

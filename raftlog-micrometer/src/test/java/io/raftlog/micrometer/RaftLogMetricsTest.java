@@ -37,6 +37,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -128,10 +129,20 @@ class RaftLogMetricsTest {
   }
 
   @Test
+  void shouldShowWhatCompressionSaves() throws Exception {
+    observed(1).log("orders").append("p", 0, new byte[100_000]).get();
+
+    assertThat(count("raftlog.stored.uncompressed")).isBetween(1e5, 1.01e5);
+    assertThat(count("raftlog.stored.size")).isBetween(400.0, 1_000.0);
+  }
+
+  @Test
   void shouldShowThatATrimShrinksTheLog() throws Exception {
     RaftLog log = observed(1).log("orders");
+    byte[] random = new byte[100_000];
+    new SplittableRandom(1).nextBytes(random);
     for (int i = 0; i < 10; i++) {
-      log.append("p", i, new byte[100_000]).get();
+      log.append("p", i, random).get();
     }
     assertThat(gauge("raftlog.log.size")).isBetween(1e6, 1.01e6);
 
