@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  *     the number of records that are read back; default: 1000000, 10000000
  * @param sustained {@code --minutes}: minutes of each of the two sustained loads; default: 10
  * @param perSecond {@code --rate}: appends per second of the load with a fixed rate; default: 20000
+ * @param text {@code --text}: a file whose lines make the records of text; default: made-up lines
  * @param limits {@code --limits}: whether to measure the machine's limits, {@code yes} or {@code
  *     no}; default: yes
  * @param data {@code --data}: the directory for the replicas' data, which must be on a real disk;
@@ -60,6 +61,7 @@ record Options(
     List<Integer> records,
     Duration sustained,
     int perSecond,
+    @Nullable Path text,
     boolean limits,
     Path data,
     Path report,
@@ -148,6 +150,7 @@ record Options(
     }
     Path report = arguments.isEmpty() ? sources.resolve("docs/evidence") : target;
     String from = given.values().remove("--from");
+    String text = given.values().remove("--text");
     Options options =
         new Options(
             given.list("--workloads", List.of(Workload.values()), (o, v) -> Workload.of(v)),
@@ -165,6 +168,7 @@ record Options(
             given.list("--records", List.of(1_000_000, 10_000_000), Options::number),
             Duration.ofMinutes(given.number("--minutes", 10)),
             given.number("--rate", 20_000),
+            text == null ? null : sources.resolve(text),
             given.take("--limits", true, Options::yesOrNo),
             given.take("--data", target.resolve("data"), (o, v) -> Path.of(v)),
             given.take("--report", report, (o, v) -> Path.of(v)),

@@ -139,13 +139,17 @@ final class Rounds {
   private void runScenario(Workload workload, int round) throws IOException, InterruptedException {
     say("round %d: %s".formatted(round, workload.label()));
     List<String> arguments =
-        List.of(
-            workload.label(),
-            options.records().stream().map(String::valueOf).collect(Collectors.joining(",")),
-            String.valueOf(options.warmUp().toSeconds()),
-            String.valueOf(options.duration().toSeconds()),
-            String.valueOf(options.sustained().toSeconds()),
-            String.valueOf(options.perSecond()));
+        new ArrayList<>(
+            List.of(
+                workload.label(),
+                options.records().stream().map(String::valueOf).collect(Collectors.joining(",")),
+                String.valueOf(options.warmUp().toSeconds()),
+                String.valueOf(options.duration().toSeconds()),
+                String.valueOf(options.sustained().toSeconds()),
+                String.valueOf(options.perSecond())));
+    if (options.text() != null) {
+      arguments.add(options.text().toAbsolutePath().toString());
+    }
     int before = Results.read(results).observations().size();
     String name = workload.label() + "-" + round;
     Optional<String> failure =

@@ -3,6 +3,7 @@ package io.raftlog.benchmarks;
 import io.raftlog.benchmarks.kernels.KernelScenario;
 import io.raftlog.benchmarks.scenario.AddNodeScenario;
 import io.raftlog.benchmarks.scenario.CatchUpScenario;
+import io.raftlog.benchmarks.scenario.CompressionScenario;
 import io.raftlog.benchmarks.scenario.ConsumeScenario;
 import io.raftlog.benchmarks.scenario.IdleScenario;
 import io.raftlog.benchmarks.scenario.ManyLogsScenario;
@@ -63,6 +64,8 @@ enum Workload {
   CONSUME,
   /** Appends with and without metrics. */
   METRICS,
+  /** Random records and text, with and without compression. */
+  COMPRESSION,
 
   /** The innermost loops, without nodes. */
   KERNELS;
@@ -84,6 +87,7 @@ enum Workload {
       case CONSUME -> Optional.of(new ConsumeScenario());
       case RETENTION -> Optional.of(new RetentionScenario());
       case METRICS -> Optional.of(new MetricsScenario());
+      case COMPRESSION -> Optional.of(new CompressionScenario());
       case KERNELS -> Optional.of(new KernelScenario());
     };
   }

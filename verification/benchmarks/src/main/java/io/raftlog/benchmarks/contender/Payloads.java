@@ -1,25 +1,31 @@
 package io.raftlog.benchmarks.contender;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 
 /**
- * Makes and verifies payloads of one size. A payload is the record's number in 8 bytes, followed by
- * incompressible bytes that the number determines. Immutable.
+ * Makes and verifies payloads. A payload is the record's number in 8 bytes, followed by bytes that
+ * the number determines: incompressible ones of one size, or lines of text. Immutable.
  */
 public final class Payloads {
   private static final int POOL_BYTES = 1 << 20;
   private static final long SEED = 42;
 
   /**
-   * The distance in the pool between the payloads of consecutive records. It is odd, so that many
-   * records pass before the bytes repeat.
+   * The least distance in the pool between the payloads of consecutive records. A distance is odd,
+   * so that many records pass before the bytes repeat, and no payload overlaps the one before.
    */
   private static final long STRIDE = 7_919;
 
   private final int payloadBytes;
   private final byte[] pool;
+
+  /** Where each payload of text begins in the pool, and where the last ends; else empty. */
+  private final int[] starts;
 
   /**
    * Prepares payloads.
@@ -34,35 +40,72 @@ public final class Payloads {
     this.payloadBytes = payloadBytes;
     this.pool = new byte[POOL_BYTES + payloadBytes];
     new Random(SEED).nextBytes(pool);
+    this.starts = new int[0];
   }
 
-  /** The size of each payload, in bytes. */
+  private Payloads(byte[] pool, int[] starts) {
+    this.payloadBytes = pool.length / (starts.length - 1);
+    this.pool = pool;
+    this.starts = starts;
+  }
+
+  /** Prepares payloads of consecutive lines. After the last lines come the first again. */
+  public static Payloads ofLines(List<String> lines, int linesEach) {
+    if (lines.size() < linesEach) {
+      throw new IllegalArgumentException(
+          "the text must have " + linesEach + " lines, has " + lines.size());
+    }
+    ByteArrayOutputStream pool = new ByteArrayOutputStream();
+    int[] starts = new int[lines.size() / linesEach + 1];
+    for (int i = 1; i < starts.length; i++) {
+      String text = String.join("\n", lines.subList((i - 1) * linesEach, i * linesEach));
+      pool.writeBytes(new byte[Long.BYTES]);
+      pool.writeBytes(text.getBytes(StandardCharsets.ISO_8859_1));
+      starts[i] = pool.size();
+    }
+    return new Payloads(pool.toByteArray(), starts);
+  }
+
+  /** The size of each payload, in bytes; of text, the mean. */
   public int payloadBytes() {
     return payloadBytes;
   }
 
   /** Makes the payload of a record. */
   public byte[] create(long number) {
-    byte[] payload = new byte[payloadBytes];
-    System.arraycopy(pool, offset(number), payload, 0, payloadBytes);
+    byte[] payload = new byte[length(number)];
+    System.arraycopy(pool, offset(number), payload, 0, payload.length);
     ByteBuffer.wrap(payload).putLong(number);
     return payload;
   }
 
   /** Returns the number of the record with this payload, or -1 if the payload was not made here. */
   public long verify(byte[] payload) {
-    if (payload.length != payloadBytes) {
+    if (payload.length < Long.BYTES) {
       return -1;
     }
     long number = ByteBuffer.wrap(payload).getLong();
     int offset = offset(number);
     boolean same =
         Arrays.equals(
-            payload, Long.BYTES, payloadBytes, pool, offset + Long.BYTES, offset + payloadBytes);
+            payload,
+            Long.BYTES,
+            payload.length,
+            pool,
+            offset + Long.BYTES,
+            offset + length(number));
     return same ? number : -1;
   }
 
-  private static int offset(long number) {
-    return (int) Math.floorMod(number * STRIDE, (long) POOL_BYTES);
+  private int offset(long number) {
+    return starts.length == 0
+        ? Math.floorMod(number * Math.max(STRIDE, payloadBytes | 1), POOL_BYTES)
+        : starts[Math.floorMod(number, starts.length - 1)];
+  }
+
+  private int length(long number) {
+    return starts.length == 0
+        ? payloadBytes
+        : starts[Math.floorMod(number, starts.length - 1) + 1] - offset(number);
   }
 }

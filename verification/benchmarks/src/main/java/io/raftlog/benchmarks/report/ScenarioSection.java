@@ -38,6 +38,7 @@ final class ScenarioSection {
     titles.put("mixed", "Appends beside readers");
     titles.put("sustained", "Load for minutes");
     titles.put("metrics", "The cost of metrics");
+    titles.put("compression", "Compression");
     titles.put("kernels", "Kernels");
     return titles;
   }

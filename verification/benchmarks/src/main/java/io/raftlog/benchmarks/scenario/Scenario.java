@@ -3,6 +3,7 @@ package io.raftlog.benchmarks.scenario;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A workload that only raftlog runs, usually with three nodes in this JVM. */
 @FunctionalInterface
@@ -27,6 +28,7 @@ public interface Scenario {
    * @param duration time of each measurement
    * @param sustained time of each sustained load
    * @param perSecond appends per second of the load with a fixed rate
+   * @param text a file whose lines make the records of text; null for made-up lines
    */
   record Setting(
       String workload,
@@ -36,7 +38,8 @@ public interface Scenario {
       Duration warmUp,
       Duration duration,
       Duration sustained,
-      int perSecond) {
+      int perSecond,
+      @Nullable Path text) {
     /** Makes the list unmodifiable. */
     public Setting {
       records = List.copyOf(records);

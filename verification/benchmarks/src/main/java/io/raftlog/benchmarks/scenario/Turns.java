@@ -34,6 +34,14 @@ final class Turns {
     return figures;
   }
 
+  /** The processor time of the whole process for each append of a load. */
+  double cpuMicrosEach(String what) {
+    List<AppendRun.Window> all = windows.getOrDefault(what, List.of());
+    return perSecond(all, window -> window.used().cpuNanos())
+        / 1e3
+        / perSecond(all, AppendRun.Window::acknowledged);
+  }
+
   private static double perSecond(
       List<AppendRun.Window> all, ToLongFunction<AppendRun.Window> count) {
     return FigureMap.perSecond(

@@ -85,7 +85,8 @@ class KernelsTest {
                 Duration.ZERO,
                 Duration.ofSeconds(1),
                 Duration.ZERO,
-                1));
+                1,
+                null));
 
     assertThat(observations)
         .extracting(Observation::what)

@@ -36,6 +36,16 @@ class ScenariosTest {
   }
 
   @Test
+  void shouldStoreTextInLessAndRandomRecordsAsTheyAre() throws Exception {
+    List<Observation> observations = new CompressionScenario(List.of()).run(setting("compression"));
+
+    assertThat(observations)
+        .allMatch(o -> o.figures().get("wrong") == 0)
+        .extracting(o -> o.figures().get("bytes stored for each") < 0.5)
+        .containsExactly(false, false, true);
+  }
+
+  @Test
   void shouldFindTheWholeMapAfterAStart() throws Exception {
     List<Observation> observations = new StateScenario().run(setting("state"));
 
@@ -100,7 +110,8 @@ class ScenariosTest {
             Duration.ZERO,
             Duration.ofSeconds(1),
             Duration.ofHours(2),
-            500);
+            500,
+            null);
 
     List<Observation> observations = new SustainedScenario(Long.MAX_VALUE).run(hours);
 
@@ -119,6 +130,7 @@ class ScenariosTest {
         Duration.ZERO,
         Duration.ofSeconds(1),
         Duration.ofSeconds(2),
-        500);
+        500,
+        null);
   }
 }
