@@ -1,6 +1,7 @@
 package io.raftlog.admin;
 
 import io.raftlog.CertificateStatus;
+import io.raftlog.Compression;
 import io.raftlog.Consistency;
 import io.raftlog.LogBackup;
 import io.raftlog.LogOptions;
@@ -210,7 +211,11 @@ final class Operations {
 
   private NodeView.LogChange create(AdminRequest request) throws IOException {
     String name = request.required("log");
-    LogOptions options = LogOptions.builder().retention(retention(request)).build();
+    LogOptions options =
+        LogOptions.builder()
+            .retention(retention(request))
+            .compression(request.flag("noCompression") ? Compression.OFF : Compression.AUTO)
+            .build();
     boolean existed = node.findLog(name).isPresent();
     RaftLog log = request.awaitChange(node.createLog(name, options));
     return new NodeView.LogChange(name, existed, NodeView.Kept.of(log.retention()));

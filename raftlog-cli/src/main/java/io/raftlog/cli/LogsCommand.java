@@ -44,6 +44,9 @@ final class LogsCommand extends Action {
       description = "create: never keep more than this, however young, such as 50GiB.")
   @Nullable String maxSize;
 
+  @Option(names = "--no-compression", description = "create: store the records as they are.")
+  boolean noCompression;
+
   @Option(names = "--yes", description = "Confirm a deletion.")
   boolean yes;
 
@@ -51,6 +54,9 @@ final class LogsCommand extends Action {
   Exit run(Terminal terminal) throws IOException {
     if ((age != null || minSize != null || maxSize != null) && !action.equals("create")) {
       throw new Failure(Exit.USAGE, "--keep-for, --min-size and --max-size are only for create");
+    }
+    if (noCompression && !action.equals("create")) {
+      throw new Failure(Exit.USAGE, "--no-compression is only for create");
     }
     switch (action) {
       case "list" -> list(terminal);
@@ -99,6 +105,7 @@ final class LogsCommand extends Action {
         send(
             Endpoint.Query.of("logs/create")
                 .with("keepMillis", age == null ? null : positive("--keep-for", age.toMillis()))
+                .with("noCompression", noCompression ? "true" : null)
                 // Older nodes know minBytes only by this name.
                 .with(
                     "keepBytes",

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import io.raftlog.ClusterBackup;
+import io.raftlog.Compression;
 import io.raftlog.LogBackup;
 import io.raftlog.LogRecord;
 import io.raftlog.RaftLogNode;
@@ -23,6 +25,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -256,6 +259,17 @@ class RunningClusterTest {
   void shouldNameTheOptionThatMustNotBeZero() {
     assertThat(shell.fails(Exit.USAGE, "logs create a --max-size 0")).contains("--max-size must");
     assertThat(shell.fails(Exit.USAGE, "logs create a --keep-for 0d")).contains("--keep-for must");
+  }
+
+  @Test
+  void shouldCreateALogWithoutCompression() throws IOException {
+    shell.ok("logs create plain --no-compression");
+
+    assertThat(ClusterBackup.exportTo(nodes.get(0), OutputStream.nullOutputStream()).logs())
+        .filteredOn(log -> log.contents().logId().equals("plain"))
+        .extracting(log -> log.options().orElseThrow().compression())
+        .containsExactly(Compression.OFF);
+    shell.fails(Exit.USAGE, "logs --no-compression");
   }
 
   @Test
