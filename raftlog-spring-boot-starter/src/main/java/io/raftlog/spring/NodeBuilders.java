@@ -108,7 +108,7 @@ final class NodeBuilders {
     return builder;
   }
 
-  private static LogOptions options(String log, RaftLogProperties properties) {
+  static LogOptions options(String log, RaftLogProperties properties) {
     try {
       LogOptions.Builder options = LogOptions.builder();
       apply(properties.defaults(), options);
@@ -143,6 +143,7 @@ final class NodeBuilders {
     setBytes(log.cacheBytes(), options::cacheBytes);
     set(log.maxProducers(), options::maxProducers);
     set(log.producerExpiry(), options::producerExpiry);
+    set(log.compression(), options::compression);
   }
 
   private static int asInt(long bytes) {

@@ -1,5 +1,6 @@
 package io.raftlog.spring;
 
+import io.raftlog.Compression;
 import io.raftlog.ConsumeOptions;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -174,6 +175,8 @@ public record RaftLogProperties(
    * @param producerExpiry Time for which the log remembers an idle producer. Fixed when the log is
    *     formed.
    * @param retention Records that the log keeps: forever, which is the default, needed, or options.
+   * @param compression Whether records are compressed: on, off, or auto, which compresses only new
+   *     logs and is the default.
    */
   public record Log(
       @Nullable Duration electionTimeout,
@@ -187,7 +190,42 @@ public record RaftLogProperties(
       @Nullable DataSize cacheBytes,
       @Nullable Integer maxProducers,
       @Nullable Duration producerExpiry,
-      @Nullable Retention retention) {
+      @Nullable Retention retention,
+      @Nullable Compression compression) {
+
+    /** Creates the options. */
+    @ConstructorBinding
+    public Log {}
+
+    /** Creates options with the default compression. */
+    public Log(
+        @Nullable Duration electionTimeout,
+        @Nullable Duration heartbeatInterval,
+        @Nullable Duration appendTimeout,
+        @Nullable DataSize maxPayloadBytes,
+        @Nullable DataSize maxBatchBytes,
+        @Nullable DataSize maxInFlightBytes,
+        @Nullable Integer maxInFlightAppends,
+        @Nullable Integer maxWaitingReads,
+        @Nullable DataSize cacheBytes,
+        @Nullable Integer maxProducers,
+        @Nullable Duration producerExpiry,
+        @Nullable Retention retention) {
+      this(
+          electionTimeout,
+          heartbeatInterval,
+          appendTimeout,
+          maxPayloadBytes,
+          maxBatchBytes,
+          maxInFlightBytes,
+          maxInFlightAppends,
+          maxWaitingReads,
+          cacheBytes,
+          maxProducers,
+          producerExpiry,
+          retention,
+          null);
+    }
 
     /**
      * What a log keeps; see {@link io.raftlog.Retention}.

@@ -3,6 +3,7 @@ package io.raftlog.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlog.Compression;
 import io.raftlog.RaftLogNode;
 import io.raftlog.Retention;
 import java.time.Duration;
@@ -228,6 +229,21 @@ class PropertiesBindingTest {
   })
   void shouldRefuseAValueThatCannotBeMeant(String setting, String advice) {
     assertThatThrownBy(() -> retention(setting)).rootCause().hasMessageContaining(advice);
+  }
+
+  /** YAML reads a bare off as false, and on as true. */
+  @ParameterizedTest
+  @CsvSource({
+    "defaults.compression=off, OFF",
+    "defaults.compression=false, OFF",
+    "options.a.compression=true, ON",
+    "RAFTLOG_OPTIONS_A_COMPRESSION=on, ON",
+    "options.b.compression=off, AUTO"
+  })
+  void shouldTakeTheCompression(String setting, Compression expected) {
+    RaftLogProperties properties = bind("logs=a", setting);
+
+    assertThat(NodeBuilders.options("a", properties).compression()).isEqualTo(expected);
   }
 
   @Test
