@@ -15,7 +15,7 @@ record Command(int number, int request, int timerMillis, int poisons) {
   private static final int BYTES = 4 * Integer.BYTES;
 
   /** Every fourth command ends with zeros, so that its entry is worth compressing. */
-  private static final int PADDED_BYTES = 240;
+  private static final int PADDED_BYTES = 200;
 
   /** Poisons all nodes, also those with corrected code. */
   static final int ALL = -1;

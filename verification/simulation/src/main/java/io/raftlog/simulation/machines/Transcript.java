@@ -197,9 +197,11 @@ final class Transcript {
     long bytes =
         lines.stream()
             .skip(snapshotOffset)
-            .map(Line::command)
             .mapToLong(
-                command -> command == null ? 0 : COMMAND_OVERHEAD_BYTES + command.encode().length)
+                line ->
+                    line.command() == null
+                        ? 0
+                        : COMMAND_OVERHEAD_BYTES + line.command().encode().length)
             .sum();
     return bytes >= Math.max(snapshotBytes, lengths.getOrDefault(snapshotOffset, 0L))
         || skips.stream().anyMatch(skip -> skip.offset() > snapshotOffset);
