@@ -9,6 +9,7 @@ import io.raftlog.internal.replica.append.AppendFailures;
 import io.raftlog.internal.replica.log.CommittedRange;
 import io.raftlog.internal.replica.log.DamagedEntries;
 import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.log.ReadAhead;
 import io.raftlog.internal.replica.log.ReplicaParts;
 import io.raftlog.internal.replica.port.FailedRead;
 import io.raftlog.internal.replica.port.FeatureLevels;
@@ -63,6 +64,7 @@ final class EntryRepair {
   private final DamagedEntries damaged;
   private final Executor disk;
   private final EntryScan scan;
+  private final ReadAhead readAhead = new ReadAhead();
 
   /** Bounded by the limits on reads from the storage. */
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
@@ -182,8 +184,10 @@ final class EntryRepair {
 
   private void serve(NodeId to, long index) {
     try {
-      List<ByteBuffer> body =
-          bytes(LogEntry.read(parts.storage(), index, parts.config().core().maxAppendBytes()));
+      // Bounded in inflated bytes, since the other node inflates the copies on its network thread.
+      int maxBytes = parts.config().core().maxAppendBytes();
+      List<LogEntry> read = LogEntry.read(parts.storage(), index, readAhead.storedBytes(maxBytes));
+      List<ByteBuffer> body = bytes(readAhead.fitting(read, maxBytes));
       parts
           .loop()
           .execute(() -> parts.outbound().send(to, new RepairResponse(core.term(), index), body));

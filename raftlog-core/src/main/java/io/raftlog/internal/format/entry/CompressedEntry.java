@@ -166,8 +166,8 @@ public final class CompressedEntry {
     // The library is much slower on a direct or read-only buffer than a copy is.
     ByteBuffer from =
         block.hasArray() ? block : ByteBuffer.allocate(block.limit()).put(block).flip();
-    return DECOMPRESSOR.decompress(
-        from.array(), from.arrayOffset(), from.limit(), to, 0, to.length);
+    int offset = from.arrayOffset();
+    return DECOMPRESSOR.decompress(from.array(), offset, from.limit(), to, 0, to.length);
   }
 
   private static boolean hasOutline(ByteBuffer plain, ByteBuffer outline) {

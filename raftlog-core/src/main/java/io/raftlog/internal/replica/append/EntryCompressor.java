@@ -17,7 +17,7 @@ public final class EntryCompressor {
   private static final int LEAST_SAVING = 8;
 
   /** The most entries that are left plain between two attempts. */
-  static final int MAX_SKIPPED = 63;
+  private static final int MAX_SKIPPED = 63;
 
   private final ReplicaConfig config;
   private final RaftCore core;
