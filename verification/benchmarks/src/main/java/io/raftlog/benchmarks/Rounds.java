@@ -146,7 +146,8 @@ final class Rounds {
                 String.valueOf(options.warmUp().toSeconds()),
                 String.valueOf(options.duration().toSeconds()),
                 String.valueOf(options.sustained().toSeconds()),
-                String.valueOf(options.perSecond())));
+                String.valueOf(options.perSecond()),
+                String.valueOf(options.kills())));
     if (options.text() != null) {
       arguments.add(options.text().toAbsolutePath().toString());
     }

@@ -90,7 +90,8 @@ public final class WorkerMain {
             Duration.ofSeconds(Long.parseLong(arguments[7])),
             Duration.ofSeconds(Long.parseLong(arguments[8])),
             Integer.parseInt(arguments[9]),
-            arguments.length > 10 ? Path.of(arguments[10]) : null);
+            Integer.parseInt(arguments[10]),
+            arguments.length > 11 ? Path.of(arguments[11]) : null);
     Scenario scenario = Workload.of(arguments[4]).scenario().orElseThrow();
     return scenario.run(setting).stream().map(Results::line).toList();
   }

@@ -3,6 +3,7 @@ package io.raftlog.benchmarks;
 import io.raftlog.benchmarks.kernels.KernelScenario;
 import io.raftlog.benchmarks.scenario.AddNodeScenario;
 import io.raftlog.benchmarks.scenario.CatchUpScenario;
+import io.raftlog.benchmarks.scenario.ClientsScenario;
 import io.raftlog.benchmarks.scenario.CompressionScenario;
 import io.raftlog.benchmarks.scenario.ConsumeScenario;
 import io.raftlog.benchmarks.scenario.IdleScenario;
@@ -62,6 +63,8 @@ enum Workload {
   STATE,
   /** Consumers: speed, slices, a handover, and idle groups. */
   CONSUME,
+  /** Clients whose member is killed, and a thousand idle ones. */
+  CLIENTS,
   /** Appends with and without metrics. */
   METRICS,
   /** Random records and text, with and without compression. */
@@ -85,6 +88,7 @@ enum Workload {
       case SUSTAINED -> Optional.of(new SustainedScenario());
       case STATE -> Optional.of(new StateScenario());
       case CONSUME -> Optional.of(new ConsumeScenario());
+      case CLIENTS -> Optional.of(new ClientsScenario());
       case RETENTION -> Optional.of(new RetentionScenario());
       case METRICS -> Optional.of(new MetricsScenario());
       case COMPRESSION -> Optional.of(new CompressionScenario());

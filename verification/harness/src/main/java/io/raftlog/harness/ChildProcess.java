@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * does.
  */
 public final class ChildProcess {
-  private static final JavaProcess JVM =
+  static final JavaProcess JVM =
       JavaProcess.QUICK
           .withNativeAccess()
           .with(
@@ -44,7 +44,7 @@ public final class ChildProcess {
    */
   static ChildProcess start(
       Class<?> program,
-      String classPath,
+      JavaProcess jvm,
       String nodeId,
       Path directory,
       Map<String, String> addresses) {
@@ -53,8 +53,7 @@ public final class ChildProcess {
     Path errors = directory.resolve(nodeId + ".log");
     try {
       ProcessBuilder builder =
-          JVM.withClassPath(classPath)
-              .running(program.getName(), arguments)
+          jvm.running(program.getName(), arguments)
               .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()));
       return new ChildProcess(nodeId, errors, builder.start());
     } catch (IOException e) {

@@ -31,6 +31,7 @@ public final class ProcessCluster {
   }
 
   private final Class<?> program;
+  private final JavaProcess jvm;
   private final Console console;
   private final Path directory;
   private final Map<String, String> addresses;
@@ -39,9 +40,16 @@ public final class ProcessCluster {
 
   /** Chooses a temporary directory, and addresses for the nodes n1, n2 and so on. */
   public ProcessCluster(String name, Class<?> program, int size, Console console) {
+    this(Scratch.create(name + "-"), ChildProcess.JVM, program, size, console);
+  }
+
+  /** Takes an existing directory, and the flags of the processes. */
+  public ProcessCluster(
+      Path directory, JavaProcess jvm, Class<?> program, int size, Console console) {
+    this.directory = directory;
+    this.jvm = jvm;
     this.program = program;
     this.console = console;
-    directory = Scratch.create(name + "-");
     addresses =
         FreePorts.addressesFor(IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList());
   }
@@ -112,8 +120,9 @@ public final class ProcessCluster {
 
   /** Starts one node with these configured members, and does not wait for it. */
   public ChildProcess start(String id, Map<String, String> members) {
-    String classPath = classPaths.getOrDefault(id, JavaProcess.PLAIN.classPath());
-    ChildProcess node = ChildProcess.start(program, classPath, id, directory, members);
+    String classPath = classPaths.getOrDefault(id, jvm.classPath());
+    ChildProcess node =
+        ChildProcess.start(program, jvm.withClassPath(classPath), id, directory, members);
     nodes.put(id, node);
     return node;
   }

@@ -9,6 +9,10 @@ import java.util.stream.Collectors;
 public enum ContenderKind {
   /** raftlog. */
   RAFTLOG,
+  /** raftlog through a client that the leader serves. */
+  RAFTLOG_CLIENT,
+  /** raftlog through a client that a follower serves. */
+  RAFTLOG_CLIENT_FOLLOWER,
   /** jgroups-raft. */
   JGROUPS,
   /** SOFAJRaft. */
@@ -32,6 +36,8 @@ public enum ContenderKind {
   public Contender create() {
     return switch (this) {
       case RAFTLOG -> new RaftLogContender();
+      case RAFTLOG_CLIENT, RAFTLOG_CLIENT_FOLLOWER ->
+          new RaftLogClientContender(this == RAFTLOG_CLIENT);
       case JGROUPS -> new JGroupsContender();
       case JRAFT -> new JRaftContender();
       case RATIS -> new RatisContender();
@@ -50,7 +56,15 @@ public enum ContenderKind {
       case RAFTLOG -> Optional.of((seat, applied) -> RaftLogReplica.start(seat));
       case JGROUPS -> Optional.of(JGroupsReplica::start);
       case JRAFT -> Optional.of(JRaftReplica::start);
-      case RATIS, AERON, DLEDGER, KAFKA, KAFKA_FLUSH, KAFKA_TUNED, KAFKA_TUNED_FLUSH ->
+      case RAFTLOG_CLIENT,
+          RAFTLOG_CLIENT_FOLLOWER,
+          RATIS,
+          AERON,
+          DLEDGER,
+          KAFKA,
+          KAFKA_FLUSH,
+          KAFKA_TUNED,
+          KAFKA_TUNED_FLUSH ->
           Optional.empty();
     };
   }
@@ -61,7 +75,8 @@ public enum ContenderKind {
    */
   public Optional<String> classPathFolder() {
     return switch (this) {
-      case RAFTLOG, JGROUPS, RATIS, AERON -> Optional.empty();
+      case RAFTLOG, RAFTLOG_CLIENT, RAFTLOG_CLIENT_FOLLOWER, JGROUPS, RATIS, AERON ->
+          Optional.empty();
       case JRAFT -> Optional.of("jraft");
       case DLEDGER -> Optional.of("dledger");
       case KAFKA, KAFKA_FLUSH, KAFKA_TUNED, KAFKA_TUNED_FLUSH -> Optional.of("kafka");

@@ -49,6 +49,10 @@ final class RaftLogContender implements Contender {
             new Seat(seat.replica(), seat.ports().subList(0, REPLICAS), seat.cluster(), false)));
   }
 
+  List<RaftLogReplica> replicas() {
+    return List.copyOf(replicas);
+  }
+
   @Override
   public void awaitLeader() throws InterruptedException {
     if (leader != null) {

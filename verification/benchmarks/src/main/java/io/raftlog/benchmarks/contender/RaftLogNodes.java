@@ -1,8 +1,12 @@
 package io.raftlog.benchmarks.contender;
 
+import io.raftlog.ClientAccess;
+import io.raftlog.ClientRights;
 import io.raftlog.LogOptions;
+import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
 import io.raftlog.harness.FreePorts;
+import io.raftlog.netty.NettyClients;
 import io.raftlog.netty.NettyTransport;
 import io.raftlog.rocksdb.RocksDbStorage;
 import io.raftlog.spi.NodeStorage;
@@ -11,6 +15,11 @@ import java.util.function.UnaryOperator;
 
 /** Starts raftlog nodes with Netty and RocksDB, both with default settings. */
 public final class RaftLogNodes {
+  /** The name of every cluster. */
+  public static final String CLUSTER = "benchmarks";
+
+  private static final String TOKEN = "token-of-the-benchmarks";
+
   private RaftLogNodes() {}
 
   /**
@@ -26,7 +35,7 @@ public final class RaftLogNodes {
       Seat seat, List<String> logs, LogOptions options, UnaryOperator<NodeStorage> storage) {
     RaftLogNode.Builder builder =
         RaftLogNode.builder("n" + seat.replica())
-            .cluster("benchmarks")
+            .cluster(CLUSTER)
             .transport(NettyTransport.builder().build())
             .storage(storage.apply(RocksDbStorage.at(seat.directory())));
     logs.forEach(log -> builder.log(log, options));
@@ -34,6 +43,21 @@ public final class RaftLogNodes {
       builder.member("n" + i, address(seat, i));
     }
     return builder.start();
+  }
+
+  /** Lets clients use all logs of a node, without TLS. Returns the address that is bound. */
+  public static String serveClients(RaftLogNode node, String address) {
+    ClientAccess access = ClientAccess.ofToken(TOKEN, ClientRights.of("load").allowAll("*"));
+    return node.serveClients(NettyClients.listen(address), access).address();
+  }
+
+  /** Starts a client of these addresses, which have commas between them. */
+  public static RaftLogClient connect(String addresses) {
+    return RaftLogClient.builder()
+        .cluster(CLUSTER)
+        .token(TOKEN)
+        .transport(NettyClients.dial(addresses))
+        .start();
   }
 
   /** The address of a replica in the seat's cluster. */

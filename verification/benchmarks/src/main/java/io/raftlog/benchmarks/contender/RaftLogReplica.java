@@ -8,6 +8,7 @@ import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
+import io.raftlog.harness.FreePorts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One raftlog node, which appends through its own producer handle. */
 final class RaftLogReplica implements Replica {
-  private static final String LOG = "bench";
+  static final String LOG = "bench";
   private static final int READ_RECORDS = 1_000;
 
   /** Shorter timeouts: a third of the defaults. */
@@ -79,6 +80,11 @@ final class RaftLogReplica implements Replica {
       registration = asked;
     }
     return asked;
+  }
+
+  /** Opens a port for clients, and returns its address. */
+  String serveClients() {
+    return RaftLogNodes.serveClients(node, FreePorts.HOST + ":0");
   }
 
   @Override

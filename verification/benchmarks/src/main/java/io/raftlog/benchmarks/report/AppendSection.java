@@ -120,7 +120,7 @@ final class AppendSection {
 
   private static Optional<String> fastestOther(Cell cell) {
     return cell.contenders().stream()
-        .filter(who -> !who.equals(Cell.OURS))
+        .filter(who -> !Cell.isOurs(who))
         .max(
             Comparator.comparingDouble(
                 who -> cell.spread(who, Measurement::appendsPerSecond).orElseThrow().median()));

@@ -69,7 +69,7 @@ final class Bars {
   }
 
   private static Kind kind(Cell cell, String contender) {
-    if (contender.equals(Cell.OURS)) {
+    if (Cell.isOurs(contender)) {
       return Kind.OURS;
     }
     return cell.syncs(contender) ? Kind.SYNCS : Kind.NO_SYNC;

@@ -24,6 +24,11 @@ record Cell(int payloadBytes, int inFlight, List<Measurement> measurements) {
   /** The contender with which ratios compare the others. */
   static final String OURS = "raftlog";
 
+  /** Whether a contender is raftlog, on a member or through a client. */
+  static boolean isOurs(String contender) {
+    return contender.startsWith(OURS);
+  }
+
   /** Groups the measurements of a run into cells, in ascending order. */
   static List<Cell> of(List<Measurement> measurements) {
     Map<Measurement, List<Measurement>> groups =

@@ -15,7 +15,8 @@ final class ScenarioSection {
   private static final Map<String, String> TITLES = titles();
 
   /** Counts that would mislead if they were rounded. */
-  private static final Set<String> EXACT = Set.of("most leaders on a node", "failed", "wrong");
+  private static final Set<String> EXACT =
+      Set.of("most leaders on a node", "kills", "failed", "wrong");
 
   private final List<Observation> observations;
 
@@ -35,6 +36,7 @@ final class ScenarioSection {
     titles.put("retention", "A log with a retention");
     titles.put("state", "A state machine");
     titles.put("consume", "Consumers");
+    titles.put("clients", "Clients");
     titles.put("mixed", "Appends beside readers");
     titles.put("sustained", "Load for minutes");
     titles.put("metrics", "The cost of metrics");

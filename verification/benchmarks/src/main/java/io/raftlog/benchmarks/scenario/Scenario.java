@@ -28,6 +28,7 @@ public interface Scenario {
    * @param duration time of each measurement
    * @param sustained time of each sustained load
    * @param perSecond appends per second of the load with a fixed rate
+   * @param kills how many times a process is killed, for each measurement
    * @param text a file whose lines make the records of text; null for made-up lines
    */
   record Setting(
@@ -39,6 +40,7 @@ public interface Scenario {
       Duration duration,
       Duration sustained,
       int perSecond,
+      int kills,
       @Nullable Path text) {
     /** Makes the list unmodifiable. */
     public Setting {

@@ -86,6 +86,7 @@ class KernelsTest {
                 Duration.ofSeconds(1),
                 Duration.ZERO,
                 1,
+                1,
                 null));
 
     assertThat(observations)

@@ -54,6 +54,15 @@ class ScenariosTest {
   }
 
   @Test
+  void shouldMeasureIdleClientsAndTheLossOfTheirMember() throws Exception {
+    List<Observation> observations = new ClientsScenario(3).run(setting("clients"));
+
+    assertThat(observations).hasSize(4);
+    assertThat(observations.get(1).figures().get("heap MiB")).isPositive();
+    assertThat(observations.get(3).figures().get("longest pause ms")).isPositive();
+  }
+
+  @Test
   void shouldCatchUpWithWhatWasMissed() throws Exception {
     List<Observation> observations = new CatchUpScenario().run(setting("catch-up"));
 
@@ -111,6 +120,7 @@ class ScenariosTest {
             Duration.ofSeconds(1),
             Duration.ofHours(2),
             500,
+            1,
             null);
 
     List<Observation> observations = new SustainedScenario(Long.MAX_VALUE).run(hours);
@@ -131,6 +141,7 @@ class ScenariosTest {
         Duration.ofSeconds(1),
         Duration.ofSeconds(2),
         500,
+        1,
         null);
   }
 }

@@ -1,0 +1,61 @@
+package io.raftlog.benchmarks.scenario;
+
+import static io.raftlog.harness.NodeMain.tell;
+
+import io.raftlog.RaftLogNode;
+import io.raftlog.benchmarks.contender.RaftLogNodes;
+import io.raftlog.benchmarks.load.MemoryUse;
+import io.raftlog.benchmarks.load.ProcessCounters;
+import io.raftlog.harness.NodeMain;
+import io.raftlog.harness.ProcessCluster;
+import io.raftlog.harness.Waiting;
+import io.raftlog.netty.NettyTransport;
+import io.raftlog.rocksdb.RocksDbStorage;
+import java.io.IOException;
+
+/**
+ * A member's process in the {@link ClientsScenario}. It prints only when its standard input asks,
+ * so that the harness adds nothing to its processor time. It ends with that input.
+ */
+public final class ServingMember {
+  private ServingMember() {}
+
+  /** Takes the node id, the directory, and {@code id=host:port} for each member. */
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    NodeMain main = NodeMain.begin(arguments);
+    try (RaftLogNode node =
+        main.builder(RaftLogNodes.CLUSTER)
+            .transport(NettyTransport.builder().build())
+            .storage(RocksDbStorage.at(main.data()))
+            .log(LocalCluster.LOG)
+            .start()) {
+      NodeMain.obey(
+          line -> {
+            String[] words = line.split(" ", -1);
+            execute(node, words);
+            tell("done", Long.parseLong(words[0]));
+          });
+    }
+  }
+
+  /** The words are a number, a command, and its argument. */
+  private static void execute(RaftLogNode node, String[] words) throws InterruptedException {
+    switch (words[1]) {
+      case "serve" -> {
+        RaftLogNodes.serveClients(node, words[2]);
+        Waiting.until("the node to be ready", ProcessCluster.LIMIT, node::isReady);
+      }
+      case "time" -> {
+        ProcessCounters now = ProcessCounters.now();
+        tell("nanos", now.nanos());
+        tell("cpuNanos", now.cpuNanos());
+      }
+      case "memory" -> {
+        MemoryUse use = MemoryUse.afterCollection();
+        tell("heapBytes", use.heapBytes());
+        use.residentBytes().ifPresent(bytes -> tell("residentBytes", bytes));
+      }
+      default -> throw new IllegalArgumentException("no such command: " + words[1]);
+    }
+  }
+}
