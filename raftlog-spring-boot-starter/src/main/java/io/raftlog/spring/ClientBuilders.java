@@ -118,7 +118,7 @@ final class ClientBuilders {
               Assert.notNull(
                   bundles.bundle(name).getStores().getKeyStore(),
                   "to serve clients, the SSL bundle \"" + name + "\" needs a keystore");
-              acceptor.tls(bundles.of(name));
+              acceptor.tls(bundles.of(name), NodeBuilders.tlsOptions(bundles.bundle(name)));
             });
     return acceptor;
   }

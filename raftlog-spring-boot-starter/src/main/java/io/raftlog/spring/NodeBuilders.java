@@ -1,5 +1,6 @@
 package io.raftlog.spring;
 
+import io.netty.handler.ssl.SslContextBuilder;
 import io.raftlog.LogOptions;
 import io.raftlog.RaftLogNode;
 import io.raftlog.Retention;
@@ -187,13 +188,16 @@ final class NodeBuilders {
     Assert.isTrue(
         bundle.getStores().getKeyStore() != null && bundle.getStores().getTrustStore() != null,
         "raftlog.tls.bundle \"" + name + "\" needs a keystore and a truststore");
+    transport.tls(bundles.of(name), tlsOptions(bundle));
+  }
+
+  /** Sets a bundle's ciphers and protocols. */
+  static Consumer<SslContextBuilder> tlsOptions(SslBundle bundle) {
     SslOptions options = bundle.getOptions();
-    transport.tls(
-        bundles.of(name),
-        context -> {
-          set(options.getCiphers(), ciphers -> context.ciphers(List.of(ciphers)));
-          context.protocols(options.getEnabledProtocols());
-        });
+    return context -> {
+      set(options.getCiphers(), ciphers -> context.ciphers(List.of(ciphers)));
+      context.protocols(options.getEnabledProtocols());
+    };
   }
 
   /** A client may lack RocksDB, so no signature of this class names it. */

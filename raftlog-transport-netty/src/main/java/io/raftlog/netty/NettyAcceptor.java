@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,7 @@ public final class NettyAcceptor implements ClientAcceptor {
   private final Address address;
   private final AtomicBoolean isUsed = new AtomicBoolean();
   private @Nullable Certificates certificates;
+  private Consumer<SslContextBuilder> tlsOptions = builder -> {};
   private boolean isPlain;
   private boolean membersAreShielded;
   private volatile @Nullable SslContext context;
@@ -58,6 +60,18 @@ public final class NettyAcceptor implements ClientAcceptor {
    * @return this acceptor
    */
   public NettyAcceptor tls(Certificates renewed) {
+    return tls(renewed, builder -> {});
+  }
+
+  /**
+   * The same, with further options.
+   *
+   * @param renewed must name the hosts that clients dial
+   * @param options sets protocols, ciphers or the provider; called again for each renewal
+   * @return this acceptor
+   */
+  public NettyAcceptor tls(Certificates renewed, Consumer<SslContextBuilder> options) {
+    tlsOptions = Objects.requireNonNull(options, "options must not be null");
     certificates = Objects.requireNonNull(renewed, "certificates must not be null");
     return this;
   }
@@ -137,9 +151,11 @@ public final class NettyAcceptor implements ClientAcceptor {
     }
   }
 
-  private static SslContext contextOf(TlsKeys keys) {
+  private SslContext contextOf(TlsKeys keys) {
+    SslContextBuilder builder = SslContextBuilder.forServer(keys.own());
+    tlsOptions.accept(builder);
     try {
-      return SslContextBuilder.forServer(keys.own()).build();
+      return builder.build();
     } catch (SSLException e) {
       throw new IllegalArgumentException("tls: " + Tls.reason(e), e);
     }
