@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import io.raftlog.internal.support.RefusedArgumentException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -95,6 +96,7 @@ public final class Failure {
     return isRefused
             || cause instanceof CommandSkippedException
             || cause instanceof AccessRefusedException
+            || cause instanceof RefusedArgumentException
         ? Effect.NONE
         : Effect.POSSIBLE;
   }

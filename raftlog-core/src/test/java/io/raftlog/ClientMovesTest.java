@@ -202,6 +202,37 @@ class ClientMovesTest {
   }
 
   @Test
+  void shouldLeaveTheMembersRoomForRequestIds() {
+    StateOptions options = StateOptions.DEFAULT.withMaxRequests(4);
+    ServedCluster.MEMBERS.forEach(id -> cluster.node(id).replicated(LOG, Counter::new, options));
+    Commands commands = client.commands(LOG);
+    List.of("a", "b", "c").forEach(id -> get(commands.submit(id, bytes(id))));
+
+    failure(commands.submit("d", bytes("d")), BackpressureException.class);
+
+    assertThat(get(commands.submit("a", bytes("a"))).value()).containsExactly(1);
+    assertThat(get(cluster.node("n1").commands(LOG).submit("own", bytes("own"))).value())
+        .containsExactly(4);
+  }
+
+  @Test
+  void shouldGoOnWithASubscriptionWhenItsTokenIsKnownAgain() {
+    Queue<LogRecord> received = new ConcurrentLinkedQueue<>();
+    Feed feed = log.subscribe(StartAt.earliest(), received::add);
+    get(log.append("p", 0, bytes("before")));
+    await().atMost(SOON).until(() -> received.size() == 1);
+    ClientRights rights = cluster.rights.remove(ServedCluster.TOKEN);
+    cluster.stopServing("n1");
+    await().atMost(SOON).until(() -> thrownBy(log.read(0)) instanceof AccessRefusedException);
+
+    cluster.rights.put(ServedCluster.TOKEN, rights);
+    get(cluster.node("n2").log(LOG).append("p", 1, bytes("after")));
+
+    await().atMost(SOON).until(() -> received.size() == 2);
+    assertThat(feed.ended()).isNotDone();
+  }
+
+  @Test
   void shouldEndTheHandlesOfALogThatWasReplacedMeanwhile() {
     get(cluster.node("n1").createLog("topic"));
     RaftLog old = client.log("topic");
@@ -223,7 +254,9 @@ class ClientMovesTest {
   void shouldSayAtOnceThatThereIsNoSuchLog() {
     assertThat(thrownBy(client.log("ordres").append("p", 0, bytes("lost"))))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("has no log \"ordres\"");
+        .hasMessageContaining("has no log \"ordres\"")
+        .satisfies(
+            thrown -> assertThat(Failure.of(thrown).effect()).isEqualTo(Failure.Effect.NONE));
     await().atMost(SOON).until(client::isReady);
     assertThat(client.logs()).containsExactly(LOG);
   }

@@ -39,6 +39,9 @@ public final class NettyAcceptor implements ClientAcceptor {
 
   private static final long MIN_LARGE_FRAME_BYTES = 16L << 20;
 
+  /** A host gets one log line in 10 s for each reason, as far as these first characters tell. */
+  private static final int KIND_CHARS = 20;
+
   private final Address address;
   private final AtomicBoolean isUsed = new AtomicBoolean();
   private @Nullable Certificates certificates;
@@ -223,7 +226,8 @@ public final class NettyAcceptor implements ClientAcceptor {
         ClientChannel.FIRST_FRAME_BYTES,
         why ->
             log.limitedWarn(
-                key, () -> "closes a client's connection: remote=" + remote + ": " + why));
+                key + why.substring(0, Math.min(why.length(), KIND_CHARS)),
+                () -> "closes a client's connection: remote=" + remote + ": " + why));
   }
 
   @Override

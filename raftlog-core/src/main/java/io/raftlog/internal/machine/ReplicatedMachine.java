@@ -120,6 +120,15 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     return timed.submit(Request.encode(requestId, command, requests.limits()));
   }
 
+  /** Submits a client's request, which leaves a quarter of the room for ids to the members. */
+  public CompletableFuture<Answer> submitForClient(String requestId, byte[] command) {
+    StateOptions all = requests.limits();
+    StateOptions part =
+        all.withMaxRequests(all.maxRequests() - all.maxRequests() / 4)
+            .withMaxRequestBytes(all.maxRequestBytes() - all.maxRequestBytes() / 4);
+    return timed.submit(Request.encode(requestId, command, part));
+  }
+
   @Override
   public CompletableFuture<Answer> submitUntilAnswered(byte[] command) {
     return untilAnswered.submit(copyOf(command));

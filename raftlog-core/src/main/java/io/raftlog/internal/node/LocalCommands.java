@@ -5,16 +5,18 @@ import io.raftlog.Commands;
 import io.raftlog.NamedQueries;
 import io.raftlog.NoLeaderException;
 import io.raftlog.ReadOptions;
-import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
+import io.raftlog.internal.machine.ReplicatedMachine;
+import io.raftlog.internal.remote.serve.Host;
 import io.raftlog.internal.support.Futures;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Calls the state machine that runs on one of this node's logs at the time. Any thread. */
-record LocalCommands(LocalLog log) implements Commands {
+record LocalCommands(LocalLog log) implements Commands, Host.Machine {
   @Override
   public CompletableFuture<Answer> submit(byte[] command) {
     return call(machine -> machine.submit(command));
@@ -27,9 +29,21 @@ record LocalCommands(LocalLog log) implements Commands {
 
   @Override
   public CompletableFuture<byte[]> ask(String name, byte[] arguments, ReadOptions options) {
+    return ask(name, arguments, options, Supplier::get);
+  }
+
+  @Override
+  public CompletableFuture<Answer> submitForClient(String requestId, byte[] command) {
+    return call(machine -> machine.submitForClient(requestId, command));
+  }
+
+  @Override
+  public CompletableFuture<byte[]> ask(
+      String name, byte[] arguments, ReadOptions options, Function<Supplier<byte[]>, byte[]> gate) {
     Objects.requireNonNull(name, "name must not be null");
     byte[] own = arguments.clone();
-    return call(machine -> machine.query(options, state -> answer(state, name, own)));
+    return call(
+        machine -> machine.query(options, state -> gate.apply(() -> answer(state, name, own))));
   }
 
   private static byte[] answer(StateMachine state, String name, byte[] arguments) {
@@ -40,8 +54,8 @@ record LocalCommands(LocalLog log) implements Commands {
         "there is no query \"" + name + "\": the state machine does not implement NamedQueries");
   }
 
-  private <T> CompletableFuture<T> call(Function<Replicated<?>, CompletableFuture<T>> call) {
-    Optional<Replicated<?>> machine = log.machine().flatMap(MachineThreads::machine);
+  private <T> CompletableFuture<T> call(Function<ReplicatedMachine<?>, CompletableFuture<T>> call) {
+    Optional<ReplicatedMachine<?>> machine = log.machine().flatMap(MachineThreads::machine);
     if (machine.isPresent()) {
       return call.apply(machine.get());
     }

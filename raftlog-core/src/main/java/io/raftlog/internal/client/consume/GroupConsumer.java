@@ -217,7 +217,7 @@ final class GroupConsumer implements ConsumerFeed {
               + missing
               + "\", which this node does not have; create it with `raftlog logs create "
               + missing
-              + "`");
+              + "`. A client also needs the rights to read it and to append to it");
     }
     return missing == null;
   }

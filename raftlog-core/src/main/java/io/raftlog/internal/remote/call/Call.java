@@ -40,7 +40,7 @@ final class Call {
   /** How long it waits for a member to take it; 0 for the log's append timeout. */
   long patienceNanos;
 
-  /** Whether it is a producer's. It outlasts a refused token, and its handle repeats it. */
+  /** Whether it is a running producer's or subscriber's, and so outlasts a refused token. */
   boolean isOfHandle;
 
   /** Whether it waits for the log to grow, so that a long silence is normal. */

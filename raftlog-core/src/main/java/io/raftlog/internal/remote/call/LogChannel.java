@@ -10,6 +10,7 @@ import io.raftlog.internal.remote.proto.Request;
 import io.raftlog.internal.remote.proto.State;
 import io.raftlog.internal.remote.wire.Faults;
 import io.raftlog.internal.replica.port.LogDroppedException;
+import io.raftlog.internal.support.RefusedArgumentException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +97,7 @@ final class LogChannel {
   }
 
   private IllegalArgumentException tooLarge(Call call) {
-    return new IllegalArgumentException(
+    return new RefusedArgumentException(
         "the call needs "
             + call.bytes
             + " bytes, maxBatchBytes is "

@@ -58,9 +58,7 @@ final class RemoteReads {
                                 lease == null ? Long.MAX_VALUE : link.readBudget.copyBytes(lease)))
                     .setConditions(Messages.conditions(options, passedNanos)));
     call(
-        filler,
-        0,
-        options,
+        newCall(filler, 0, options, lease != null && log.mirror.isKnown()),
         result,
         reply -> {
           ReadResult found = Messages.result(reply.getRecords());
@@ -122,21 +120,25 @@ final class RemoteReads {
   private <T> CompletableFuture<T> call(
       Call.Filler filler, long bytes, ReadOptions options, Function<Reply, T> value) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    call(filler, bytes, options, result, reply -> result.complete(value.apply(reply)));
+    call(
+        newCall(filler, bytes, options, false),
+        result,
+        reply -> result.complete(value.apply(reply)));
     return result;
   }
 
-  /** A result that the caller completes withdraws the call. */
-  private void call(
-      Call.Filler filler,
-      long bytes,
-      ReadOptions options,
-      CompletableFuture<?> result,
-      Consumer<Reply> then) {
+  private static Call newCall(
+      Call.Filler filler, long bytes, ReadOptions options, boolean isOfSubscriber) {
     Call call = new Call(Call.Kind.READ, bytes, filler);
     call.patienceNanos =
         Math.max(LogReader.nanos(options.timeout()), LogReader.nanos(options.waitFor()));
     call.isLongPoll = !options.waitFor().isZero();
+    call.isOfHandle = isOfSubscriber;
+    return call;
+  }
+
+  /** A result that the caller completes withdraws the call. */
+  private void call(Call call, CompletableFuture<?> result, Consumer<Reply> then) {
     var unused =
         call.reply
             .thenAccept(then)

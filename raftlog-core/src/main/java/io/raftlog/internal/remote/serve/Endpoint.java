@@ -22,6 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,6 +54,7 @@ public final class Endpoint implements ClientEndpoint {
   final Executor thread;
   final Budget diskReads = new Budget(() -> MAX_DISK_READS);
   final Budget unsent;
+  final AtomicLong queryResultBytes = new AtomicLong();
 
   private final ClientAcceptor acceptor;
   private final ClientAccess access;

@@ -1,18 +1,37 @@
 package io.raftlog.internal.remote.serve;
 
+import io.raftlog.Answer;
 import io.raftlog.Commands;
 import io.raftlog.NodeId;
+import io.raftlog.ReadOptions;
 import io.raftlog.internal.client.ReplicaBackend;
 import io.raftlog.internal.client.consume.Consumers;
 import io.raftlog.internal.support.threads.NodeTimer;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** What an endpoint needs of its node. Any thread. */
 public interface Host {
   /** One of the node's logs. */
-  record Log(ReplicaBackend backend, Commands commands) {}
+  record Log(ReplicaBackend backend, Machine machine) {}
+
+  /** The state machine that runs on a log; see {@link Commands}. */
+  interface Machine {
+    CompletableFuture<Answer> submit(byte[] command);
+
+    /** As {@link Commands#submit(String, byte[])}, within the clients' part of the room for ids. */
+    CompletableFuture<Answer> submitForClient(String requestId, byte[] command);
+
+    /** As {@link Commands#ask}. The gate runs the query, on the machine's thread, or throws. */
+    CompletableFuture<byte[]> ask(
+        String name,
+        byte[] arguments,
+        ReadOptions options,
+        Function<Supplier<byte[]>, byte[]> gate);
+  }
 
   NodeId id();
 

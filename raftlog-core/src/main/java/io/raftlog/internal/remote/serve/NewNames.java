@@ -84,11 +84,13 @@ final class NewNames {
               + producer
               + "\": "
               + (ownRoom <= 0
-                  ? "principal \""
+                  ? "it has "
+                      + own
+                      + " that match the patterns of principal \""
                       + rights.principal()
-                      + "\" has its quota of "
+                      + "\", whose quota is "
                       + rights.maxProducers()
-                      + " (max-producers)"
+                      + " (max-producers); give principals prefixes of their own"
                   : "clients may fill three quarters of its maxProducers, " + maxProducers)
               + ". Use ids again; an idle one expires after "
               + Duration.ofNanos(log.producerExpiryNanos()));

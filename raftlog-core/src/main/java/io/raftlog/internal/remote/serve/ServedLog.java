@@ -1,6 +1,5 @@
 package io.raftlog.internal.remote.serve;
 
-import io.raftlog.Commands;
 import io.raftlog.Consistency;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
@@ -36,7 +35,7 @@ final class ServedLog {
   }
 
   final ReplicaBackend backend;
-  final Commands commands;
+  final Host.Machine machine;
   final NewNames names;
   final Set<Attachment> attachments = new LinkedHashSet<>();
 
@@ -58,7 +57,7 @@ final class ServedLog {
 
   ServedLog(Host.Log log, Executor thread) {
     this.backend = log.backend();
-    this.commands = log.commands();
+    this.machine = log.machine();
     this.config = backend.replica().config();
     this.thread = thread;
     this.names = new NewNames(backend, thread);

@@ -138,25 +138,32 @@ final class ServedReads {
 
   void ask(long id, Ask ask) {
     session.permissions().check(Action.ASK, log.id(), ask.getName());
-    if (!queries.hasRoom()) {
+    if (!queries.hasRoom() || !session.hasRoomFor(0)) {
       attachment.laterForRoom(id, "queries");
       return;
     }
     byte[] arguments = ask.getArguments().toByteArray();
+    QueryGate.Pass pass = session.queryGate.newPass();
     CompletableFuture<byte[]> call =
-        log.commands.ask(ask.getName(), arguments, Messages.options(ask.getConditions()));
+        log.machine.ask(ask.getName(), arguments, Messages.options(ask.getConditions()), pass);
     remember(id, call);
+    var unused = call.whenCompleteAsync((value, thrown) -> pass.release(), session.endpoint.thread);
     attachment.await(
         id,
         call,
         queries,
         log.cost(arguments.length),
-        value ->
+        value -> {
+          if (pass.isTurnedAway) {
+            attachment.laterForRoom(id, "queries");
+          } else {
             replyIfThereIsRoom(
                 id,
                 Reply.newBuilder()
                     .setAnswered(Answered.newBuilder().setValue(Messages.share(value))),
-                value.length));
+                value.length);
+          }
+        });
   }
 
   /** An id that is used twice ends its first call, which could otherwise never be cancelled. */

@@ -60,7 +60,9 @@ final class ServedWrites {
     if (isPutOff) {
       return;
     }
-    if (appends.taken() > 2L * Messages.WINDOW_BYTES || !appends.hasRoom()) {
+    if (appends.taken() > 2L * Messages.WINDOW_BYTES
+        || !appends.hasRoom()
+        || (request.hasSubmit() && !attachment.session.hasRoomFor(0))) {
       isPutOff = true;
       attachment.laterForRoom(request.getId(), "appends");
     } else if (request.hasAppend()) {
@@ -126,8 +128,8 @@ final class ServedWrites {
     callInOrder(
         id,
         submit.hasRequestId()
-            ? log.commands.submit(submit.getRequestId(), command)
-            : log.commands.submit(command),
+            ? log.machine.submitForClient(submit.getRequestId(), command)
+            : log.machine.submit(command),
         command.length,
         answer ->
             Reply.newBuilder()

@@ -66,6 +66,7 @@ final class Session implements ClientChannel.Receiver, Visitor {
 
   final Endpoint endpoint;
   final Budget.Share diskReads;
+  final QueryGate queryGate;
 
   private final ClientChannel channel;
   private final Budget.Share unsent;
@@ -93,6 +94,7 @@ final class Session implements ClientChannel.Receiver, Visitor {
     this.channel = channel;
     this.unsent = endpoint.unsent.newShare();
     this.diskReads = endpoint.diskReads.newShare();
+    this.queryGate = new QueryGate(endpoint.queryResultBytes);
     this.reports = endpoint.host.consumers().visit(this);
     this.rechecks = new RateLimit(RECHECK_NANOS, openedNanos);
   }
@@ -132,8 +134,7 @@ final class Session implements ClientChannel.Receiver, Visitor {
       greet(request.getHello());
       return;
     }
-    if (unsent.taken() > MAX_UNSENT_BYTES
-        || (unsent.taken() > 2L * Messages.MAX_READ_BYTES && endpoint.unsent.isUsedUp())) {
+    if (unsent.taken() > MAX_UNSENT_BYTES) {
       drop("it does not take its replies");
       return;
     }

@@ -19,6 +19,7 @@ import io.raftlog.StaleReadException;
 import io.raftlog.StateMachineStoppedException;
 import io.raftlog.UnknownProducerException;
 import io.raftlog.internal.remote.proto.Fault;
+import io.raftlog.internal.support.RefusedArgumentException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -115,7 +116,10 @@ public final class Faults {
     return switch (fault.getKind()) {
       case UNSUPPORTED -> new UnsupportedOperationException(message);
       case ACCESS_REFUSED -> new AccessRefusedException(message);
-      case ILLEGAL_ARGUMENT, NO_SUCH_LOG -> new IllegalArgumentException(message);
+      case ILLEGAL_ARGUMENT, NO_SUCH_LOG ->
+          fault.getMayHaveEffect()
+              ? new IllegalArgumentException(message)
+              : new RefusedArgumentException(message);
       case UNAVAILABLE, NO_LEADER ->
           fault.getMayHaveEffect()
               ? new AppendOutcomeUnknownException(message)
