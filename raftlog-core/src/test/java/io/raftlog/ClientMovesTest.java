@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -199,6 +200,25 @@ class ClientMovesTest {
     assertThat(thrownBy(commands.ask("other", new byte[0], ReadOptions.DEFAULT)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("no query other");
+  }
+
+  @Test
+  @Tag("long")
+  void shouldLeaveAMemberWhoseMachineHangs() {
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    cluster.node("n1").replicated(LOG, () -> new Ledger(line -> released.join()));
+    List.of("n2", "n3")
+        .forEach(id -> cluster.node(id).replicated(LOG, () -> new Ledger(line -> {})));
+    try {
+      CompletableFuture<Answer> answer = client.commands(LOG).submit("request-1", bytes("a"));
+
+      await().atMost(SOON).until(() -> client.problem().orElse("").contains("state machine"));
+
+      assertThat(get(answer).value()).isEqualTo(bytes("1"));
+      assertThat(client.member()).contains(new NodeId("n2"));
+    } finally {
+      released.complete(null);
+    }
   }
 
   @Test

@@ -75,7 +75,7 @@ final class MemoryClients {
       return Objects.requireNonNull(id.get());
     }
 
-    public void execute(Runnable task) {
+    void run(Runnable task) {
       thread.execute(task);
     }
 
@@ -104,8 +104,13 @@ final class MemoryClients {
       return member.value();
     }
 
+    @Override
+    public void execute(Runnable task) {
+      run(task);
+    }
+
     void accept(End end) {
-      execute(() -> end.receiver = Objects.requireNonNull(receivers).apply(end));
+      run(() -> end.receiver = Objects.requireNonNull(receivers).apply(end));
       if (!acceptors.containsValue(this)) {
         end.close();
       }
@@ -177,7 +182,7 @@ final class MemoryClients {
     }
 
     private void call(Consumer<Receiver> event) {
-      side.execute(() -> Optional.ofNullable(receiver).ifPresent(event));
+      side.run(() -> Optional.ofNullable(receiver).ifPresent(event));
     }
 
     private Optional<End> reachable() {

@@ -46,6 +46,11 @@ record LocalCommands(LocalLog log) implements Commands, Host.Machine {
         machine -> machine.query(options, state -> gate.apply(() -> answer(state, name, own))));
   }
 
+  @Override
+  public boolean isStalled() {
+    return log.machine().isPresent() ? !log.isMachineReady() : log.replica.positions().hasMachine();
+  }
+
   private static byte[] answer(StateMachine state, String name, byte[] arguments) {
     if (state instanceof NamedQueries queries) {
       return Objects.requireNonNull(queries.answer(name, arguments), "the query has returned null");

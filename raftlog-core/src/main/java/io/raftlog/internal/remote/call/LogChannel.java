@@ -31,10 +31,18 @@ final class LogChannel {
    */
   private static final long MIN_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /**
+   * The same for a state machine, which may be behind on all members; a move ends plain commands.
+   */
+  private static final long MACHINE_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private static final long ATTACH_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   final String logId;
   final LogMirror mirror = new LogMirror();
+
+  /** Whether the application has called the log's state machine, so that the member needs one. */
+  volatile boolean usesMachine;
 
   private final MemberLink link;
   private final int number;
@@ -278,8 +286,9 @@ final class LogChannel {
     if (problem().isEmpty()) {
       servedNanos = nowNanos;
     }
+    long patienceNanos = Math.max(MIN_PATIENCE_NANOS, 4 * mirror.state.getElectionTimeoutNanos());
     return nowNanos - servedNanos
-        >= Math.max(MIN_PATIENCE_NANOS, 4 * mirror.state.getElectionTimeoutNanos());
+        >= (isServed() ? Math.max(patienceNanos, MACHINE_PATIENCE_NANOS) : patienceNanos);
   }
 
   private RaftLogException late(Call call) {
@@ -300,8 +309,11 @@ final class LogChannel {
 
   /** Why the member does not serve the log; empty if it does, or the log is absent. */
   Optional<String> problem() {
-    if (isAbsent || (mirror.isAttached && mirror.state.getReady())) {
-      return Optional.empty();
+    if (isAbsent || isServed()) {
+      return !isAbsent && usesMachine && mirror.state.getMachineStalled()
+          ? Optional.of(
+              "the member's state machine on log " + logId + " is missing, stopped or far behind")
+          : Optional.empty();
     }
     boolean isExplained = !mirror.isAttached && attachId == 0 && !problem.isEmpty();
     return Optional.of(
@@ -310,8 +322,12 @@ final class LogChannel {
             : "the member has no leader for log " + logId + ", or has not caught up");
   }
 
+  private boolean isServed() {
+    return mirror.isAttached && mirror.state.getReady();
+  }
+
   boolean isBusy() {
-    return attachId != 0 || outbox.isBusy();
+    return (!mirror.isAttached && !isAbsent) || outbox.isBusy();
   }
 
   boolean hasWrites() {

@@ -50,6 +50,9 @@ public final class MemberLink {
 
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  /** A connected client that expects nothing wakes less often. */
+  private static final long IDLE_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
   /** The time between two pings while a reply or a grant is expected, and otherwise. */
   private static final long BUSY_PING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -170,7 +173,7 @@ public final class MemberLink {
   public void start() {
     config.dialer().start(config.client());
     later(this::maybeDial, 0);
-    var unused = timer.repeat(() -> Callbacks.run(() -> locked(this::tick)), TICK_NANOS);
+    later(this::tick, TICK_NANOS);
   }
 
   /** Adds a log. The task runs when the log turns out to be deleted. */
@@ -287,21 +290,26 @@ public final class MemberLink {
     long pauseNanos =
         failures++ == 0 ? 0 : ThreadLocalRandom.current().nextLong(longest / 2, longest);
     dialNanos = now + pauseNanos;
-    if (pauseNanos < TICK_NANOS) {
+    if (pauseNanos < IDLE_TICK_NANOS) {
       later(this::maybeDial, pauseNanos);
     }
   }
 
   private void tick() {
+    if (closed != null) {
+      return;
+    }
     long now = System.nanoTime();
+    boolean isBusy =
+        now - reportedNanos < IDLE_PING_NANOS
+            || logs.values().stream().anyMatch(LogChannel::isBusy);
+    later(this::tick, isBusy || !isOpen() ? TICK_NANOS : IDLE_TICK_NANOS);
     boolean wasPaused = now - tickNanos >= LONGEST_PAUSE_NANOS;
     tickNanos = now;
     maybeDial();
     Optional<String> unserved = Optional.empty();
-    boolean isBusy = now - reportedNanos < IDLE_PING_NANOS;
     for (LogChannel log : logs.values()) {
       unserved = log.tick(now) ? log.problem() : unserved;
-      isBusy |= log.isBusy();
     }
     Connection present = connection;
     if (present == null) {

@@ -86,6 +86,7 @@ final class RemoteAppends {
       builder.setRequestId(ProducerId.of(requestId).toString());
     }
     Submit submit = builder.build();
+    log.usesMachine = true;
     Call call =
         new Call(
             requestId == null ? Call.Kind.APPEND_ONCE : Call.Kind.APPEND,

@@ -107,6 +107,7 @@ final class RemoteReads {
    */
   CompletableFuture<byte[]> ask(String name, byte[] arguments, ReadOptions options) {
     Ask ask = Ask.newBuilder().setName(name).setArguments(ByteString.copyFrom(arguments)).build();
+    log.usesMachine = true;
     ReadOptions sinceSeen = options.withAtLeast(Math.max(options.atLeast(), log.mirror.endOffset));
     return call(
         (request, passedNanos) ->

@@ -20,6 +20,9 @@ public interface Host {
 
   /** The state machine that runs on a log; see {@link Commands}. */
   interface Machine {
+    /** Whether the log has a machine that is missing, stopped or far behind on this node. */
+    boolean isStalled();
+
     CompletableFuture<Answer> submit(byte[] command);
 
     /** As {@link Commands#submit(String, byte[])}, within the clients' part of the room for ids. */

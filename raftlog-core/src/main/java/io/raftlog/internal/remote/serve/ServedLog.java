@@ -122,6 +122,7 @@ final class ServedLog {
             status.leader().isPresent()
                 && status.caughtUp()
                 && status.storageDelay().compareTo(LogStatus.MAX_STORAGE_DELAY) < 0)
+        .setMachineStalled(machine.isStalled())
         .addAllFullDisks(status.fullDisks().stream().map(NodeId::value).toList())
         .setMaxPayloadBytes(backend.sizes().maxPayloadBytes())
         .setMaxBatchBytes(backend.sizes().maxBatchBytes())

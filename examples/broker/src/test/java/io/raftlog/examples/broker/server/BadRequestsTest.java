@@ -19,6 +19,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,7 @@ class BadRequestsTest {
 
   /** Sends a request as it is written, and returns the head of the response. */
   private static String head(String request, String... headers) throws IOException {
-    try (Socket socket = new Socket(HOST, brokers.port(0))) {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), brokers.port(0))) {
       String text = request + " HTTP/1.1\r\n" + String.join("\r\n", headers) + "\r\n\r\n";
       socket.getOutputStream().write(text.getBytes(UTF_8));
       BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));

@@ -12,6 +12,7 @@ import io.raftlog.examples.broker.proto.PullRequest;
 import io.raftlog.examples.broker.proto.Subscription;
 import io.raftlog.examples.broker.proto.Topic;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -107,11 +108,15 @@ class BrokerFailoverTest {
     }
     String get = "GET /v1/Follow?topic=t&offset=0 HTTP/1.1\r\nHost: localhost\r\n";
     String upgrade =
-        "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
-            + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n";
+        """
+        Connection: Upgrade\r
+        Upgrade: websocket\r
+        Sec-WebSocket-Version: 13\r
+        Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r
+        """;
 
-    try (Socket events = new Socket(TestBrokers.HOST, brokers.port(0));
-        Socket webSocket = new Socket(TestBrokers.HOST, brokers.port(0))) {
+    try (Socket events = new Socket(InetAddress.getLoopbackAddress(), brokers.port(0));
+        Socket webSocket = new Socket(InetAddress.getLoopbackAddress(), brokers.port(0))) {
       events.getOutputStream().write((get + "\r\n").getBytes(UTF_8));
       webSocket.getOutputStream().write((get + upgrade + "\r\n").getBytes(UTF_8));
       assertThat(webSocket.getInputStream().read()).as("the handshake's answer").isEqualTo('H');
