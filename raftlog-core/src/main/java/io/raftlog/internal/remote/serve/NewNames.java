@@ -26,6 +26,9 @@ import java.util.concurrent.TimeUnit;
 final class NewNames {
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** A copy must last until a far client has repeated the call that has caused it. */
+  private static final long USABLE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   /** The least time between two copies of the table, which the loop's thread makes. */
   private static final long COPY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -42,7 +45,7 @@ final class NewNames {
   private final Map<Permissions, Long> knownByPrincipal = new HashMap<>();
   private final Map<String, Integer> slicesUnderWay = new HashMap<>();
   private Set<ProducerId> known = Set.of();
-  private long copiedNanos = System.nanoTime() - FRESH_NANOS;
+  private long copiedNanos = System.nanoTime() - USABLE_NANOS;
   private boolean isCopying;
 
   NewNames(ReplicaBackend log, Executor thread) {
@@ -60,6 +63,8 @@ final class NewNames {
     long now = System.nanoTime();
     if (now - copiedNanos >= FRESH_NANOS) {
       copySoon(now);
+    }
+    if (now - copiedNanos >= USABLE_NANOS) {
       return false;
     }
     if (known.contains(producer) || admitted.containsKey(producer)) {
@@ -96,7 +101,8 @@ final class NewNames {
               + Duration.ofNanos(log.producerExpiryNanos()));
     }
     long members = log.peers().size() + 1L;
-    if (admitted.size() * members >= commonRoom
+    // What all members admit by outdated copies must fit into the quarter that is kept free.
+    if (admitted.size() * members >= Math.min(commonRoom, Math.max(1, maxProducers / 8))
         || admittedByPrincipal.getOrDefault(rights.principal(), 0) * members >= ownRoom) {
       copySoon(now);
       return false;
