@@ -9,17 +9,17 @@ import java.lang.reflect.Proxy;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
-import org.junit.jupiter.api.extension.ConditionEvaluationResult;
-import org.junit.jupiter.api.extension.ExecutionCondition;
+import org.junit.jupiter.api.extension.BeforeTestExecutionCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Runs a class of contract tests on clients: {@link TestCluster#log} then returns the log of a
  * client that only this member serves. A JVM runs one class at a time.
  */
-final class OnClients implements BeforeAllCallback, AfterAllCallback, ExecutionCondition {
+final class OnClients implements BeforeAllCallback, AfterAllCallback, BeforeTestExecutionCallback {
   /** Marks a test of something that is different on a client. */
   @java.lang.annotation.Retention(RetentionPolicy.RUNTIME)
   @Target(ElementType.METHOD)
@@ -78,12 +78,12 @@ final class OnClients implements BeforeAllCallback, AfterAllCallback, ExecutionC
     IS_ON.set(false);
   }
 
+  /** Not a condition: the cluster in a field of a disabled test would never be closed. */
   @Override
-  public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-    return context
-        .getTestMethod()
-        .map(method -> method.getAnnotation(MembersOnly.class))
-        .map(only -> ConditionEvaluationResult.disabled(only.value()))
-        .orElse(ConditionEvaluationResult.enabled("the same on a client"));
+  public void beforeTestExecution(ExtensionContext context) {
+    MembersOnly only = context.getRequiredTestMethod().getAnnotation(MembersOnly.class);
+    if (only != null) {
+      Assumptions.abort(only.value());
+    }
   }
 }

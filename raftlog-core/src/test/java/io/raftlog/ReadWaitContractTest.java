@@ -38,7 +38,9 @@ class ReadWaitContractTest {
 
   @AfterEach
   void close() {
-    cluster.close();
+    if (cluster != null) { // null if the test is not for clients
+      cluster.close();
+    }
   }
 
   @Test

@@ -82,7 +82,8 @@ class StateSnapshotTest {
 
   @Test
   void shouldGetItsShareOfTheLogUnderLoad() {
-    try (MachineCluster cluster = new MachineCluster(3, TestCluster.calm(), StateOptions.DEFAULT)) {
+    LogOptions.Builder plain = TestCluster.calm().compression(Compression.OFF);
+    try (MachineCluster cluster = new MachineCluster(3, plain, StateOptions.DEFAULT)) {
       String leader = cluster.nodes.awaitLeader();
       for (int i = 0; i < 2 * LINES; i++) {
         cluster.submit(leader, "x".repeat(60_000));

@@ -27,7 +27,9 @@ class SubscriptionContractTest {
 
   @AfterEach
   void close() {
-    cluster.close();
+    if (cluster != null) { // null if the test is not for clients
+      cluster.close();
+    }
   }
 
   private RaftLog log(String id) {

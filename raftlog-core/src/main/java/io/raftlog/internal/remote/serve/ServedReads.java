@@ -91,7 +91,11 @@ final class ServedReads {
       return;
     }
     int maxBytes = Math.min(read.getMaxBytes(), Messages.MAX_READ_BYTES);
-    int fitting = Math.max(FEW_RECORDS, 2 * (maxBytes / recordBytes));
+    // The log itself ends a result at the largest size.
+    int fitting =
+        maxBytes == Messages.MAX_READ_BYTES
+            ? Integer.MAX_VALUE
+            : Math.max(FEW_RECORDS, 2 * (maxBytes / recordBytes));
     ReadOptions options =
         ReadOptions.DEFAULT.withMaxRecords(Math.min(read.getMaxRecords(), fitting));
     attachment.await(

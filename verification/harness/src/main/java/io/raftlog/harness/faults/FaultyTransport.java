@@ -51,6 +51,11 @@ public final class FaultyTransport implements Transport {
   }
 
   @Override
+  public boolean admitsAnyHost() {
+    return transport.admitsAnyHost();
+  }
+
+  @Override
   public boolean isInProcess() {
     return transport.isInProcess();
   }
