@@ -162,6 +162,8 @@
                   <includes>
                     <include>net/jpountz/lz4/*.class</include>
                     <include>net/jpountz/util/*Utils.class</include>
+                    <!-- Never called, but the factory names it, and jdeps looks for it. -->
+                    <include>net/jpountz/util/Native*.class</include>
                   </includes>
                   <excludes>
                     <exclude>**/*JNI*</exclude>
