@@ -149,6 +149,17 @@ final class Attachment {
     }
   }
 
+  /** Does the same as {@link #sendNews}, with little work if nothing has changed. */
+  @SuppressWarnings("ReferenceEquality") // the log keeps its copy until the table changes
+  void onPing(long nowNanos) {
+    if (sentEnd != log.backend.endOffset()
+        || sentStart != log.backend.startOffset()
+        || (seesPositions && sentPositions != log.positions())
+        || !sentState.equals(log.recentState(nowNanos))) {
+      sendNews();
+    }
+  }
+
   /** Sends the view if it has changed. */
   void sendNews() {
     View.Builder view = view(Detail.ALL);

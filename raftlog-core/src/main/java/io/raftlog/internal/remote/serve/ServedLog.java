@@ -11,6 +11,7 @@ import io.raftlog.internal.remote.proto.State;
 import io.raftlog.internal.replica.port.ReplicaConfig;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.replica.tables.Subscribed;
+import io.raftlog.internal.support.RateLimit;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** What all clients of one log share on a member. Owned by the endpoint's thread. */
@@ -47,6 +49,8 @@ final class ServedLog {
 
   private final ReplicaConfig config;
   private final Runnable onStatus;
+  private final RateLimit stateRefreshes = new RateLimit(TimeUnit.MILLISECONDS.toNanos(100));
+  private State recentState = State.getDefaultInstance();
   private Positions positions = Positions.NONE;
 
   /** The barrier under way, and the one that attachments share which came after its start. */
@@ -109,6 +113,14 @@ final class ServedLog {
       positions = new Positions(table, changes, ownerChanges, table.all());
     }
     return positions;
+  }
+
+  /** The state as of a moment ago, which all clients that ping meanwhile share. */
+  State recentState(long nowNanos) {
+    if (stateRefreshes.isDue(nowNanos)) {
+      recentState = state(backend.status());
+    }
+    return recentState;
   }
 
   State state(LogStatus status) {

@@ -220,7 +220,7 @@ final class Session implements ClientChannel.Receiver, Visitor {
   private void pong() {
     Reply.Builder pong = Reply.newBuilder();
     if (news.isDue(heardNanos)) {
-      List.copyOf(attachments.values()).forEach(Attachment::sendNews);
+      List.copyOf(attachments.values()).forEach(attachment -> attachment.onPing(heardNanos));
       Set<String> logIds = endpoint.logIds();
       if (logIds != sentLogIds) {
         sentLogIds = logIds;
