@@ -41,6 +41,7 @@ class InternalRecordsContractTest {
     for (String id : cluster.nodes.running()) {
       RaftLog log = cluster.nodes.log(id);
       until(() -> log.status().startOffset() == snapshot);
+      get(log.endOffset(Consistency.LINEARIZABLE)); // brings a client's view up to date
       until(() -> log.subscriptions().get(0).position() == log.status().endOffset());
       assertThat(log.subscriptions().get(0).lag()).isZero();
     }

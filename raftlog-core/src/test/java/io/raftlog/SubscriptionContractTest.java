@@ -207,6 +207,7 @@ class SubscriptionContractTest {
   }
 
   @Test
+  @OnClients.MembersOnly("a client learns of the refusal from its member, and repeats the call")
   void shouldGiveTheWaitingReadBackWhenCancelled() {
     // given
     cluster = TestCluster.started(1, TestCluster.fast().maxWaitingReads(1).build());
