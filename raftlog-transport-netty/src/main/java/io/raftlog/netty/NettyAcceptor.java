@@ -96,7 +96,7 @@ public final class NettyAcceptor implements ClientAcceptor {
   }
 
   /**
-   * Allows plain TCP beyond loopback, for a network that encrypts by itself. Whoever can read the
+   * Allows plain TCP beyond loopback, for a network that encrypts by itself. A host that reads the
    * traffic gets the tokens.
    *
    * @return this acceptor

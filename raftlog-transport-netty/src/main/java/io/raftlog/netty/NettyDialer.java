@@ -92,7 +92,7 @@ public final class NettyDialer implements ClientDialer {
   }
 
   /**
-   * Allows plain TCP beyond loopback, for a network that encrypts by itself. Whoever can read the
+   * Allows plain TCP beyond loopback, for a network that encrypts by itself. A host that reads the
    * traffic gets the token.
    *
    * @return this dialer

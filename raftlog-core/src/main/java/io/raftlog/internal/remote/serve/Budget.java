@@ -3,9 +3,9 @@ package io.raftlog.internal.remote.serve;
 import java.util.function.LongSupplier;
 
 /**
- * An amount that the clients share. A third is for whoever comes first. Beyond that each gets an
- * equal part of two thirds, so that there is room for one more client however the others flood.
- * Owned by the endpoint's thread.
+ * An amount that the clients share. Any client may take from the first third. Beyond that, each
+ * client gets an equal part of two thirds, so a flood leaves room for a new client. Owned by the
+ * endpoint's thread.
  */
 final class Budget {
   /** What one client has taken. */
