@@ -13,7 +13,7 @@
 
   <artifactId>raftlog-examples-web</artifactId>
   <name>raftlog: HTTP routes of the examples</name>
-  <description>HTTP and JSON in front of a state machine, with Vert.x Web. The tests of the examples cover it.</description>
+  <description>Vert.x Web with limits, and JSON in front of a state machine. The tests of the examples cover it.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

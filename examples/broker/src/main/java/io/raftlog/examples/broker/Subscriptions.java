@@ -16,6 +16,7 @@ import io.raftlog.examples.broker.proto.Settled;
 import io.raftlog.examples.broker.proto.Subscription;
 import io.raftlog.examples.broker.proto.SubscriptionName;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -73,6 +74,19 @@ public final class Subscriptions {
   /** Sends one batch, which is empty if no message came in time. */
   public void pull(PullRequest request, Sink sink) throws InterruptedException {
     deliver("", request, sink);
+  }
+
+  /**
+   * Returns one batch, which is empty if no message came in time.
+   *
+   * @deprecated use {@link #pull(PullRequest, Sink)}, whose batch counts against the node's budget
+   *     until it is sent
+   */
+  @Deprecated
+  public Batch pull(PullRequest request) throws InterruptedException {
+    List<Batch> sent = new ArrayList<>();
+    pull(request, sent::add);
+    return sent.get(0);
   }
 
   /**

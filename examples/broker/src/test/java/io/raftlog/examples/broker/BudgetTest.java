@@ -135,6 +135,20 @@ class BudgetTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // Programs of earlier releases call it.
+  void shouldReturnPulledBatchAndFreeItsShare() throws InterruptedException {
+    publish(Message.newBuilder().setText("x"));
+
+    Batch batch =
+        broker
+            .subscriptions()
+            .pull(PullRequest.newBuilder().setTopic("t").setSubscription("g").build());
+
+    assertThat(broker.subscriptions().ack(batch.getReceipt()).getOffsetsList()).startsWith(0L);
+    assertThat(broker.deliveryBytes()).isZero();
+  }
+
+  @Test
   void shouldDeliverMessageThatIsHeavierThanItsShare() throws InterruptedException {
     Message.Builder message = Message.newBuilder();
     LongStream.range(0, 5_000).forEach(key -> message.putAttributes(Long.toString(key), ""));

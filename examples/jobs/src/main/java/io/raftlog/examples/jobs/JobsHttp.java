@@ -3,7 +3,6 @@ package io.raftlog.examples.jobs;
 import io.raftlog.Consistency;
 import io.raftlog.RaftLogNode;
 import io.raftlog.Replicated;
-import io.raftlog.TypedReplicated;
 import io.raftlog.examples.web.Json;
 import io.raftlog.examples.web.Refusal;
 import io.raftlog.examples.web.Reply;
@@ -21,32 +20,33 @@ final class JobsHttp {
 
   private static final long MAX_WAIT_MILLIS = 30_000;
 
-  final Routes<JobsMachine, Command> routes;
+  final Routes<JobsMachine> routes;
   private final Replicated<JobsMachine> machine;
 
-  JobsHttp(RaftLogNode node, TypedReplicated<JobsMachine, Command, Reply> jobs) {
-    machine = jobs.machine();
-    routes = new Routes<>(node, JobsService.LOG, jobs, MAX_BODY_BYTES);
+  JobsHttp(RaftLogNode node, Replicated<JobsMachine> machine) {
+    this.machine = machine;
+    routes = new Routes<>(node, machine, MAX_BODY_BYTES);
+    routes.leader("/leader", node.log(JobsService.LOG));
     routes.command("POST", "/jobs", Command.Submit.class);
     routes.add(
         "POST",
-        "/queues/:queue/lease",
+        "/queues/{queue}/lease",
         request -> routes.submit(request, Command.Lease.class).thenCompose(this::withPayload));
-    routes.command("POST", "/jobs/:job/extend", Command.Extend.class);
-    routes.command("POST", "/jobs/:job/complete", Command.Complete.class);
-    routes.command("POST", "/jobs/:job/fail", Command.Fail.class);
-    routes.command("POST", "/jobs/:job/revive", Command.Revive.class);
-    routes.command("DELETE", "/jobs/:job", Command.Delete.class);
+    routes.command("POST", "/jobs/{job}/extend", Command.Extend.class);
+    routes.command("POST", "/jobs/{job}/complete", Command.Complete.class);
+    routes.command("POST", "/jobs/{job}/fail", Command.Fail.class);
+    routes.command("POST", "/jobs/{job}/revive", Command.Revive.class);
+    routes.command("DELETE", "/jobs/{job}", Command.Delete.class);
     routes.query(
-        "/jobs/:job", (state, request) -> state.jobs.job(Command.id(request.variable("job"))));
+        "/jobs/{job}", (state, request) -> state.jobs.job(Command.id(request.variable("job"))));
     routes.query(
         "/queues",
         (state, request) -> state.jobs.table.queuesAfter(request.parameter("after", "")));
-    routes.query("/queues/:queue", (state, request) -> state.jobs.table.counts(queue(request)));
-    routes.add("GET", "/queues/:queue/wait", this::awaitJob);
+    routes.query("/queues/{queue}", (state, request) -> state.jobs.table.counts(queue(request)));
+    routes.add("GET", "/queues/{queue}/wait", this::awaitJob);
     for (Job.State listed : Job.State.values()) {
       routes.query(
-          "/queues/:queue/" + listed.name().toLowerCase(Locale.ROOT),
+          "/queues/{queue}/" + listed.name().toLowerCase(Locale.ROOT),
           (state, request) ->
               state.jobs.table.jobsAfter(
                   queue(request), listed, Command.id(request.parameter("after", "0"))));

@@ -72,10 +72,11 @@ public record JobsService(RaftLogNode node, Replicated<?> machine, WebServer web
       throws IOException {
     long startMillis = System.currentTimeMillis();
     Consumer<String> lines = line -> STEPS.info("node={} {}", node.id(), line);
-    var jobs = node.replicatedTyped(LOG, () -> new JobsMachine(startMillis, lines), options);
+    Replicated<JobsMachine> machine =
+        node.replicatedTyped(LOG, () -> new JobsMachine(startMillis, lines), options).machine();
     try {
       return new JobsService(
-          node, jobs.machine(), new WebServer(address, new JobsHttp(node, jobs).routes));
+          node, machine, new WebServer(address, new JobsHttp(node, machine).routes));
     } catch (IOException e) {
       node.close();
       throw e;

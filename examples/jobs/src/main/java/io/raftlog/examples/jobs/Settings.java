@@ -24,7 +24,12 @@ public record Settings(Map<String, Member> members, Path data, StateOptions opti
    *
    * @param admin where it serves the command line, or empty
    */
-  public record Member(String raft, URI http, String admin) {}
+  public record Member(String raft, URI http, String admin) {
+    /** A node that does not serve the command line. */
+    public Member(String raft, URI http) {
+      this(raft, http, "");
+    }
+  }
 
   /** Throws {@link IllegalArgumentException} for a missing, unknown or bad setting. */
   public static Settings read(Path file) throws IOException {

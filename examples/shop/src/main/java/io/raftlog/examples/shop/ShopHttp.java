@@ -1,8 +1,7 @@
 package io.raftlog.examples.shop;
 
 import io.raftlog.RaftLogNode;
-import io.raftlog.TypedReplicated;
-import io.raftlog.examples.web.Reply;
+import io.raftlog.Replicated;
 import io.raftlog.examples.web.Request;
 import io.raftlog.examples.web.Routes;
 
@@ -12,24 +11,25 @@ final class ShopHttp {
 
   private ShopHttp() {}
 
-  static Routes<ShopMachine, Command> routes(
-      RaftLogNode node, TypedReplicated<ShopMachine, Command, Reply> shop) {
-    Routes<ShopMachine, Command> routes = new Routes<>(node, ShopService.LOG, shop, MAX_BODY_BYTES);
+  static Routes<ShopMachine> routes(RaftLogNode node, Replicated<ShopMachine> machine) {
+    Routes<ShopMachine> routes = new Routes<>(node, machine, MAX_BODY_BYTES);
+    routes.leader("/leader", node.log(ShopService.LOG));
     routes.query("/products", (state, request) -> state.shop.productsAfter(after(request)));
     routes.query(
-        "/products/:product", (state, request) -> state.shop.product(request.variable("product")));
-    routes.command("PUT", "/products/:product", Command.PutProduct.class);
-    routes.command("PATCH", "/products/:product", Command.PatchProduct.class);
-    routes.command("DELETE", "/products/:product", Command.DeleteProduct.class);
+        "/products/{product}", (state, request) -> state.shop.product(request.variable("product")));
+    routes.command("PUT", "/products/{product}", Command.PutProduct.class);
+    routes.command("PATCH", "/products/{product}", Command.PatchProduct.class);
+    routes.command("DELETE", "/products/{product}", Command.DeleteProduct.class);
     routes.query("/carts", (state, request) -> state.shop.cartsAfter(after(request)));
-    routes.query("/carts/:cart", (state, request) -> state.shop.cart(request.variable("cart")));
+    routes.query("/carts/{cart}", (state, request) -> state.shop.cart(request.variable("cart")));
     routes.command("POST", "/carts", Command.OpenCart.class);
-    routes.command("PUT", "/carts/:cart/items/:product", Command.Reserve.class);
-    routes.command("DELETE", "/carts/:cart", Command.DeleteCart.class);
+    routes.command("PUT", "/carts/{cart}/items/{product}", Command.Reserve.class);
+    routes.command("DELETE", "/carts/{cart}", Command.DeleteCart.class);
     routes.query("/orders", (state, request) -> state.shop.ordersAfter(after(request)));
-    routes.query("/orders/:order", (state, request) -> state.shop.order(request.variable("order")));
+    routes.query(
+        "/orders/{order}", (state, request) -> state.shop.order(request.variable("order")));
     routes.command("POST", "/orders", Command.PlaceOrder.class);
-    routes.command("DELETE", "/orders/:order", Command.DeleteOrder.class);
+    routes.command("DELETE", "/orders/{order}", Command.DeleteOrder.class);
     return routes;
   }
 

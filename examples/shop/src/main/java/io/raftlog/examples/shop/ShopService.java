@@ -26,9 +26,8 @@ public final class ShopService implements AutoCloseable {
   public ShopService(RaftLogNode node, StateOptions options, InetSocketAddress address)
       throws IOException {
     this.node = node;
-    var shop = node.replicatedTyped(LOG, ShopMachine::new, options);
-    machine = shop.machine();
-    http = new WebServer(address, ShopHttp.routes(node, shop));
+    machine = node.replicatedTyped(LOG, ShopMachine::new, options).machine();
+    http = new WebServer(address, ShopHttp.routes(node, machine));
   }
 
   /** Runs one instance until it is stopped. README.md lists the system properties. */

@@ -1,15 +1,19 @@
 package io.raftlog.examples.web;
 
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
 import java.util.function.Consumer;
 
 /**
- * Reads the bodies of requests, within one budget for all. Vert.x's {@code BodyHandler} limits only
- * each body, so a thousand unfinished uploads could fill the heap. Owned by the event loop.
+ * Reads the bodies of requests and writes those of answers, within one budget for all. Vert.x's
+ * {@code BodyHandler} limits only each body, so a thousand unfinished uploads could fill the heap.
+ * Owned by the event loop.
+ *
+ * <p>A body that does not fit fails the request with a {@link Refusal}, and status 413 or 503.
  */
 public final class Bodies {
-  /** For all requests that are not answered yet. */
+  /** For all requests that are not answered yet, and all answers that are not read yet. */
   public static final int BUDGET_BYTES = 32 << 20;
 
   /** A body of this size is taken also when the budget is spent. */
@@ -20,17 +24,32 @@ public final class Bodies {
   private final int maxBytes;
   private long heldBytes;
 
-  Bodies(int maxBytes) {
+  /** Takes the limit of one request. */
+  public Bodies(int maxBytes) {
     this.maxBytes = maxBytes;
   }
 
   /** Passes the whole body on, or fails the request. */
-  void read(RoutingContext http, Consumer<byte[]> then) {
+  public void read(RoutingContext http, Consumer<byte[]> then) {
     http.put(KEY, Buffer.buffer());
     http.addEndHandler(ended -> heldBytes -= http.<Buffer>remove(KEY).length());
     http.request()
         .handler(chunk -> whileOpen(http, body -> append(http, body, chunk)))
-        .endHandler(ended -> whileOpen(http, body -> then.accept(body.getBytes())));
+        .endHandler(ended -> whileOpen(http, body -> whenWritable(http, body, then)));
+  }
+
+  /** Otherwise a client that sends requests, and reads no answers, would fill the memory. */
+  private static void whenWritable(RoutingContext http, Buffer body, Consumer<byte[]> then) {
+    HttpServerResponse response = http.response().drainHandler(null);
+    if (response.writeQueueFull()) {
+      response.drainHandler(drained -> whenWritable(http, body, then));
+      return;
+    }
+    try {
+      then.accept(body.getBytes());
+    } catch (RuntimeException e) {
+      http.fail(e);
+    }
   }
 
   private static void whileOpen(RoutingContext http, Consumer<Buffer> action) {
@@ -43,12 +62,26 @@ public final class Bodies {
   private void append(RoutingContext http, Buffer body, Buffer chunk) {
     int length = body.length() + chunk.length();
     if (length > maxBytes) {
-      http.fail(new Refusal(413, "the body is over " + maxBytes + " bytes"));
-    } else if (length > SMALL_BYTES && heldBytes + chunk.length() > BUDGET_BYTES) {
-      http.fail(new Refusal(503, "too many large requests are under way"));
-    } else {
-      heldBytes += chunk.length();
+      http.fail(413, new Refusal(413, "the body is over " + maxBytes + " bytes"));
+    } else if (tryHold(http, length, chunk.length())) {
       body.appendBuffer(chunk);
     }
+  }
+
+  /** Ends the answer with this body, or fails the request. */
+  public void write(RoutingContext http, Buffer body) {
+    int length = body.length();
+    if (tryHold(http, length, length)) {
+      http.response().end(body).onComplete(written -> heldBytes -= length);
+    }
+  }
+
+  private boolean tryHold(RoutingContext http, int bodyBytes, int newBytes) {
+    if (bodyBytes > SMALL_BYTES && heldBytes + newBytes > BUDGET_BYTES) {
+      http.fail(503, new Refusal(503, "too many large requests are under way"));
+      return false;
+    }
+    heldBytes += newBytes;
+    return true;
   }
 }

@@ -13,12 +13,16 @@ public record Reply(int status, Object body) {
     return new Reply(status, Map.of("error", reason));
   }
 
+  public static Reply error(int status, Throwable reason) {
+    return error(status, String.valueOf(reason.getMessage()));
+  }
+
   /** Catches refusals only. Any other exception may have left a change half done. */
   public static Reply of(Supplier<Reply> action) {
     try {
       return action.get();
     } catch (Refusal refusal) {
-      return error(refusal.status, String.valueOf(refusal.getMessage()));
+      return error(refusal.status, refusal);
     }
   }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** One HTTP request that matches a route. Immutable, so a query may read it on another thread. */
@@ -17,14 +18,14 @@ public final class Request {
   private final @Nullable String key;
   private final byte[] body;
 
-  Request(RoutingContext http, byte[] body) {
-    variables = Map.copyOf(http.pathParams());
+  Request(RoutingContext http, List<String> names, byte[] body) {
+    variables = names.stream().collect(Collectors.toMap(name -> name, http::pathParam));
     parameters = http.queryParams().entries();
     key = http.request().getHeader("Idempotency-Key");
     this.body = body;
   }
 
-  /** The part of the path at {@code :name} in the route. */
+  /** The part of the path at {@code {name}} in the route. */
   public String variable(String name) {
     return Objects.requireNonNull(variables.get(name), name);
   }

@@ -5,54 +5,62 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.raftlog.Consistency;
 import io.raftlog.Failure;
 import io.raftlog.LogStatus;
+import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
+import io.raftlog.Replicated;
 import io.raftlog.SequenceReusedException;
-import io.raftlog.TypedAnswer;
-import io.raftlog.TypedReplicated;
-import io.raftlog.TypedStateMachine;
+import io.raftlog.StateMachine;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import java.util.LinkedHashMap;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.regex.Pattern;
 
 /**
  * Turns HTTP requests into commands and queries of a state machine. Owned by the event loop after
  * the last route is added.
  *
- * @param <S> a machine that answers each command with a {@link Reply}
- * @param <C> its commands
+ * @param <S> a machine that takes commands as JSON, and answers each with a {@link Reply}
  */
-public final class Routes<S extends TypedStateMachine<C, Reply>, C> {
+public final class Routes<S extends StateMachine> {
+  private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");
+  private static final String ALLOWED = "allowed";
+
   /** Answers a request without blocking. It may throw a {@link Refusal}, or fail with one. */
   public interface Action {
-    CompletableFuture<Reply> run(Request request);
+    CompletableFuture<Reply> run(Request request) throws IOException;
   }
+
+  private record Route(String method, String template, List<String> variables, Action action) {}
 
   private record Leader(String leader, long term) {}
 
-  /** By path, and then by method. */
-  private final Map<String, Map<String, Action>> actions = new LinkedHashMap<>();
-
-  private final TypedReplicated<S, C, Reply> state;
+  private final List<Route> routes = new ArrayList<>();
+  private final Replicated<S> machine;
   private final Bodies bodies;
 
-  /** Begins with {@code GET /ready}, for a readiness probe, and {@code GET /leader}. */
-  public Routes(
-      RaftLogNode node, String logId, TypedReplicated<S, C, Reply> state, int maxBodyBytes) {
-    this.state = state;
+  /** Begins with {@code GET /ready}, for a readiness probe. */
+  public Routes(RaftLogNode node, Replicated<S> machine, int maxBodyBytes) {
+    this.machine = machine;
     bodies = new Bodies(maxBodyBytes);
     add("GET", "/ready", request -> completedFuture(readiness(node)));
-    add("GET", "/leader", request -> completedFuture(leader(node.log(logId).status())));
   }
 
   private Reply readiness(RaftLogNode node) {
-    return new Reply(node.isReady() ? 200 : 503, Map.of("phase", state.machine().status().phase()));
+    return new Reply(node.isReady() ? 200 : 503, Map.of("phase", machine.status().phase()));
+  }
+
+  /** Adds a route that tells who leads a log. */
+  public void leader(String template, RaftLog log) {
+    add("GET", template, request -> completedFuture(leader(log.status())));
   }
 
   private static Reply leader(LogStatus log) {
@@ -61,79 +69,87 @@ public final class Routes<S extends TypedStateMachine<C, Reply>, C> {
         .orElseThrow(() -> new Refusal(503, "this node knows no leader"));
   }
 
-  /** Adds a route, with a path such as {@code /carts/:cart}. */
-  public void add(String method, String path, Action action) {
-    actions.computeIfAbsent(path, unknown -> new LinkedHashMap<>()).put(method, action);
+  /** Adds a route, with a template such as {@code /carts/{cart}}. */
+  public void add(String method, String template, Action action) {
+    List<String> variables =
+        VARIABLE.matcher(template).results().map(found -> found.group(1)).toList();
+    routes.add(new Route(method, template, variables, action));
   }
 
   /** Adds a linearizable query, which must return an immutable value. */
-  public void query(String path, BiFunction<S, Request, Object> question) {
+  public void query(String template, BiFunction<S, Request, Object> question) {
     add(
         "GET",
-        path,
+        template,
         request ->
-            state
-                .machine()
-                .query(Consistency.LINEARIZABLE, now -> Reply.ok(question.apply(now, request))));
+            machine.query(
+                Consistency.LINEARIZABLE, state -> Reply.ok(question.apply(state, request))));
   }
 
   /** Adds a route that only calls {@link #submit}. */
-  public void command(String method, String path, Class<? extends C> type) {
-    add(method, path, request -> submit(request, type));
+  public void command(String method, String template, Class<?> type) {
+    add(method, template, request -> submit(request, type));
   }
 
   /**
    * Submits a command, once for each {@code Idempotency-Key}. The command is encoded anew, so a
    * repetition may differ in white space and in the order of its fields.
    */
-  public CompletableFuture<Reply> submit(Request request, Class<? extends C> type) {
-    C command = request.command(type);
+  public CompletableFuture<Reply> submit(Request request, Class<?> type) throws IOException {
+    byte[] command = Json.bytes(request.command(type));
     String key = request.idempotencyKey();
-    return (key == null ? state.submit(command) : state.submit(key, command))
-        .thenApply(TypedAnswer::value);
+    return (key == null ? machine.submit(command) : machine.submit(key, command))
+        .thenApply(answer -> Json.parse(answer.value(), Reply.class));
   }
 
   void addTo(Router router) {
-    // Paths are matched as they were sent, so that a proxy's rules see the same path.
-    actions.forEach(
-        (path, byMethod) ->
-            router.route(path).useNormalizedPath(false).handler(http -> accept(http, byMethod)));
-    Refusal unknown = new Refusal(404, "no such path; try " + actions.keySet());
-    router.route().handler(http -> http.fail(unknown)).failureHandler(Routes::sendFailure);
+    for (Route route : routes) {
+      router
+          .routeWithRegex(VARIABLE.matcher(route.template()).replaceAll("(?<$1>[^/]+)"))
+          // Paths are matched as they were sent, so that a proxy's rules see the same path.
+          .useNormalizedPath(false)
+          .handler(http -> accept(http, route));
+    }
+    router.route().handler(this::refuse).failureHandler(this::sendFailure);
     // A bad percent sign ends the search for a route, also for a failure handler.
     router.errorHandler(400, http -> send(http, Reply.error(400, "the address is malformed")));
   }
 
-  private void accept(RoutingContext http, Map<String, Action> byMethod) {
+  private void accept(RoutingContext http, Route route) {
     HttpMethod method = http.request().method();
-    Action action = byMethod.get(method.equals(HttpMethod.HEAD) ? "GET" : method.name());
-    if (action == null) {
-      http.response().putHeader("Allow", String.join(", ", byMethod.keySet()));
-      throw new Refusal(405, "use one of " + byMethod.keySet());
-    }
-    bodies.read(http, body -> whenWritable(http.response(), () -> run(http, action, body)));
-  }
-
-  /** Otherwise a client that sends requests, and reads no answers, would fill the memory. */
-  private static void whenWritable(HttpServerResponse response, Runnable then) {
-    if (response.writeQueueFull()) {
-      response.drainHandler(drained -> whenWritable(response.drainHandler(null), then));
+    if (route.method().equals(method.equals(HttpMethod.HEAD) ? "GET" : method.name())) {
+      bodies.read(http, body -> run(http, route, body));
     } else {
-      then.run();
+      String others = http.get(ALLOWED);
+      http.put(ALLOWED, others == null ? route.method() : others + ", " + route.method()).next();
     }
   }
 
-  private static void run(RoutingContext http, Action action, byte[] body) {
-    Future.succeededFuture(body)
-        .map(whole -> action.run(new Request(http, whole)))
-        .compose(reply -> Future.fromCompletionStage(reply, http.vertx().getOrCreateContext()))
-        .onSuccess(reply -> send(http, reply))
-        .onFailure(http::fail);
+  private void refuse(RoutingContext http) {
+    String allowed = http.get(ALLOWED);
+    if (allowed == null) {
+      throw new Refusal(
+          404, "no such path; try " + routes.stream().map(Route::template).distinct().toList());
+    }
+    http.response().putHeader("Allow", allowed);
+    throw new Refusal(405, "use one of [" + allowed + "]");
   }
 
-  private static void sendFailure(RoutingContext http) {
+  private void run(RoutingContext http, Route route, byte[] body) {
+    try {
+      CompletableFuture<Reply> reply =
+          route.action().run(new Request(http, route.variables(), body));
+      Future.fromCompletionStage(reply, http.vertx().getOrCreateContext())
+          .onSuccess(done -> send(http, done))
+          .onFailure(http::fail);
+    } catch (IOException e) {
+      http.fail(e);
+    }
+  }
+
+  private void sendFailure(RoutingContext http) {
     int status = http.statusCode();
-    if (status != 500) { // from Vert.x
+    if (status != 500 && !(http.failure() instanceof Refusal)) { // from Vert.x
       send(http, Reply.error(status, status == 503 ? "the request took too long" : "bad request"));
       return;
     }
@@ -146,10 +162,10 @@ public final class Routes<S extends TypedStateMachine<C, Reply>, C> {
       // The command may be applied all the same. The client repeats it with its key, on any node.
       status = 503;
     }
-    send(http, Reply.error(status, String.valueOf(failure.cause().getMessage())));
+    send(http, Reply.error(status, failure.cause()));
   }
 
-  private static void send(RoutingContext http, Reply reply) {
+  private void send(RoutingContext http, Reply reply) {
     HttpServerResponse response = http.response();
     if (response.ended() || response.closed()) {
       return; // The client gets the answer when it repeats the request with its key.
@@ -159,15 +175,16 @@ public final class Routes<S extends TypedStateMachine<C, Reply>, C> {
     }
     if (reply.status() == 201 && http.request().method().equals(HttpMethod.POST)) {
       Object id = ((Map<?, ?>) reply.body()).get("id");
-      response.putHeader("Location", http.currentRoute().getPath() + "/" + id);
+      response.putHeader("Location", http.request().path() + "/" + id);
     }
     response
         .setStatusCode(reply.status())
         .putHeader("Content-Type", "application/json")
-        .putHeader("X-Content-Type-Options", "nosniff")
-        .end(
-            reply.status() == 204
-                ? Buffer.buffer()
-                : Buffer.buffer(Json.bytes(reply.body())).appendString("\n"));
+        .putHeader("X-Content-Type-Options", "nosniff");
+    bodies.write(
+        http,
+        reply.status() == 204
+            ? Buffer.buffer()
+            : Buffer.buffer(Json.bytes(reply.body())).appendString("\n"));
   }
 }

@@ -10,10 +10,11 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.handler.TimeoutHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.function.Consumer;
 
 /**
- * Serves {@link Routes} with Vert.x, on one event loop. A slow client, or a request that waits for
- * the log, holds no thread. Thread-safe.
+ * Serves HTTP with Vert.x, on one event loop. A slow client, or a request that waits for the log,
+ * holds no thread. Thread-safe.
  */
 public final class WebServer implements AutoCloseable {
   public static final int MAX_CONNECTIONS = 1000;
@@ -30,10 +31,15 @@ public final class WebServer implements AutoCloseable {
   private int connections;
 
   /** Starts to serve. Port 0 takes a free port. */
-  public WebServer(InetSocketAddress address, Routes<?, ?> routes) throws IOException {
+  public WebServer(InetSocketAddress address, Routes<?> routes) throws IOException {
+    this(routes::addTo, address);
+  }
+
+  /** Serves the routes that a function adds to Vert.x's router. */
+  public WebServer(Consumer<Router> routes, InetSocketAddress address) throws IOException {
     Router router = Router.router(vertx);
     router.route().handler(TimeoutHandler.create(TIMEOUT_SECONDS * 1000L));
-    routes.addTo(router);
+    routes.accept(router);
     HttpServerOptions options =
         new HttpServerOptions()
             .setIdleTimeout(TIMEOUT_SECONDS)

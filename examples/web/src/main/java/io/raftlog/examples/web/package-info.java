@@ -1,5 +1,5 @@
 /**
- * HTTP and JSON in front of a state machine, for the examples. Start at {@link
+ * The web server of the examples, and JSON in front of a state machine. Start at {@link
  * io.raftlog.examples.web.Routes}.
  */
 @NullMarked
