@@ -41,6 +41,10 @@
       <artifactId>raftlog-micrometer</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.raftlog</groupId>
+      <artifactId>raftlog-examples-web</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
       <version>${micrometer.version}</version>
@@ -48,13 +52,6 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-web</artifactId>
-    </dependency>
-    <!-- Vert.x needs it, and the parent excludes its older version. -->
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-      <version>${jackson.version}</version>
-      <scope>runtime</scope>
     </dependency>
     <!-- Beside the service, so that both use one copy of RocksDB. -->
     <dependency>

@@ -19,26 +19,24 @@ import io.raftlog.ReadResult;
 import io.raftlog.SequenceGapException;
 import io.raftlog.SequenceReusedException;
 import io.raftlog.UnknownProducerException;
+import io.raftlog.examples.web.Bodies;
+import io.raftlog.examples.web.Refusal;
 import io.raftlog.micrometer.RaftLogMetrics;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpServerOptions;
 import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import io.vertx.ext.web.handler.BodyHandler;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The routes of {@link OrdersService}. They run on an event loop, so they must not block. */
 final class OrdersHttp {
   private static final String USAGE = "PUT /orders/PRODUCER/SEQUENCE or GET /orders/OFFSET";
+  private static final String BODY = "order";
   private static final int PAGE_SIZE = 100;
 
-  /** Longer than an append may take. */
-  private static final int IDLE_SECONDS = 60;
-
+  private final Bodies bodies = new Bodies(LogOptions.DEFAULT_MAX_PAYLOAD_BYTES);
   private final RaftLogs node;
   private final RaftLog log;
   private final PrometheusMeterRegistry meters =
@@ -50,34 +48,17 @@ final class OrdersHttp {
     new RaftLogMetrics(node).bindTo(meters);
   }
 
-  /** Serves until Vert.x is closed, and returns the port. */
-  int listen(Vertx vertx, String host, int port) {
-    Router router = Router.router(vertx);
+  void addTo(Router router) {
+    router.route().handler(http -> bodies.read(http, body -> http.put(BODY, body).next()));
     get(router, "/alive").handler(http -> answerProbe(http, node.isAlive()));
     get(router, "/ready").handler(http -> answerProbe(http, node.isReady()));
     get(router, "/metrics").blockingHandler(this::scrape);
     get(router, "/orders/:offset").handler(this::read);
-    router.put("/orders/*").handler(OrdersHttp::ignoreContentType);
-    router
-        .put("/orders/:producer/:sequence")
-        .handler(BodyHandler.create(false).setBodyLimit(LogOptions.DEFAULT_MAX_PAYLOAD_BYTES))
-        .handler(this::append);
+    router.put("/orders/:producer/:sequence").handler(this::append);
     get(router, "/orders/*").method(PUT).handler(http -> http.fail(400));
-    router.route().failureHandler(OrdersHttp::answerFailure);
+    router.route().failureHandler(this::answerFailure);
     // A path with a bad percent sign reaches no route.
     router.errorHandler(400, http -> answer(http, 400, USAGE + "\n"));
-    return vertx
-        .createHttpServer(
-            new HttpServerOptions()
-                .setIdleTimeout(IDLE_SECONDS)
-                // The handler of these two breaks a connection with over 128 pipelined requests.
-                .setPerFrameWebSocketCompressionSupported(false)
-                .setPerMessageWebSocketCompressionSupported(false)
-                .setHttp2ClearTextEnabled(false))
-        .requestHandler(router)
-        .listen(port, host)
-        .await()
-        .actualPort();
   }
 
   private static Route get(Router router, String path) {
@@ -110,34 +91,28 @@ final class OrdersHttp {
     return orders + "next: /orders/" + result.nextOffset() + "\n";
   }
 
-  /** curl labels every body as a form, which Vert.x would try to decode. */
-  private static void ignoreContentType(RoutingContext http) {
-    http.request().headers().remove("Content-Type");
-    http.next();
-  }
-
   /** A caller that got no answer sends the same again, to any instance: it is stored once. */
   private void append(RoutingContext http) {
-    Buffer order = http.body().isEmpty() ? Buffer.buffer() : http.body().buffer();
+    byte[] order = http.get(BODY);
     long sequence = Long.parseLong(http.pathParam("sequence"));
     answerLater(
         http,
-        log.append(http.pathParam("producer"), sequence, order.getBytes())
+        log.append(http.pathParam("producer"), sequence, order)
             .thenApply(result -> result.outcome() + " at offset " + result.offset() + "\n"));
   }
 
-  private static void answerLater(RoutingContext http, CompletableFuture<String> text) {
+  private void answerLater(RoutingContext http, CompletableFuture<String> text) {
     Future.fromCompletionStage(text, http.vertx().getOrCreateContext())
         .onSuccess(done -> answer(http, 200, done))
         .onFailure(http::fail);
   }
 
-  private static void answerFailure(RoutingContext http) {
-    if (http.statusCode() == 413) {
-      answer(
-          http, 413, "an order has at most " + LogOptions.DEFAULT_MAX_PAYLOAD_BYTES + " bytes\n");
+  private void answerFailure(RoutingContext http) {
+    if (http.failure() instanceof Refusal refusal) {
+      answer(http, http.statusCode(), refusal.getMessage() + "\n");
     } else if (http.statusCode() != 500) {
-      answer(http, http.statusCode(), USAGE + "\n");
+      answer(
+          http, http.statusCode(), (http.statusCode() == 503 ? "no result in time" : USAGE) + "\n");
     } else {
       Failure failure = Failure.of(http.failure());
       int status = statusOf(failure);
@@ -167,12 +142,10 @@ final class OrdersHttp {
     return cause instanceof IllegalArgumentException ? 400 : 500;
   }
 
-  private static void answer(RoutingContext http, int status, String text) {
+  private void answer(RoutingContext http, int status, String text) {
     if (!http.response().ended() && !http.response().closed()) {
-      http.response()
-          .setStatusCode(status)
-          .putHeader("Content-Type", "text/plain; charset=utf-8")
-          .end(text);
+      http.response().setStatusCode(status).putHeader("Content-Type", "text/plain; charset=utf-8");
+      bodies.write(http, Buffer.buffer(text));
     }
   }
 }

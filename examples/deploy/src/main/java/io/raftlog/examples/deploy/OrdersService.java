@@ -5,16 +5,15 @@ import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
 import io.raftlog.admin.AdminServer;
+import io.raftlog.examples.web.WebServer;
 import io.raftlog.netty.NettyAcceptor;
 import io.raftlog.netty.NettyClients;
 import io.raftlog.netty.NettyDialer;
 import io.raftlog.netty.NettyTransport;
 import io.raftlog.rocksdb.RocksDbStorage;
 import io.raftlog.tls.Certificates;
-import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
-import io.vertx.core.file.FileSystemOptions;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -47,20 +46,9 @@ public final class OrdersService {
           "set either NODE_ID, for a member, or SERVERS, for a client");
     }
     RaftLogs node = isSet("SERVERS") ? startClient() : startMember();
-    int port = serve(node, Integer.parseInt(setting("HTTP_PORT")));
-    System.out.println("node " + node.id() + " serves HTTP at port " + port);
-  }
-
-  private static int serve(RaftLogs node, int port) throws IOException {
-    // Otherwise Vert.x writes a cache of files into the temporary directory.
-    FileSystemOptions noCache = new FileSystemOptions().setClassPathResolvingEnabled(false);
-    Vertx vertx = Vertx.vertx(new VertxOptions().setFileSystemOptions(noCache));
-    try {
-      return new OrdersHttp(node).listen(vertx, "0.0.0.0", port);
-    } catch (Exception e) { // also a BindException, which Vert.x does not declare
-      vertx.close().await(); // its threads would keep the process alive
-      throw new IOException("cannot serve HTTP at port " + port + ": " + e.getMessage(), e);
-    }
+    InetSocketAddress address = new InetSocketAddress(Integer.parseInt(setting("HTTP_PORT")));
+    WebServer web = new WebServer(new OrdersHttp(node)::addTo, address);
+    System.out.println("node " + node.id() + " serves HTTP at port " + web.port());
   }
 
   private static RaftLogNode startMember() {

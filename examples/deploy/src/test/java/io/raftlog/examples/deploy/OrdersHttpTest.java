@@ -1,13 +1,19 @@
 package io.raftlog.examples.deploy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlog.LogOptions;
 import io.raftlog.RaftLogNode;
+import io.raftlog.examples.web.Bodies;
+import io.raftlog.examples.web.WebServer;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
-import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -15,6 +21,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,9 +29,11 @@ import org.junit.jupiter.api.Test;
 
 /** The routes, in front of one node in memory. */
 class OrdersHttpTest {
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final String LARGEST = "x".repeat(LogOptions.DEFAULT_MAX_PAYLOAD_BYTES);
+  private static final int OVER_BUDGET = Bodies.BUDGET_BYTES / LARGEST.length() + 8;
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
-  private final Vertx vertx = Vertx.vertx();
   private final RaftLogNode node =
       RaftLogNode.builder("a")
           .cluster("test")
@@ -33,16 +42,22 @@ class OrdersHttpTest {
           .storage(new MemoryStorage())
           .log("orders")
           .start();
-  private final int port = new OrdersHttp(node).listen(vertx, "127.0.0.1", 0);
+  private final List<Socket> sockets = new ArrayList<>();
+  private WebServer web;
 
   @BeforeEach
-  void awaitReady() {
-    await().atMost(Duration.ofMinutes(1)).until(node::isReady);
+  void start() throws IOException {
+    web =
+        new WebServer(
+            new OrdersHttp(node)::addTo,
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    await().atMost(LIMIT).until(node::isReady);
   }
 
   @AfterEach
-  void stop() {
-    vertx.close().await();
+  void stop() throws IOException {
+    closeSockets();
+    web.close();
     node.close();
   }
 
@@ -53,7 +68,7 @@ class OrdersHttpTest {
     send(409, "PUT", "/orders/p/0", "another");
     send(409, "PUT", "/orders/p/5", "after a gap");
     send(409, "PUT", "/orders/q/5", "from an unknown producer");
-    send(413, "PUT", "/orders/p/1", "x".repeat(LogOptions.DEFAULT_MAX_PAYLOAD_BYTES + 1));
+    send(413, "PUT", "/orders/p/1", LARGEST + "x");
     send(404, "GET", "/orders/9", "");
     for (String path : List.of("/orders/", "/orders/x", "/orders/-1", "/orders/p/0")) {
       assertThat(send(400, "GET", path, "")).contains("GET /orders/OFFSET");
@@ -87,10 +102,76 @@ class OrdersHttpTest {
         .contains("raftlog_leader{log=\"orders\",member=\"a\"} 1.0", "raftlog_appends_total{");
   }
 
+  @Test
+  void shouldRefuseOnlyLargeOrdersWhileUploadsFillTheBudget() throws Exception {
+    String head = "PUT /orders/q/0 HTTP/1.1\r\nHost: a\r\nContent-Length: " + LARGEST.length();
+    while (sockets.size() < OVER_BUDGET) {
+      connect(head + "\r\n\r\n" + LARGEST.substring(1));
+    }
+
+    await().atMost(LIMIT).until(this::anyAnswerIs503);
+    send(200, "PUT", "/orders/p/0", "small");
+    send(200, "GET", "/ready", "");
+
+    closeSockets();
+    await().atMost(LIMIT).untilAsserted(() -> send(200, "PUT", "/orders/p/1", LARGEST));
+  }
+
+  @Test
+  void shouldRefuseOnlyLargePagesWhileUnreadOnesFillTheBudget() throws Exception {
+    send(200, "PUT", "/orders/p/0", LARGEST);
+    while (sockets.size() < OVER_BUDGET) {
+      // More than the kernel's buffers take.
+      connect("GET /orders/0 HTTP/1.1\r\nHost: a\r\n\r\n".repeat(20));
+    }
+
+    await().atMost(LIMIT).untilAsserted(() -> send(503, "HEAD", "/orders/0", ""));
+    send(200, "GET", "/orders/1", "");
+
+    closeSockets();
+    await().atMost(LIMIT).untilAsserted(() -> send(200, "GET", "/orders/0", ""));
+  }
+
+  @Test
+  void shouldLimitConnections() throws IOException {
+    while (sockets.size() < WebServer.MAX_CONNECTIONS) {
+      assertThat(status(connect("GET /alive HTTP/1.1\r\nHost: a\r\n\r\n"))).endsWith("200");
+    }
+
+    assertThat(status(connect(""))).isEmpty();
+  }
+
+  private Socket connect(String request) throws IOException {
+    Socket socket = new Socket(InetAddress.getLoopbackAddress(), web.port());
+    sockets.add(socket);
+    socket.setSoTimeout(40_000);
+    socket.getOutputStream().write(request.getBytes(UTF_8));
+    return socket;
+  }
+
+  private static String status(Socket socket) throws IOException {
+    return new String(socket.getInputStream().readNBytes("HTTP/1.1 200".length()), UTF_8);
+  }
+
+  private boolean anyAnswerIs503() throws IOException {
+    for (Socket socket : sockets) {
+      if (socket.getInputStream().available() > 0) {
+        return status(socket).endsWith("503");
+      }
+    }
+    return false;
+  }
+
+  private void closeSockets() throws IOException {
+    for (Socket socket : sockets) {
+      socket.close();
+    }
+  }
+
   /** Labels the body as curl does. */
   private String send(int status, String method, String path, String body) throws Exception {
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + web.port() + path))
             .header("Content-Type", "application/x-www-form-urlencoded")
             .method(method, BodyPublishers.ofString(body))
             .build();

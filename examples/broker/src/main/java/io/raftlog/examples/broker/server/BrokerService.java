@@ -1,10 +1,12 @@
 package io.raftlog.examples.broker.server;
 
 import static io.raftlog.examples.broker.Refusal.Code.INVALID_ARGUMENT;
+import static io.raftlog.examples.broker.Refusal.Code.RESOURCE_EXHAUSTED;
 
 import io.raftlog.RaftLogNode;
 import io.raftlog.examples.broker.Broker;
 import io.raftlog.examples.broker.Refusal;
+import io.raftlog.examples.web.Bodies;
 import io.raftlog.micrometer.RaftLogMetrics;
 import io.raftlog.netty.NettyTransport;
 import io.raftlog.rocksdb.RocksDbStorage;
@@ -13,11 +15,9 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.FileSystemOptions;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import io.vertx.ext.web.handler.BodyHandler;
 import io.vertx.grpc.server.GrpcServer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -50,6 +50,7 @@ public final class BrokerService implements AutoCloseable {
     HttpServerOptions options =
         new HttpServerOptions()
             .setIdleTimeout(IDLE_SECONDS)
+            .setHandle100ContinueAutomatically(true)
             .setPerMessageWebSocketCompressionSupported(false)
             .setPerFrameWebSocketCompressionSupported(false);
     port =
@@ -94,25 +95,17 @@ public final class BrokerService implements AutoCloseable {
     Router router = Router.router(vertx);
     GrpcServer grpc = GrpcCall.server(vertx, api);
     Guard guard = new Guard(settings);
+    Bodies bodies = new Bodies(Api.MAX_REQUEST_BYTES);
     router.route().handler(guard).failureHandler(BrokerService::failed);
     router.errorHandler(400, http -> refuse(http, 400, "the URL has a broken % escape"));
     router.post("/raftlog.broker.v1.Broker/*").handler(http -> grpc.handle(http.request()));
     router.options("/v1/:method").handler(http -> http.response().setStatusCode(204).end());
+    router.get("/v1/:method").handler(http -> HttpCall.serve(api, guard, http, Buffer.buffer()));
     router
         .post("/v1/:method")
         .handler(
-            http -> {
-              // curl labels every body as a form, which Vert.x would try to decode.
-              http.request().headers().remove("Content-Type");
-              http.next();
-            });
-    router
-        .post("/v1/:method")
-        .handler(BodyHandler.create(false).setBodyLimit(Api.MAX_REQUEST_BYTES));
-    router
-        .post("/v1/:method")
-        .method(HttpMethod.GET)
-        .handler(http -> HttpCall.serve(api, guard, http));
+            http ->
+                bodies.read(http, body -> HttpCall.serve(api, guard, http, Buffer.buffer(body))));
     router
         .get("/ready")
         .handler(http -> http.response().setStatusCode(broker.node().isReady() ? 200 : 503).end());
@@ -132,7 +125,11 @@ public final class BrokerService implements AutoCloseable {
               : http.response().setStatusCode(status).getStatusMessage();
       refuse(http, status, reason);
     } else if (!http.response().closed()) {
-      new HttpCall(http.request(), false).end(Refusal.of(http.failure()));
+      Refusal refusal =
+          status == 503
+              ? new Refusal(RESOURCE_EXHAUSTED, "too many large requests are under way")
+              : Refusal.of(http.failure());
+      new HttpCall(http.request(), false).end(refusal);
     }
   }
 

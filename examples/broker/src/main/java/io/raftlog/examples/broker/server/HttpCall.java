@@ -29,7 +29,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +37,7 @@ record HttpCall(HttpServerRequest request, boolean streams) implements Api.Calle
   private static final String EVENTS = "text/event-stream";
   private static final long HTTP_2_CANCEL = 8;
 
-  static void serve(Api api, Guard guard, RoutingContext http) {
+  static void serve(Api api, Guard guard, RoutingContext http, Buffer body) {
     Api.Rpc rpc = api.rpc(http.pathParam("method"));
     boolean streams = rpc.method().isServerStreaming();
     boolean isGet = http.request().method().equals(HttpMethod.GET);
@@ -50,8 +49,7 @@ record HttpCall(HttpServerRequest request, boolean streams) implements Api.Calle
       }
       guard.requireKnownPage(http.request());
     }
-    Buffer json =
-        isGet ? query(http) : Objects.requireNonNullElse(http.body().buffer(), Buffer.buffer("{}"));
+    Buffer json = isGet ? query(http) : body.length() == 0 ? Buffer.buffer("{}") : body;
     String lastEvent = http.request().getHeader("Last-Event-ID");
     Supplier<Message> request = () -> resumed(parse(json, rpc), lastEvent);
     HttpCall call = new HttpCall(http.request(), streams);

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.examples.broker.proto.Subscription;
 import io.raftlog.examples.broker.proto.Topic;
+import io.raftlog.examples.web.Bodies;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
@@ -21,6 +22,7 @@ import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
@@ -150,6 +152,28 @@ class BadRequestsTest {
     assertThat(brokers.send(0, "/v1/Publish", json).body())
         .contains("FAILED_PRECONDITION", "another producer")
         .doesNotContain("log.producer", "client/");
+  }
+
+  @Test
+  void shouldRefuseOnlyLargeRequestsWhileUploadsFillTheBudget() throws IOException {
+    String large = "{}" + " ".repeat(Api.MAX_REQUEST_BYTES - 2);
+    String head = "POST /v1/Status HTTP/1.1\r\nHost: a\r\nContent-Length: " + large.length();
+    List<Socket> uploads = new ArrayList<>();
+    try {
+      while (brokers.send(0, "/v1/Status", large).status() != 429) {
+        assertThat(uploads).hasSizeLessThan(2 * Bodies.BUDGET_BYTES / large.length());
+        Socket upload = new Socket(InetAddress.getLoopbackAddress(), brokers.port(0));
+        uploads.add(upload);
+        upload.getOutputStream().write((head + "\r\n\r\n" + large.substring(1)).getBytes(UTF_8));
+      }
+
+      assertThat(brokers.send(0, "/v1/Status", "{}").status()).isEqualTo(200);
+    } finally {
+      for (Socket upload : uploads) {
+        upload.close();
+      }
+    }
+    TestBrokers.until(() -> brokers.send(0, "/v1/Status", large).status() == 200);
   }
 
   @Test
