@@ -4,6 +4,7 @@ import static io.raftlog.examples.broker.Refusal.Code.ALREADY_EXISTS;
 import static io.raftlog.examples.broker.Refusal.Code.FAILED_PRECONDITION;
 import static io.raftlog.examples.broker.Refusal.Code.NOT_FOUND;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.raftlog.Codec;
 import io.raftlog.LogRecord;
 import io.raftlog.TypedStateMachine;
@@ -110,9 +111,19 @@ final class Catalog extends TypedStateMachine<Command, Outcome> {
       boolean earliest = wanted.getStart() == Start.EARLIEST;
       add(new Group(wanted, earliest ? seen.getStartOffset() : seen.getEndOffset()));
     } else if (!group.settings().equals(wanted)) {
-      throw new Refusal(ALREADY_EXISTS, "the subscription exists with other settings");
+      throw new Refusal(
+          ALREADY_EXISTS,
+          "the subscription exists with other settings: " + differences(group.settings(), wanted));
     }
     return Outcome.getDefaultInstance();
+  }
+
+  /** Names no values, since a push address may hold a secret. */
+  private static List<String> differences(Subscription one, Subscription other) {
+    return Subscription.getDescriptor().getFields().stream()
+        .filter(field -> !one.getField(field).equals(other.getField(field)))
+        .map(FieldDescriptor::getJsonName)
+        .toList();
   }
 
   private Outcome unsubscribe(SubscriptionName name) {
@@ -147,10 +158,11 @@ final class Catalog extends TypedStateMachine<Command, Outcome> {
   private Listing listing(String name, String id) {
     Listing listing = listings.get(name);
     if (listing == null) {
-      throw new Refusal(NOT_FOUND, "no such topic");
+      throw new Refusal(NOT_FOUND, "no such topic: " + name);
     }
     if (!id.isEmpty() && !id.equals(listing.topic().getTopicId())) {
-      throw new Refusal(NOT_FOUND, "the topic has another id: it was deleted and created again");
+      throw new Refusal(
+          NOT_FOUND, "the topic has another id: it was deleted and created again: " + name);
     }
     return listing;
   }

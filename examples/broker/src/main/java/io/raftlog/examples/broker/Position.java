@@ -1,14 +1,17 @@
 package io.raftlog.examples.broker;
 
 import static io.raftlog.examples.broker.Refusal.Code.INVALID_ARGUMENT;
+import static io.raftlog.examples.broker.Refusal.Code.NOT_FOUND;
 
 import io.raftlog.examples.broker.proto.Batch;
 import io.raftlog.examples.broker.proto.Topic;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -32,20 +35,28 @@ final class Position {
         .collect(Collectors.joining(","));
   }
 
-  /** Reads a cursor. The function finds a topic by its name and id. */
-  static List<Position> resume(
-      List<String> names, String cursor, BiFunction<String, String, TopicLog> find) {
+  /** Reads a cursor, whose topics may be in another order. The function finds a topic by name. */
+  static List<Position> resume(List<String> names, String cursor, Function<String, TopicLog> find) {
+    Map<String, Long> offsets = new HashMap<>();
     String[] parts = cursor.split(",", -1);
-    List<Position> positions = new ArrayList<>();
-    for (String name : names) {
-      Matcher part =
-          CURSOR_PART.matcher(parts.length == names.size() ? parts[positions.size()] : "");
-      if (!part.matches()) {
+    for (String text : parts) {
+      Matcher part = CURSOR_PART.matcher(text);
+      if (parts.length != names.size() || !part.matches()) {
         throw new Refusal(
             INVALID_ARGUMENT, "a cursor or Last-Event-ID must be from a stream of the same topics");
       }
-      TopicLog topic = find.apply(name, part.group(1));
-      positions.add(new Position(topic, topic.checked(Long.parseLong(part.group(2)))));
+      offsets.put(part.group(1), Long.parseLong(part.group(2)));
+    }
+    List<Position> positions = new ArrayList<>();
+    for (String name : names) {
+      TopicLog topic = find.apply(name);
+      Long offset = offsets.get(topic.topic().getTopicId());
+      if (offset == null) {
+        throw new Refusal(
+            NOT_FOUND,
+            "the cursor is of other topics, or this one was deleted and created again: " + name);
+      }
+      positions.add(new Position(topic, topic.checked(offset)));
     }
     return positions;
   }

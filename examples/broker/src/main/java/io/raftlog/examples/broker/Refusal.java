@@ -2,6 +2,8 @@ package io.raftlog.examples.broker;
 
 import io.raftlog.BackpressureException;
 import io.raftlog.Failure;
+import io.raftlog.LogFailedException;
+import io.raftlog.NoLeaderException;
 import io.raftlog.OffsetOutOfRangeException;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLogException;
@@ -13,6 +15,8 @@ import org.slf4j.LoggerFactory;
 /** Tells a client why its request failed. */
 public final class Refusal extends RuntimeException {
   private static final long serialVersionUID = 1;
+  private static final String REPEAT =
+      "; repeat the call on any node. A change may still be applied";
 
   /** The status codes of gRPC that the broker uses, each with its HTTP status. */
   public enum Code {
@@ -50,7 +54,7 @@ public final class Refusal extends RuntimeException {
       return translate(known);
     }
     if (Failure.of(failure).retry() == Failure.Retry.LATER) {
-      return new Refusal(Code.UNAVAILABLE, "no result in time; a change may still be applied");
+      return new Refusal(Code.UNAVAILABLE, "no result in time" + REPEAT);
     }
     LoggerFactory.getLogger(Refusal.class).error("unexpected failure", failure);
     return new Refusal(Code.INTERNAL, "internal error; see the node's log");
@@ -79,9 +83,15 @@ public final class Refusal extends RuntimeException {
     if (failure instanceof BackpressureException) {
       return new Refusal(Code.RESOURCE_EXHAUSTED, "this node is overloaded, or disks are full");
     }
-    return new Refusal(
-        Code.UNAVAILABLE,
-        "no result (" + failure.getClass().getSimpleName() + "); a change may still be applied");
+    if (failure instanceof LogFailedException failed
+        && failed.reason() == LogFailedException.Reason.LOG_DELETED) {
+      return new Refusal(Code.NOT_FOUND, "the topic was deleted");
+    }
+    String cause =
+        failure instanceof NoLeaderException
+            ? "this node reaches no majority"
+            : "this node has no result";
+    return new Refusal(Code.UNAVAILABLE, cause + REPEAT);
   }
 
   public Code code() {

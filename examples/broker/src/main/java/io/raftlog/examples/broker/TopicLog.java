@@ -38,7 +38,16 @@ record TopicLog(Topic topic, RaftLog log) {
     long start = log.status().startOffset();
     if (offset < start || offset > end) {
       throw new Refusal(
-          OUT_OF_RANGE, "offset must be from " + start + " to " + end + ", is " + offset);
+          OUT_OF_RANGE,
+          "offset must be from "
+              + start
+              + " to "
+              + end
+              + ", is "
+              + offset
+              + ", in topic "
+              + topic.getTopic()
+              + (offset >= 0 && offset < start ? "; the retention has deleted it" : ""));
     }
     return offset;
   }

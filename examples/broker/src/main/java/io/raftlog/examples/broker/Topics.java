@@ -1,6 +1,7 @@
 package io.raftlog.examples.broker;
 
 import static io.raftlog.examples.broker.Refusal.Code.INVALID_ARGUMENT;
+import static io.raftlog.examples.broker.Refusal.Code.NOT_FOUND;
 import static io.raftlog.examples.broker.Refusal.Code.RESOURCE_EXHAUSTED;
 import static io.raftlog.examples.broker.Refusal.Code.UNAVAILABLE;
 
@@ -112,6 +113,17 @@ public final class Topics {
     for (Position position : positions) {
       sink.send(position.emptyBatch());
     }
+    try {
+      stream(positions, sink);
+    } catch (Refusal e) {
+      if (e.code() == NOT_FOUND) {
+        confirm(positions); // names the topic
+      }
+      throw e;
+    }
+  }
+
+  private void stream(List<Position> positions, Sink sink) throws InterruptedException {
     while (true) {
       boolean isIdle = true;
       for (Position position : positions) {
@@ -119,11 +131,14 @@ public final class Topics {
       }
       if (isIdle && !awaitMessages(positions)) {
         // Ends the stream on a node that is cut off, so that the client goes to another.
-        positions.forEach(
-            position -> find(position.topic().getTopic(), position.topic().getTopicId()));
+        confirm(positions);
         sink.send(positions.get(0).emptyBatch());
       }
     }
+  }
+
+  private void confirm(List<Position> positions) {
+    positions.forEach(position -> find(position.topic().getTopic(), position.topic().getTopicId()));
   }
 
   private static boolean awaitMessages(List<Position> positions) throws InterruptedException {
@@ -144,7 +159,7 @@ public final class Topics {
             .toList();
     Limits.range("the number of topics", names.size(), 1, Limits.MAX_FOLLOWED_TOPICS);
     if (!request.getCursor().isEmpty()) {
-      return Position.resume(names, request.getCursor(), this::find);
+      return Position.resume(names, request.getCursor(), name -> find(name, ""));
     }
     if (names.size() > 1 && (request.hasOffset() || !request.getTopicId().isEmpty())) {
       throw new Refusal(INVALID_ARGUMENT, "offset and topicId are for one topic; use cursor");

@@ -116,10 +116,24 @@ final class OrdersHttp {
     } else {
       Failure failure = Failure.of(http.failure());
       int status = statusOf(failure);
-      // The library's message says whether the order may be in the log.
-      answer(
-          http, status, (status == 400 ? USAGE + ": " : "") + failure.cause().getMessage() + "\n");
+      answer(http, status, (status == 400 ? USAGE + ": " : "") + reason(failure.cause()) + "\n");
     }
+  }
+
+  private static String reason(Throwable cause) {
+    // For these, the library's messages advise a Java programmer.
+    if (cause instanceof SequenceGapException gap) {
+      return "the producer's next sequence is " + gap.expectedSequence();
+    }
+    if (cause instanceof SequenceReusedException reused) {
+      return "this sequence belongs to the order at offset "
+          + reused.offset()
+          + "; use the next sequence, or another producer";
+    }
+    if (cause instanceof UnknownProducerException) {
+      return "the producer is new or forgotten; begin with sequence 0";
+    }
+    return String.valueOf(cause.getMessage()); // says whether the order may be in the log
   }
 
   /** Callers repeat a request after 503, so a failure that lasts needs another status. */

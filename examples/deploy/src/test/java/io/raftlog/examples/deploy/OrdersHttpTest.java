@@ -65,9 +65,9 @@ class OrdersHttpTest {
   void shouldAskToRepeatOnlyWhatCanSucceed() throws Exception {
     send(200, "PUT", "/orders/p/0", "first");
 
-    send(409, "PUT", "/orders/p/0", "another");
-    send(409, "PUT", "/orders/p/5", "after a gap");
-    send(409, "PUT", "/orders/q/5", "from an unknown producer");
+    assertThat(send(409, "PUT", "/orders/p/0", "another")).endsWith("another producer\n");
+    assertThat(send(409, "PUT", "/orders/p/5", "after a gap")).endsWith("next sequence is 1\n");
+    assertThat(send(409, "PUT", "/orders/q/5", "unknown producer")).endsWith("sequence 0\n");
     send(413, "PUT", "/orders/p/1", LARGEST + "x");
     send(404, "GET", "/orders/9", "");
     for (String path : List.of("/orders/", "/orders/x", "/orders/-1", "/orders/p/0")) {

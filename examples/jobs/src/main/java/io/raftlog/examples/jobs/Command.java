@@ -148,6 +148,7 @@ sealed interface Command {
   }
 
   private static void checkText(String field, @Nullable String text, int maxBytes) {
+    Refusal.unless(text != null, 400, field + " is required");
     byte[] utf8 = requireNonNullElse(text, "").getBytes(UTF_8);
     Refusal.unless(utf8.length <= maxBytes, 413, field + " is over " + maxBytes + " bytes");
     Refusal.unless(new String(utf8, UTF_8).equals(text), 400, field + " must be Unicode text");

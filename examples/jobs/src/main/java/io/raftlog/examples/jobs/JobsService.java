@@ -45,6 +45,9 @@ public record JobsService(RaftLogNode node, Replicated<?> machine, WebServer web
         String admin = settings.member(id).admin();
         if (tokenFile != null && !admin.isEmpty()) {
           AdminServer.builder(service.node()).address(admin).tokenFile(Path.of(tokenFile)).start();
+        } else if (!admin.isEmpty()) {
+          System.out.println(
+              "node " + id + " serves no command line: RAFTLOG_TOKEN_FILE is not set");
         }
         System.out.println("node " + id + " serves HTTP at port " + service.web().port());
       }

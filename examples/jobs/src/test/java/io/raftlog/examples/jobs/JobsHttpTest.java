@@ -99,6 +99,8 @@ class JobsHttpTest {
 
   @Test
   void shouldRefuseBadInput() throws IOException {
+    assertThat(send(400, "POST /jobs", "{'queue':'q'}").path("error").asText())
+        .isEqualTo("payload is required");
     for (String rest :
         List.of(
             "null",

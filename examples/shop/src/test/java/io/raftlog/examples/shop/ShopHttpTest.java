@@ -11,6 +11,7 @@ import io.raftlog.memory.MemoryStorage;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -21,6 +22,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -83,7 +85,8 @@ class ShopHttpTest {
 
     assertThat(send(200, "PATCH /products/cup", "{'priceCents':2, 'addStock':7}", "k").body())
         .isEqualTo(first);
-    send(422, "PATCH /products/cup", "{'addStock':8}", "k");
+    assertThat(send(422, "PATCH /products/cup", "{'addStock':8}", "k").body())
+        .contains("Idempotency-Key");
     assertThat(send(200, "GET /products/cup", "").body()).isEqualTo(first).contains("\"stock\":7");
   }
 
@@ -174,12 +177,36 @@ class ShopHttpTest {
   }
 
   @Test
+  void shouldServeOnlyPagesOfTheSameOrigin() {
+    Map.of(
+            "Origin: https://other.example\r\nSec-Fetch-Site: cross-site", "403",
+            "Origin: http://shop", "403",
+            "Origin: https://shop\r\nSec-Fetch-Site: same-origin", "404")
+        .forEach(
+            (headers, status) -> assertThat(answerTo(headers)).startsWith("HTTP/1.1 " + status));
+  }
+
+  private static String answerTo(String headers) {
+    try (Socket socket = connect(SERVICES.get(0))) {
+      write(
+          socket,
+          "DELETE /carts/c0 HTTP/1.1\r\nHost: shop\r\nConnection: close\r\n"
+              + headers
+              + "\r\n\r\n");
+      return new String(socket.getInputStream().readAllBytes(), UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
   void shouldKeepAsManyConnectionsAsItPromises() throws Exception {
     List<Socket> kept = new ArrayList<>();
     try (ShopService alone = start("a", new MemoryNetwork())) {
       while (kept.size() < WebServer.MAX_CONNECTIONS) {
         kept.add(connect(alone));
-        assertThat(ask(kept.get(kept.size() - 1), "GET /ready")).contains("phase");
+        assertThat(ask(kept.get(kept.size() - 1), "GET /ready"))
+            .contains("phase", "\"knowsLeader\":false");
       }
       try (Socket oneMore = connect(alone)) {
         assertThat(oneMore.getInputStream().read()).isEqualTo(-1);

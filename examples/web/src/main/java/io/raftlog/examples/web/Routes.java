@@ -10,6 +10,7 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.Replicated;
 import io.raftlog.SequenceReusedException;
 import io.raftlog.StateMachine;
+import io.raftlog.StateStatus;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -41,6 +42,8 @@ public final class Routes<S extends StateMachine> {
 
   private record Route(String method, String template, List<String> variables, Action action) {}
 
+  private record Readiness(boolean ready, boolean knowsLeader, StateStatus.Phase phase) {}
+
   private record Leader(String leader, long term) {}
 
   private final List<Route> routes = new ArrayList<>();
@@ -55,7 +58,13 @@ public final class Routes<S extends StateMachine> {
   }
 
   private Reply readiness(RaftLogNode node) {
-    return new Reply(node.isReady() ? 200 : 503, Map.of("phase", machine.status().phase()));
+    boolean ready = node.isReady();
+    boolean knowsLeader =
+        node.logs().stream()
+            .flatMap(id -> node.findLog(id).stream())
+            .allMatch(log -> log.status().leader().isPresent());
+    return new Reply(
+        ready ? 200 : 503, new Readiness(ready, knowsLeader, machine.status().phase()));
   }
 
   /** Adds a route that tells who leads a log. */
@@ -66,7 +75,10 @@ public final class Routes<S extends StateMachine> {
   private static Reply leader(LogStatus log) {
     return log.leader()
         .map(id -> Reply.ok(new Leader(id.toString(), log.term())))
-        .orElseThrow(() -> new Refusal(503, "this node knows no leader"));
+        .orElseThrow(
+            () ->
+                new Refusal(
+                    503, "this node knows no leader: it reaches no majority, or is no member"));
   }
 
   /** Adds a route, with a template such as {@code /carts/{cart}}. */
@@ -157,7 +169,8 @@ public final class Routes<S extends StateMachine> {
     if (failure.cause() instanceof Refusal refusal) {
       status = refusal.status;
     } else if (failure.cause() instanceof SequenceReusedException) {
-      status = 422;
+      send(http, Reply.error(422, "the Idempotency-Key belongs to another request; use a new one"));
+      return;
     } else if (failure.retry() != Failure.Retry.NEVER) {
       // The command may be applied all the same. The client repeats it with its key, on any node.
       status = 503;

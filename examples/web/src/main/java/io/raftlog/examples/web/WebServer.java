@@ -5,8 +5,10 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.TimeoutHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -39,6 +41,7 @@ public final class WebServer implements AutoCloseable {
   public WebServer(Consumer<Router> routes, InetSocketAddress address) throws IOException {
     Router router = Router.router(vertx);
     router.route().handler(TimeoutHandler.create(TIMEOUT_SECONDS * 1000L));
+    router.route().handler(WebServer::refuseOtherSites);
     routes.accept(router);
     HttpServerOptions options =
         new HttpServerOptions()
@@ -60,6 +63,24 @@ public final class WebServer implements AutoCloseable {
     } catch (Exception e) { // also a BindException, which Vert.x does not declare
       close();
       throw new IOException("cannot serve HTTP at " + address + ": " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Keeps a page from making changes through a user's browser, which sends Origin with each. Equal
+   * names in Origin and Host would prove nothing: another site can point its name at this node. But
+   * a browser sends Sec-Fetch-Site only over HTTPS, or to localhost.
+   */
+  private static void refuseOtherSites(RoutingContext http) {
+    HttpServerRequest request = http.request();
+    if (request.getHeader("Origin") == null
+        || "same-origin".equals(request.getHeader("Sec-Fetch-Site"))) {
+      http.next();
+    } else {
+      http.fail(
+          403,
+          new Refusal(
+              403, "a page may call only from the same origin, over HTTPS or on localhost"));
     }
   }
 

@@ -15,6 +15,15 @@ import java.util.List;
 
 /** Calls one node over HTTP, and the next one when it fails. Owned by one thread. */
 final class Nodes {
+  /** Repeating the call does not help. */
+  static final class Refused extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    Refused(String reason) {
+      super(reason, null, false, false); // The reason says all, so it has no stack trace.
+    }
+  }
+
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final long PAUSE_MILLIS = 500;
 
@@ -26,6 +35,9 @@ final class Nodes {
   /** Takes the nodes' URLs, separated by commas. */
   Nodes(String urls) {
     this.urls = List.of(urls.split(",", -1));
+    if (!this.urls.stream().allMatch(url -> url.matches("https?://\\S+"))) {
+      throw new Refused("each URL must be like http://127.0.0.1:8080, but they are " + urls);
+    }
   }
 
   /** Repeats a call until a node answers it, so the call must be safe to repeat. */
@@ -44,7 +56,7 @@ final class Nodes {
           return response;
         }
         if (reply.statusCode() != 429 && reply.statusCode() != 503) {
-          throw new IllegalStateException(uri + " refused: " + reply.body().strip());
+          throw new Refused(uri + " refused: " + reply.body().strip());
         }
         System.err.println(uri + ": " + reply.body().strip());
       } catch (IOException e) {

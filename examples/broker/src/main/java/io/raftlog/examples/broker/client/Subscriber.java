@@ -1,5 +1,7 @@
 package io.raftlog.examples.broker.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftlog.examples.broker.proto.Batch;
 import io.raftlog.examples.broker.proto.Message;
 import io.raftlog.examples.broker.proto.PullRequest;
@@ -7,6 +9,8 @@ import io.raftlog.examples.broker.proto.Settled;
 import io.raftlog.examples.broker.proto.Start;
 import io.raftlog.examples.broker.proto.Subscription;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.util.Base64;
 import java.util.function.Consumer;
 
 /** Prints each message at least once. Programs with the same subscription share the messages. */
@@ -21,17 +25,31 @@ public final class Subscriber {
       System.err.println("usage: Subscriber URL[,URL...] TOPIC SUBSCRIPTION");
       System.exit(2);
     }
+    PrintStream out = new PrintStream(System.out, true, UTF_8);
     consume(
         new Nodes(arguments[0]),
         arguments[1],
         arguments[2],
-        message -> System.out.println("#" + message.getOffset() + " " + message.getText()));
+        message -> out.println("#" + message.getOffset() + " " + body(message)));
+  }
+
+  static String body(Message message) {
+    return message.hasData()
+        ? "base64:" + Base64.getEncoder().encodeToString(message.getData().toByteArray())
+        : message.getText();
   }
 
   static void consume(Nodes nodes, String topic, String name, Consumer<Message> handler)
       throws IOException, InterruptedException {
     Subscription.Builder wanted = Subscription.newBuilder().setTopic(topic).setSubscription(name);
-    nodes.call("Subscribe", wanted.setStart(Start.EARLIEST), Subscription.newBuilder());
+    try {
+      nodes.call("Subscribe", wanted.setStart(Start.EARLIEST), Subscription.newBuilder());
+    } catch (Nodes.Refused e) {
+      // A subscription that exists keeps its settings.
+      if (!String.valueOf(e.getMessage()).contains("\"code\":\"ALREADY_EXISTS\"")) {
+        throw e;
+      }
+    }
     PullRequest.Builder pull =
         PullRequest.newBuilder().setTopic(topic).setSubscription(name).setWaitSeconds(WAIT_SECONDS);
     while (true) {

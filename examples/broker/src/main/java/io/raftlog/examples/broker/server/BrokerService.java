@@ -1,6 +1,7 @@
 package io.raftlog.examples.broker.server;
 
 import static io.raftlog.examples.broker.Refusal.Code.INVALID_ARGUMENT;
+import static io.raftlog.examples.broker.Refusal.Code.NOT_FOUND;
 import static io.raftlog.examples.broker.Refusal.Code.RESOURCE_EXHAUSTED;
 
 import io.raftlog.RaftLogNode;
@@ -15,6 +16,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -98,6 +100,11 @@ public final class BrokerService implements AutoCloseable {
     Bodies bodies = new Bodies(Api.MAX_REQUEST_BYTES);
     router.route().handler(guard).failureHandler(BrokerService::failed);
     router.errorHandler(400, http -> refuse(http, 400, "the URL has a broken % escape"));
+    router.errorHandler(
+        404,
+        http ->
+            new HttpCall(http.request(), false)
+                .end(new Refusal(NOT_FOUND, "no such path; try /v1/Status")));
     router.post("/raftlog.broker.v1.Broker/*").handler(http -> grpc.handle(http.request()));
     router.options("/v1/:method").handler(http -> http.response().setStatusCode(204).end());
     router.get("/v1/:method").handler(http -> HttpCall.serve(api, guard, http, Buffer.buffer()));
@@ -108,6 +115,7 @@ public final class BrokerService implements AutoCloseable {
                 bodies.read(http, body -> HttpCall.serve(api, guard, http, Buffer.buffer(body))));
     router
         .get("/ready")
+        .method(HttpMethod.HEAD)
         .handler(http -> http.response().setStatusCode(broker.node().isReady() ? 200 : 503).end());
     router.get("/metrics").handler(this::scrape);
     router.get("/").handler(file("index.html", "text/html"));
@@ -120,8 +128,8 @@ public final class BrokerService implements AutoCloseable {
     int status = http.statusCode();
     if (status / 100 == 4) {
       String reason =
-          status == 413
-              ? "the limit is " + Api.MAX_REQUEST_BYTES + " bytes"
+          http.failure() != null
+              ? String.valueOf(http.failure().getMessage())
               : http.response().setStatusCode(status).getStatusMessage();
       refuse(http, status, reason);
     } else if (!http.response().closed()) {

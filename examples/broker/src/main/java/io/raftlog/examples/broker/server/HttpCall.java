@@ -3,13 +3,19 @@ package io.raftlog.examples.broker.server;
 import static io.raftlog.examples.broker.Refusal.Code.INVALID_ARGUMENT;
 import static io.raftlog.examples.broker.Refusal.Code.RESOURCE_EXHAUSTED;
 import static io.raftlog.examples.broker.Refusal.Code.UNAVAILABLE;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Message;
 import io.netty.channel.Channel;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import io.raftlog.examples.broker.Json;
 import io.raftlog.examples.broker.Refusal;
 import io.raftlog.examples.broker.proto.Batch;
@@ -25,8 +31,8 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.ext.web.RoutingContext;
+import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -36,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 record HttpCall(HttpServerRequest request, boolean streams) implements Api.Caller {
   private static final String EVENTS = "text/event-stream";
   private static final long HTTP_2_CANCEL = 8;
+  private static final JsonFactory STRICT =
+      JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
 
   static void serve(Api api, Guard guard, RoutingContext http, Buffer body) {
     Api.Rpc rpc = api.rpc(http.pathParam("method"));
@@ -44,7 +52,7 @@ record HttpCall(HttpServerRequest request, boolean streams) implements Api.Calle
     if (isGet && !rpc.method().getOptions().hasIdempotencyLevel()) {
       if (!streams) {
         http.response().putHeader("Allow", "POST");
-        http.fail(405);
+        http.fail(405, new Refusal(INVALID_ARGUMENT, "Method Not Allowed; use POST"));
         return;
       }
       guard.requireKnownPage(http.request());
@@ -69,23 +77,54 @@ record HttpCall(HttpServerRequest request, boolean streams) implements Api.Calle
   }
 
   private static Buffer query(RoutingContext http) {
-    JsonObject fields = new JsonObject();
-    http.queryParams().forEach((name, value) -> fields.put(name, value));
-    if (fields.containsKey("topics")) {
-      fields.put("topics", new JsonArray(http.queryParam("topics")));
+    String uri = http.request().uri();
+    if (!US_ASCII.newEncoder().canEncode(uri)) {
+      throw new Refusal(INVALID_ARGUMENT, "the URL must be ASCII; percent-encode other characters");
     }
+    JsonObject fields = new JsonObject();
+    QueryStringDecoder.builder()
+        .semicolonIsNormalChar(true)
+        .build(uri)
+        .parameters()
+        .forEach(
+            (name, values) ->
+                fields.put(
+                    name, name.equals("topics") ? new JsonArray(values) : only(name, values)));
     return fields.toBuffer();
+  }
+
+  private static String only(String name, List<String> values) {
+    if (values.size() > 1) {
+      throw new Refusal(INVALID_ARGUMENT, name + " is repeated; only topics may be");
+    }
+    return values.get(0);
   }
 
   static Message parse(Buffer json, Api.Rpc rpc) {
     try {
-      String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(json.getBytes())).toString();
+      String text =
+          UTF_8
+              .newDecoder()
+              .decode(ByteBuffer.wrap(json.getBytes()))
+              .toString()
+              .replaceFirst("^\uFEFF", ""); // a byte order mark
       // Protobuf's parser alone would ignore text after the object, and not limit the nesting.
       JsonObject object = new JsonObject(text);
+      requireDistinctFields(text);
       requireStrings(rpc.prototype().getDescriptorForType(), object.getMap());
       return Json.parse(object.encode(), rpc.prototype().newBuilderForType()).build();
-    } catch (CharacterCodingException | DecodeException e) {
+    } catch (IOException | DecodeException e) {
       throw new Refusal(INVALID_ARGUMENT, "the request must be one JSON object in UTF-8");
+    }
+  }
+
+  /** The other parsers would keep only the last value. The text is valid JSON. */
+  private static void requireDistinctFields(String text) throws IOException {
+    try (JsonParser parser = STRICT.createParser(text)) {
+      parser.nextToken();
+      parser.skipChildren();
+    } catch (JsonParseException e) {
+      throw new Refusal(INVALID_ARGUMENT, e.getOriginalMessage());
     }
   }
 

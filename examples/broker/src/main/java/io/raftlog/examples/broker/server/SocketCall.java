@@ -1,5 +1,7 @@
 package io.raftlog.examples.broker.server;
 
+import static io.raftlog.examples.broker.Refusal.Code.INVALID_ARGUMENT;
+
 import com.google.protobuf.Message;
 import io.raftlog.examples.broker.Json;
 import io.raftlog.examples.broker.Refusal;
@@ -22,7 +24,7 @@ record SocketCall(HttpCall upgraded, ServerWebSocket socket) implements Api.Call
     socket.exceptionHandler(
         failure -> {
           if (!(failure instanceof IOException)) { // which has closed it already
-            socket.close();
+            end(new Refusal(INVALID_ARGUMENT, "a message must be a receipt, and not compressed"));
           }
         });
     socket.textMessageHandler(

@@ -3,6 +3,9 @@ package io.raftlog.examples.broker.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import io.raftlog.examples.broker.proto.Message;
+import io.raftlog.examples.broker.proto.Subscription;
 import io.raftlog.examples.broker.proto.Topic;
 import io.raftlog.examples.broker.server.TestBrokers;
 import java.io.BufferedReader;
@@ -45,6 +48,11 @@ class ClientsTest {
     assertThatThrownBy(() -> Publisher.publish(nodes, "t", lines("a")))
         .hasMessageContaining("no such topic");
     nodes.call("CreateTopic", Topic.newBuilder().setTopic("t"), Topic.newBuilder());
+    Subscription.Builder existing = Subscription.newBuilder().setTopic("t").setSubscription("g");
+    nodes.call("Subscribe", existing, Subscription.newBuilder());
+    assertThatThrownBy(
+            () -> nodes.call("Subscribe", existing.setOrdered(true), Subscription.newBuilder()))
+        .hasMessageContaining("other settings: [ordered]");
     BlockingQueue<String> received = new LinkedBlockingQueue<>();
 
     Publisher.publish(nodes, "t", lines("a\n\"ü\""));
@@ -57,5 +65,13 @@ class ClientsTest {
             });
 
     assertThat(List.of(received.take(), received.take())).containsExactly("a", "\"ü\"");
+  }
+
+  @Test
+  void shouldShowDataAndExplainBadUrls() {
+    Message data = Message.newBuilder().setData(ByteString.copyFromUtf8("hello")).build();
+
+    assertThat(Subscriber.body(data)).isEqualTo("base64:aGVsbG8=");
+    assertThatThrownBy(() -> new Nodes("node:8080")).hasMessageContaining("like http://");
   }
 }

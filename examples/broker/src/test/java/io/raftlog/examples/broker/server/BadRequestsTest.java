@@ -4,6 +4,7 @@ import static io.raftlog.examples.broker.server.TestBrokers.HOST;
 import static io.raftlog.examples.broker.server.TestBrokers.nextMessages;
 import static io.raftlog.examples.broker.server.TestBrokers.publishing;
 import static io.raftlog.examples.broker.server.TestBrokers.texts;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,6 +26,7 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Scanner;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -141,6 +143,49 @@ class BadRequestsTest {
 
       assertThat(reply.body()).contains("must be a string");
       assertThat(reply.status()).isEqualTo(400);
+    }
+  }
+
+  @Test
+  void shouldNotDropRepeatedValues() {
+    for (String uri : List.of("/v1/Follow?topic=t&topic=c", "/v1/Read?topic=t&offset=0&offset=1")) {
+      assertThat(brokers.send(0, uri, "").body()).contains("INVALID_ARGUMENT", "is repeated");
+    }
+    String json = "{'topic':'t','messages':[{'text':'x','text':'y'}]}".replace('\'', '"');
+    assertThat(brokers.send(0, "/v1/Publish", json).body())
+        .contains("INVALID_ARGUMENT", "Duplicate field 'text'");
+  }
+
+  @Test
+  void shouldTakeRequestsAsPeopleTypeThem() throws IOException {
+    assertThat(brokers.send(0, "/v1/CreateTopic", "\uFEFF{\"topic\":\"ä;b\"}").status())
+        .isEqualTo(200);
+    assertThat(brokers.send(0, "/v1/Read?topic=%C3%A4;b", "").status()).isEqualTo(200);
+    assertThat(head("GET /v1/Read?topic=ä;b", "Host: localhost")).startsWith("HTTP/1.1 400");
+    assertThat(head("HEAD /ready", "Host: localhost")).startsWith("HTTP/1.1 200");
+    assertThat(brokers.send(0, "/v1%2FStatus", "").body()).contains("\"NOT_FOUND\"");
+  }
+
+  @Test
+  void shouldCloseWebSocketWithFailureAfterBadFrame() throws IOException {
+    byte[] compressed = {(byte) 0xc1, (byte) 0x80, 0, 0, 0, 0};
+    byte[] tooLong = {(byte) 0x81, (byte) 0xff, 0, 0, 0, 0, 0, 0x20, 0, 0, 0, 0, 0, 0};
+    for (byte[] frame : List.of(compressed, tooLong)) {
+      try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), brokers.port(0))) {
+        socket.setSoTimeout(20_000);
+        String upgrade =
+            "GET /v1/Follow?topic=t HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\n"
+                + "Upgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
+                + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n";
+        socket.getOutputStream().write(upgrade.getBytes(UTF_8));
+        Scanner in = new Scanner(socket.getInputStream(), ISO_8859_1);
+        in.findWithinHorizon("cursor", 0);
+
+        socket.getOutputStream().write(frame);
+
+        String close = in.findWithinHorizon("(?s)\\x88...", 0);
+        assertThat(close.charAt(2) << 8 | close.charAt(3)).isEqualTo(4400);
+      }
     }
   }
 

@@ -83,7 +83,9 @@ class BrokerFailoverTest {
         brokers.send(0, "/v1/Follow?topic=t", "", "Accept", "text/event-stream");
 
     assertThat(reconnected.status()).as("an EventSource reconnects only after 200").isEqualTo(200);
-    assertThat(reconnected.body()).contains("event: error", "UNAVAILABLE");
+    assertThat(reconnected.body())
+        .contains("event: error", "UNAVAILABLE", "repeat the call")
+        .doesNotContain("Exception");
     until(() -> events.stream().anyMatch(event -> event.contains("UNAVAILABLE")));
     assertThat(brokers.send(0, "/ready", "").status()).isEqualTo(503);
     assertThat(brokers.send(0, "/v1/Status", "").body()).contains("\"leader\":\"\"");

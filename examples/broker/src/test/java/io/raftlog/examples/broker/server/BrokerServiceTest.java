@@ -214,7 +214,26 @@ class BrokerServiceTest {
     assertThat(texts(nextMessages(resumed))).containsExactly("r1");
     refuses("Follow?topic=left&cursor=" + cursor, "", 400, "same topics");
     refuses(uri + "&offset=0", "", 400, "use cursor");
-    refuses(uri + "&topics=none", "", 404, "no such topic");
+    refuses(uri + "&topics=none", "", 404, "no such topic: none");
+  }
+
+  @Test
+  void shouldResumeTopicsInAnotherOrderAndNameTheDeletedOne() throws InterruptedException {
+    create("one");
+    create("two");
+    create("three");
+    brokers.call(0, "Publish", publishing("one", "a"));
+    String cursor = batch(brokers.events(0, "/v1/Follow?topics=one&topics=two").take()).getCursor();
+    brokers.call(0, "Publish", publishing("one", "b"));
+
+    BlockingQueue<String> events =
+        brokers.events(1, "/v1/Follow?topics=two&topics=one&cursor=" + cursor);
+
+    assertThat(texts(nextMessages(events))).containsExactly("b");
+    refuses("Follow?topics=one&topics=three&cursor=" + cursor, "", 404, "again: three");
+    brokers.call(2, "DeleteTopic", TopicName.newBuilder().setTopic("two"));
+    until(() -> events.stream().anyMatch(event -> event.startsWith("event: error")));
+    assertThat(events).anyMatch(event -> event.contains("no such topic: two"));
   }
 
   @Test
@@ -352,7 +371,7 @@ class BrokerServiceTest {
   @Test
   void shouldRefuseBadRequests() {
     refuses("Nothing", "{}", 404, "the methods are");
-    refuses("DeleteTopic?topic=t", "", 405, "Not Allowed");
+    refuses("DeleteTopic?topic=t", "", 405, "Not Allowed; use POST");
     for (String json :
         List.of("{", "[]", "null", "{'topic':'a'} x", "{'topic':" + "[".repeat(2_000))) {
       refuses("CreateTopic", json, 400, "one JSON object");
