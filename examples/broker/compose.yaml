@@ -8,7 +8,6 @@ x-node: &node
 x-environment: &environment
   BROKER_MEMBERS: n1=n1:7400,n2=n2:7400,n3=n3:7400,n4=n4:7400,n5=n5:7400
   BROKER_URLS: n1=http://localhost:8081,n2=http://localhost:8082,n3=http://localhost:8083,n4=http://localhost:8084,n5=http://localhost:8085
-  BROKER_ORIGINS: http://127.0.0.1:8081,http://127.0.0.1:8082,http://127.0.0.1:8083,http://127.0.0.1:8084,http://127.0.0.1:8085
   BROKER_PUSH_ALLOW: ${BROKER_PUSH_ALLOW:-}
   JAVA_TOOL_OPTIONS: -Xmx512m
 

@@ -104,7 +104,7 @@ public final class Broker implements AutoCloseable {
                 .setConnected(up)
                 .setLag(lag(id))
                 .setUrl(urls.getOrDefault(id, "")));
-    return status.addAllTopics(store.queryLocally(this::topicStatuses)).build();
+    return status.addAllTopics(store.queryLocally(this::describe)).build();
   }
 
   private long lag(String member) {
@@ -116,7 +116,12 @@ public final class Broker implements AutoCloseable {
         .sum();
   }
 
-  private List<TopicStatus> topicStatuses(Catalog catalog) {
+  /** Returns the topics of {@link #status}. Refuses if the catalog does not answer in time. */
+  public List<TopicStatus> topicStatuses(Duration limit) {
+    return store.queryLocally(limit, this::describe);
+  }
+
+  private List<TopicStatus> describe(Catalog catalog) {
     List<TopicStatus> statuses = new ArrayList<>();
     for (Topic topic : catalog.topics()) {
       TopicStatus.Builder status =

@@ -3,6 +3,7 @@ package io.raftlog.examples.broker;
 import static io.raftlog.examples.broker.Refusal.Code.INVALID_ARGUMENT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftlog.examples.broker.proto.FollowRequest;
 import io.raftlog.examples.broker.proto.Message;
 import io.raftlog.examples.broker.proto.PullRequest;
 import io.raftlog.examples.broker.proto.ReadRequest;
@@ -64,6 +65,13 @@ final class Limits {
     int max =
         orDefault("maxMessages", read.getMaxMessages(), DEFAULT_READ_MESSAGES, MAX_BATCH_MESSAGES);
     return read.toBuilder().setMaxMessages(max).build();
+  }
+
+  static FollowRequest checked(FollowRequest follow) {
+    start(follow.getStart());
+    int max =
+        orDefault("maxMessages", follow.getMaxMessages(), MAX_BATCH_MESSAGES, MAX_BATCH_MESSAGES);
+    return follow.toBuilder().setMaxMessages(max).build();
   }
 
   static Receipt checked(Receipt receipt) {

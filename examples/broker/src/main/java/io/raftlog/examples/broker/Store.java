@@ -4,6 +4,7 @@ import io.raftlog.Consistency;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
+import io.raftlog.ReadOptions;
 import io.raftlog.Replicated;
 import io.raftlog.StateOptions;
 import io.raftlog.TypedReplicated;
@@ -52,7 +53,11 @@ final class Store {
   }
 
   <T> T queryLocally(Function<Catalog, T> question) {
-    return result(catalog.query(Consistency.LOCAL, question));
+    return queryLocally(ReadOptions.DEFAULT.timeout(), question);
+  }
+
+  <T> T queryLocally(Duration limit, Function<Catalog, T> question) {
+    return result(catalog.query(ReadOptions.DEFAULT.withTimeout(limit), question));
   }
 
   /** Completes when the condition holds, or the time is up. */

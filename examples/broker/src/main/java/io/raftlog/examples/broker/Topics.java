@@ -106,7 +106,8 @@ public final class Topics {
   }
 
   /** Sends each message once and in its topic's order, until the thread is interrupted. */
-  public void follow(FollowRequest request, Sink client) throws InterruptedException {
+  public void follow(FollowRequest given, Sink client) throws InterruptedException {
+    FollowRequest request = Limits.checked(given);
     List<Position> positions = positions(request);
     Sink sink =
         batch -> client.send(batch.toBuilder().setCursor(Position.cursor(positions)).build());
@@ -114,7 +115,7 @@ public final class Topics {
       sink.send(position.emptyBatch());
     }
     try {
-      stream(positions, sink);
+      stream(positions, request.getMaxMessages(), sink);
     } catch (Refusal e) {
       if (e.code() == NOT_FOUND) {
         confirm(positions); // names the topic
@@ -123,11 +124,12 @@ public final class Topics {
     }
   }
 
-  private void stream(List<Position> positions, Sink sink) throws InterruptedException {
+  private void stream(List<Position> positions, int maxMessages, Sink sink)
+      throws InterruptedException {
     while (true) {
       boolean isIdle = true;
       for (Position position : positions) {
-        isIdle &= !position.trySend(Limits.MAX_BATCH_MESSAGES, budget, sink);
+        isIdle &= !position.trySend(maxMessages, budget, sink);
       }
       if (isIdle && !awaitMessages(positions)) {
         // Ends the stream on a node that is cut off, so that the client goes to another.
@@ -150,7 +152,6 @@ public final class Topics {
   }
 
   private List<Position> positions(FollowRequest request) {
-    Limits.start(request.getStart());
     List<String> names =
         Stream.concat(
                 Stream.of(request.getTopic()).filter(name -> !name.isEmpty()),

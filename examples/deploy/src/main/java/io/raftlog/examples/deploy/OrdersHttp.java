@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.raftlog.Consistency;
 import io.raftlog.Failure;
 import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
@@ -15,6 +16,7 @@ import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogs;
+import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.SequenceGapException;
 import io.raftlog.SequenceReusedException;
@@ -34,7 +36,10 @@ import java.util.concurrent.CompletableFuture;
 final class OrdersHttp {
   private static final String USAGE = "PUT /orders/PRODUCER/SEQUENCE or GET /orders/OFFSET";
   private static final String BODY = "order";
-  private static final int PAGE_SIZE = 100;
+
+  /** Sees every order that any instance has confirmed. A local read could miss the newest. */
+  private static final ReadOptions PAGE =
+      ReadOptions.DEFAULT.withMaxRecords(100).withConsistency(Consistency.LINEARIZABLE);
 
   private final Bodies bodies = new Bodies(LogOptions.DEFAULT_MAX_PAYLOAD_BYTES);
   private final RaftLogs node;
@@ -79,7 +84,7 @@ final class OrdersHttp {
 
   private void read(RoutingContext http) {
     long offset = Long.parseLong(http.pathParam("offset"));
-    answerLater(http, log.read(offset, PAGE_SIZE).thenApply(OrdersHttp::page));
+    answerLater(http, log.read(offset, PAGE).thenApply(OrdersHttp::page));
   }
 
   private static String page(ReadResult result) {

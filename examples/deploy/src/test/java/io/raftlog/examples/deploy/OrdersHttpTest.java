@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlog.LogOptions;
+import io.raftlog.LogStatus;
+import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.examples.web.Bodies;
 import io.raftlog.examples.web.WebServer;
@@ -34,23 +36,29 @@ class OrdersHttpTest {
   private static final int OVER_BUDGET = Bodies.BUDGET_BYTES / LARGEST.length() + 8;
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
-  private final RaftLogNode node =
-      RaftLogNode.builder("a")
-          .cluster("test")
-          .members("a=a")
-          .transport(new MemoryNetwork().transport())
-          .storage(new MemoryStorage())
-          .log("orders")
-          .start();
+  private final MemoryNetwork network = new MemoryNetwork();
+  private final RaftLogNode node = node("a", "a=a");
   private final List<Socket> sockets = new ArrayList<>();
   private WebServer web;
 
+  private RaftLogNode node(String id, String members) {
+    return RaftLogNode.builder(id)
+        .cluster("test")
+        .members(members)
+        .transport(network.transport())
+        .storage(new MemoryStorage())
+        .log("orders")
+        .start();
+  }
+
+  private static WebServer serve(RaftLogNode node) throws IOException {
+    return new WebServer(
+        new OrdersHttp(node)::addTo, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+  }
+
   @BeforeEach
   void start() throws IOException {
-    web =
-        new WebServer(
-            new OrdersHttp(node)::addTo,
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    web = serve(node);
     await().atMost(LIMIT).until(node::isReady);
   }
 
@@ -92,6 +100,24 @@ class OrdersHttpTest {
     send(200, "HEAD", "/orders/0", "");
     assertThat(send(200, "GET", "/orders/0", ""))
         .isEqualTo("0: " + order + "\n1: \nnext: /orders/2\n");
+  }
+
+  @Test
+  void shouldShowAnOrderThatAnotherNodeHasConfirmed() throws Exception {
+    try (RaftLogNode b = node("b", "b=b,c=c");
+        RaftLogNode c = node("c", "b=b,c=c")) {
+      await().atMost(LIMIT).until(() -> b.isReady() && c.isReady());
+      boolean bLeads = b.log("orders").status().role() == LogStatus.Role.LEADER;
+      RaftLog leader = (bLeads ? b : c).log("orders");
+      web.close();
+      web = serve(bLeads ? c : b);
+
+      for (int i = 0; i < 30; i++) {
+        leader.blocking().append("p", i, "order".getBytes(UTF_8));
+
+        assertThat(send(200, "GET", "/orders/" + i, "")).startsWith(i + ": order");
+      }
+    }
   }
 
   @Test

@@ -148,10 +148,7 @@ public final class BrokerService implements AutoCloseable {
 
   private void scrape(RoutingContext http) {
     http.response().putHeader("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
-    vertx
-        .executeBlocking(() -> metrics.scrape(broker.status()))
-        .onSuccess(http::end)
-        .onFailure(http::fail);
+    vertx.executeBlocking(() -> metrics.scrape(broker)).onSuccess(http::end).onFailure(http::fail);
   }
 
   private Handler<RoutingContext> file(String name, String type) {

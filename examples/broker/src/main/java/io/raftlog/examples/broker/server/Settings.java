@@ -75,6 +75,11 @@ public final class Settings {
     }
     origins.addAll(urls.values());
     list("BROKER_ORIGINS").forEach(url -> origins.add(origin("BROKER_ORIGINS", url)));
+    // A user may type either name of this machine into the browser.
+    for (String origin : List.copyOf(origins)) {
+      origins.add(origin.replaceFirst("//localhost(?=:|$)", "//127.0.0.1"));
+      origins.add(origin.replaceFirst("//127\\.0\\.0\\.1(?=:|$)", "//localhost"));
+    }
     Stream.of(origins, list("BROKER_MEMBERS"), list("BROKER_HTTP_HOST"))
         .flatMap(Collection::stream)
         .map(address -> address.replaceAll("^.*(://|=)|:[0-9]+$", ""))

@@ -237,6 +237,18 @@ class BrokerServiceTest {
   }
 
   @Test
+  void shouldFollowInSmallerBatchesOnRequest() throws InterruptedException {
+    create("slow");
+    publish("a", "b", "c");
+
+    BlockingQueue<String> events =
+        brokers.events(1, "/v1/Follow?topic=slow&start=EARLIEST&maxMessages=2");
+
+    assertThat(texts(nextMessages(events))).containsExactly("a", "b");
+    assertThat(texts(nextMessages(events))).containsExactly("c");
+  }
+
+  @Test
   void shouldShareSubscriptionAmongNodes() {
     create("shared");
     publish("before");

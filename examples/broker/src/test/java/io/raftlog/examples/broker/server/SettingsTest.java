@@ -34,6 +34,19 @@ class SettingsTest {
   }
 
   @Test
+  void shouldAllowBothNamesOfThisMachine() {
+    String urls = "a=http://localhost:1,b=http://127.0.0.1:2,c=http://localhost.example";
+
+    assertThat(new Settings(Map.of("BROKER_URLS", urls)).origins)
+        .containsExactlyInAnyOrder(
+            "http://localhost:1",
+            "http://127.0.0.1:1",
+            "http://localhost:2",
+            "http://127.0.0.1:2",
+            "http://localhost.example");
+  }
+
+  @Test
   void shouldNameTheWrongSetting() {
     for (String line :
         List.of(
