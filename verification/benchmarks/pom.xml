@@ -72,10 +72,6 @@
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.knowm.xchart</groupId>
-      <artifactId>xchart</artifactId>
-    </dependency>
     <!-- Measures the kernels. -->
     <dependency>
       <groupId>org.openjdk.jmh</groupId>

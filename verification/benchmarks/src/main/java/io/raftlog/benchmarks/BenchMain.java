@@ -33,10 +33,15 @@ public final class BenchMain {
       System.exit(2);
       return;
     }
+    if (options.text() != null && !Files.isReadable(options.text())) {
+      System.err.println("--text: cannot read " + options.text());
+      System.exit(2);
+    }
     Path given = options.from();
     Results results = Results.read(given == null ? measure(options, module, target) : given);
-    Path report = new Report(results).write(options.report());
-    System.err.println("report: " + report);
+    new Report(results)
+        .write(options.report())
+        .forEach(page -> System.err.println("report: " + page));
     System.exit(results.unsound() > 0 || !results.failures().isEmpty() ? 1 : 0);
   }
 
@@ -54,10 +59,7 @@ public final class BenchMain {
       machine = earlier;
     }
     Results.append(
-        results,
-        List.of(
-            Results.line(
-                machine.withRun(String.join(" ", options.arguments()), options.rounds()))));
+        results, List.of(Results.line(machine.withRun(options.command(), options.rounds()))));
     new Rounds(options, new ChildJvm(module), target, results).run(machine.rounds() + 1);
     System.out.print(Files.readString(results));
     return results;

@@ -1,7 +1,6 @@
 package io.raftlog.benchmarks;
 
 import io.raftlog.benchmarks.contender.ContenderKind;
-import io.raftlog.benchmarks.load.AppendWorkload;
 import io.raftlog.benchmarks.load.Flags;
 import io.raftlog.benchmarks.load.Load;
 import java.nio.file.Path;
@@ -19,16 +18,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of the command line, with their defaults.
  *
- * @param workloads {@code --workloads}: the workloads to measure; default: all
+ * @param workloads {@code --workloads}: the workloads to measure; default: {@code peers}, or all
+ *     others if an option is given that only they take
  * @param contenders {@code --contenders}: the contenders, in the order in which they run; default:
- *     all
+ *     all, with {@code peers} eight of them
  * @param payloadBytes {@code --payload}: payload sizes in bytes; default: 100, 1024, 16384
  * @param inFlight {@code --inflight}: numbers of appends in flight; default: 1, 64, 1024, 4096
  * @param loads {@code --loads}: how appends are kept in flight; default: all
  * @param flags {@code --flags}: the flags of the JVMs that append; default: both
  * @param rounds {@code --rounds}: how many times everything is run; default: 3
  * @param warmUp {@code --warmup}: seconds of load before each measurement; default: 40, which two
- *     slow cores need to compile the hot code
+ *     slow cores need to compile the hot code, with {@code peers} 12
  * @param duration {@code --seconds}: seconds of each measurement; default: 10
  * @param kills {@code --kills}: how many times a leader is killed; default: 20
  * @param records {@code --records}: numbers of records in the log for restarts; the first is also
@@ -37,10 +37,10 @@ import org.jspecify.annotations.Nullable;
  * @param perSecond {@code --rate}: appends per second of the load with a fixed rate; default: 20000
  * @param text {@code --text}: a file whose lines make the records of text; default: made-up lines
  * @param limits {@code --limits}: whether to measure the machine's limits, {@code yes} or {@code
- *     no}; default: yes
+ *     no}; default: yes, with {@code peers} no
  * @param data {@code --data}: the directory for the replicas' data, which must be on a real disk;
  *     default: {@code target/benchmarks/data}
- * @param report {@code --report}: the folder for benchmarks.md and its plots; default: {@code
+ * @param report {@code --report}: the folder for the pages and their plots; default: {@code
  *     docs/evidence} if there are no arguments, otherwise {@code target/benchmarks}
  * @param from {@code --from}: the results file of an earlier run, to write only the report; nothing
  *     is measured then
@@ -69,8 +69,28 @@ record Options(
     boolean adds,
     List<String> arguments) {
 
-  private static final int WAITING_THREADS = 64;
-  private static final int BULK_IN_FLIGHT = 1024;
+  /** The options that the workload {@code peers} does not take. */
+  private static final List<String> OF_OTHER_WORKLOADS =
+      List.of(
+          "--payload",
+          "--inflight",
+          "--loads",
+          "--flags",
+          "--kills",
+          "--records",
+          "--minutes",
+          "--rate");
+
+  private static final List<ContenderKind> PEERS =
+      List.of(
+          ContenderKind.RAFTLOG,
+          ContenderKind.JGROUPS,
+          ContenderKind.JRAFT,
+          ContenderKind.RATIS,
+          ContenderKind.AERON,
+          ContenderKind.DLEDGER,
+          ContenderKind.KAFKA_TUNED_FLUSH,
+          ContenderKind.KAFKA_TUNED);
 
   /**
    * Each started process needs its own range of record numbers, and the number of ranges is
@@ -97,21 +117,14 @@ record Options(
     require(!warmUp.isNegative(), "--warmup must not be negative, is " + warmUp.toSeconds());
   }
 
-  /**
-   * The loads of the append workload. {@code --inflight} applies to the one with single permits.
-   */
-  List<AppendWorkload.Step> steps() {
-    List<AppendWorkload.Step> steps = new ArrayList<>();
-    for (Load load : loads) {
-      List<Integer> counts =
-          switch (load) {
-            case PERMIT -> inFlight;
-            case BULK -> List.of(BULK_IN_FLIGHT);
-            case THREADS -> List.of(WAITING_THREADS);
-          };
-      counts.forEach(count -> steps.add(new AppendWorkload.Step(load, count)));
+  /** The command line for a report. It names the file of text without its folder. */
+  String command() {
+    List<String> words = new ArrayList<>(arguments);
+    int option = words.lastIndexOf("--text");
+    if (text != null) {
+      words.set(option + 1, String.valueOf(text.getFileName()));
     }
-    return steps;
+    return String.join(" ", words);
   }
 
   private static <E extends Enum<E>> E constant(String option, E[] all, String value) {
@@ -151,25 +164,29 @@ record Options(
     Path report = arguments.isEmpty() ? sources.resolve("docs/evidence") : target;
     String from = given.values().remove("--from");
     String text = given.values().remove("--text");
+    List<Workload> workloads = workloads(given);
+    boolean hasPeers = workloads.contains(Workload.PEERS);
     Options options =
         new Options(
-            given.list("--workloads", List.of(Workload.values()), (o, v) -> Workload.of(v)),
+            workloads,
             given.list(
-                "--contenders", List.of(ContenderKind.values()), (o, v) -> ContenderKind.of(v)),
+                "--contenders",
+                hasPeers ? PEERS : List.of(ContenderKind.values()),
+                (o, v) -> ContenderKind.of(v)),
             given.list("--payload", List.of(100, 1024, 16_384), Options::number),
             given.list("--inflight", List.of(1, 64, 1024, 4096), Options::number),
             given.list("--loads", List.of(Load.values()), (o, v) -> constant(o, Load.values(), v)),
             given.list(
                 "--flags", List.of(Flags.values()), (o, v) -> constant(o, Flags.values(), v)),
             given.number("--rounds", 3),
-            Duration.ofSeconds(given.number("--warmup", 40)),
+            Duration.ofSeconds(given.number("--warmup", hasPeers ? 12 : 40)),
             Duration.ofSeconds(given.number("--seconds", 10)),
             given.number("--kills", 20),
             given.list("--records", List.of(1_000_000, 10_000_000), Options::number),
             Duration.ofMinutes(given.number("--minutes", 10)),
             given.number("--rate", 20_000),
             text == null ? null : sources.resolve(text),
-            given.take("--limits", true, Options::yesOrNo),
+            given.take("--limits", !hasPeers, Options::yesOrNo),
             given.take("--data", target.resolve("data"), (o, v) -> Path.of(v)),
             given.take("--report", report, (o, v) -> Path.of(v)),
             from == null ? null : Path.of(from),
@@ -179,6 +196,16 @@ record Options(
         given.values().isEmpty(),
         "there is no option " + String.join(", ", given.values().keySet()));
     return options;
+  }
+
+  private static List<Workload> workloads(Given given) {
+    List<Workload> others = Stream.of(Workload.values()).filter(w -> w != Workload.PEERS).toList();
+    if (given.values().remove("--workloads", "all")) {
+      return others;
+    }
+    boolean asksForOthers = OF_OTHER_WORKLOADS.stream().anyMatch(given.values()::containsKey);
+    return given.list(
+        "--workloads", asksForOthers ? others : List.of(Workload.PEERS), (o, v) -> Workload.of(v));
   }
 
   private static int number(String option, String value) {

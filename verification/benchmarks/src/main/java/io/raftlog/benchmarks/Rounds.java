@@ -43,7 +43,6 @@ final class Rounds {
   private final Path folder;
   private final Path results;
   private final long startNanos = System.nanoTime();
-  private int done;
 
   Rounds(Options options, ChildJvm jvm, Path folder, Path results) {
     this.options = options;
@@ -59,7 +58,8 @@ final class Rounds {
       }
       for (Workload workload : options.workloads()) {
         switch (workload) {
-          case APPEND -> runAppends(round);
+          case PEERS -> runAppends(workload, List.of(Flags.DEFAULT), round);
+          case APPEND -> runAppends(workload, options.flags(), round);
           case FAILOVER -> runFailovers(round);
           case FOOTPRINT -> runFootprints(round);
           default -> runScenario(workload, round);
@@ -68,10 +68,11 @@ final class Rounds {
     }
   }
 
-  private void runAppends(int round) throws IOException, InterruptedException {
-    for (Flags flags : options.flags()) {
+  private void runAppends(Workload workload, List<Flags> allFlags, int round)
+      throws IOException, InterruptedException {
+    for (Flags flags : allFlags) {
       for (ContenderKind kind : options.contenders()) {
-        runContender(kind, round, flags);
+        runContender(workload, kind, round, flags);
       }
     }
   }
@@ -177,36 +178,38 @@ final class Rounds {
     }
   }
 
-  private void runContender(ContenderKind kind, int round, Flags flags)
+  private void runContender(Workload workload, ContenderKind kind, int round, Flags flags)
       throws IOException, InterruptedException {
-    done++;
     String cell = flags.title();
-    say("%d of %d, round %d: %s, %s".formatted(done, runs(), round, kind.label(), cell));
+    say("round %d: %s, %s, %s".formatted(round, workload.label(), kind.label(), cell));
     List<String> arguments = new ArrayList<>(List.of(kind.label(), flags.name()));
     arguments.addAll(options.arguments());
+    if (options.text() != null) {
+      arguments.addAll(List.of("--text", options.text().toAbsolutePath().toString()));
+    }
     int before = Results.read(results).measurements().size();
-    String name = String.join("-", kind.label(), flags.name().toLowerCase(Locale.ROOT), "" + round);
+    String name =
+        String.join(
+            "-", workload.label(), kind.label(), flags.name().toLowerCase(Locale.ROOT), "" + round);
     Optional<String> failure =
-        runWorker(Optional.of(kind), flags, WorkerMain.APPEND, name, round, arguments);
+        runWorker(Optional.of(kind), flags, workload.label(), name, round, arguments);
     if (failure.isPresent()) {
-      fail(new Results.Failure(Workload.APPEND.label(), kind.label(), round, cell, failure.get()));
+      fail(new Results.Failure(workload.label(), kind.label(), round, cell, failure.get()));
       return;
     }
     List<Measurement> all = Results.read(results).measurements();
     all.subList(before, all.size()).forEach(m -> say(summary(m)));
   }
 
-  private int runs() {
-    return options.rounds() * options.flags().size() * options.contenders().size();
-  }
-
   private static String summary(Measurement m) {
     return String.format(
         Locale.ROOT,
-        "  %d B x %d, %s: %,.0f/s, %.1f MB/s, p50 %.2f ms, p99 %.2f ms, %.1f us CPU, %,.0f B allocated, lost %d,"
+        "  %d B%s x %d, %s, %s: %,.0f/s, %.1f MB/s, p50 %.2f ms, p99 %.2f ms, %.1f us CPU, %,.0f B allocated, lost %d,"
             + " failed %d",
         m.payloadBytes(),
+        m.text() ? " of text" : "",
         m.inFlight(),
+        m.route().title(),
         m.client().load().title(),
         m.appendsPerSecond(),
         m.megabytesPerSecond(),
@@ -231,20 +234,30 @@ final class Rounds {
     all.addAll(List.of(what, results.toString(), data.toString(), String.valueOf(round)));
     all.addAll(arguments);
     Path output = folder.resolve(name + ".log");
+    Duration limit = what.equals(Workload.PEERS.label()) ? limitOfPeer() : limit(options);
     try {
-      return jvm.run(kind, flags, all, output, limit(options), text -> say("  " + text));
+      return jvm.run(kind, flags, all, output, limit, text -> say("  " + text));
     } finally {
       Directories.delete(data);
     }
   }
 
-  /** The time after which any run is killed. No workload has more than two sustained loads. */
+  /** About three times what the longest run of {@code peers} takes, so that a hang costs little. */
+  private Duration limitOfPeer() {
+    return options.warmUp().plus(options.duration()).multipliedBy(15).plusMinutes(2);
+  }
+
+  /**
+   * The time after which any other run is killed. No workload has more than two sustained loads.
+   */
   static Duration limit(Options options) {
     return options
         .warmUp()
         .plus(options.duration())
         .multipliedBy(
-            MOST_MEASUREMENTS + (long) options.steps().size() * options.payloadBytes().size())
+            MOST_MEASUREMENTS
+                + (long) (options.inFlight().size() + options.loads().size())
+                    * options.payloadBytes().size())
         .plus(options.sustained().multipliedBy(SUSTAINED_LOADS))
         .plus(BESIDE_LOAD);
   }

@@ -2,9 +2,11 @@ package io.raftlog.benchmarks;
 
 import io.raftlog.benchmarks.contender.ContenderKind;
 import io.raftlog.benchmarks.contender.Directories;
+import io.raftlog.benchmarks.contender.Payloads;
 import io.raftlog.benchmarks.limits.Limits;
 import io.raftlog.benchmarks.load.AppendWorkload;
 import io.raftlog.benchmarks.load.Flags;
+import io.raftlog.benchmarks.load.Step;
 import io.raftlog.benchmarks.report.Results;
 import io.raftlog.benchmarks.scenario.Scenario;
 import java.nio.file.Files;
@@ -21,7 +23,8 @@ import java.util.stream.Collectors;
  */
 public final class WorkerMain {
   static final String LIMITS = "limits";
-  static final String APPEND = "append";
+  private static final String PEERS = "peers";
+  private static final String APPEND = "append";
   static final String SCENARIO = "scenario";
 
   private WorkerMain() {}
@@ -41,6 +44,7 @@ public final class WorkerMain {
             case LIMITS ->
                 new Limits(directory, round)
                     .measure().stream().map(Results::line).collect(Collectors.toList());
+            case PEERS -> peers(arguments, round, directory);
             case APPEND -> append(arguments, round, directory);
             case SCENARIO -> scenario(arguments, round, directory);
             default -> throw new IllegalArgumentException("cannot run " + arguments[0]);
@@ -54,11 +58,23 @@ public final class WorkerMain {
     System.exit(code);
   }
 
+  /** Measures all loads on one cluster, to save the time of further starts. */
+  private static List<String> peers(String[] arguments, int round, Path directory)
+      throws Exception {
+    ContenderKind kind = ContenderKind.of(arguments[4]);
+    List<Step> steps = Steps.ofPeers(options(arguments, directory), kind, round);
+    return new AppendWorkload(kind, round, Flags.valueOf(arguments[5]), steps, false)
+        .run(directory).stream().map(Results::line).toList();
+  }
+
+  private static Options options(String[] arguments, Path directory) {
+    return Options.parse(List.of(arguments).subList(6, arguments.length), directory, directory);
+  }
+
   /** Measures each payload size on a new cluster. The code is compiled during the first. */
   private static List<String> append(String[] arguments, int round, Path directory)
       throws Exception {
-    Options options =
-        Options.parse(List.of(arguments).subList(6, arguments.length), directory, directory);
+    Options options = options(arguments, directory);
     List<String> lines = new ArrayList<>();
     for (int payloadBytes : options.payloadBytes()) {
       Duration warmUp = options.warmUp().dividedBy(lines.isEmpty() ? 1 : 4);
@@ -67,10 +83,8 @@ public final class WorkerMain {
               ContenderKind.of(arguments[4]),
               round,
               Flags.valueOf(arguments[5]),
-              payloadBytes,
-              options.steps(),
-              warmUp,
-              options.duration())
+              Steps.ofAppend(options, new Payloads(payloadBytes), warmUp),
+              true)
           .run(data)
           .forEach(measurement -> lines.add(Results.line(measurement)));
       Directories.delete(data);

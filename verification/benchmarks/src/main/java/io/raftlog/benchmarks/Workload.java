@@ -24,7 +24,9 @@ import java.util.stream.Collectors;
 
 /** The workloads, in the order in which they run. */
 enum Workload {
-  /** Appends in a closed loop, with all contenders. */
+  /** The comparison with peers: a few loads of appends, in one JVM for each contender. */
+  PEERS,
+  /** Appends in a closed loop, with all contenders, sizes, loads and flags. */
   APPEND,
   /**
    * The leader's process is killed. For contenders whose replicas can run in separate processes.
@@ -76,7 +78,7 @@ enum Workload {
   /** The scenario to run, if the workload is for raftlog only. */
   Optional<Scenario> scenario() {
     return switch (this) {
-      case APPEND, FAILOVER, FOOTPRINT -> Optional.empty();
+      case PEERS, APPEND, FAILOVER, FOOTPRINT -> Optional.empty();
       case READ -> Optional.of(new ReadScenario());
       case RESTART -> Optional.of(new RestartScenario());
       case IDLE -> Optional.of(new IdleScenario());

@@ -14,10 +14,33 @@ class OptionsTest {
   private static final Path TARGET = Path.of("target");
 
   @Test
-  void shouldMeasureEverythingAndKeepTheReportWhenNothingIsGiven() {
+  void shouldCompareWithPeersAndKeepTheReportWhenNothingIsGiven() {
     Options options = parse();
 
-    assertThat(options.workloads()).containsExactly(Workload.values());
+    assertThat(options.workloads()).containsExactly(Workload.PEERS);
+    assertThat(options.contenders()).hasSize(8);
+    assertThat(options.warmUp()).isEqualTo(Duration.ofSeconds(12));
+    assertThat(options.limits()).isFalse();
+    assertThat(options.report()).isEqualTo(SOURCES.resolve("docs/evidence"));
+  }
+
+  @Test
+  void shouldNameTheTextWithoutItsFolder() {
+    Options options = parse("--text", "/home/me/access.log", "--report", "docs/evidence");
+
+    assertThat(options.workloads()).containsExactly(Workload.PEERS);
+    assertThat(options.command()).isEqualTo("--text access.log --report docs/evidence");
+  }
+
+  @Test
+  void shouldMeasureAllOtherWorkloadsOnRequest() {
+    Options options = parse("--workloads", "all");
+
+    assertThat(options.workloads())
+        .hasSize(Workload.values().length - 1)
+        .doesNotContain(Workload.PEERS)
+        .isEqualTo(parse("--payload", "100").workloads());
+    assertThat(options.warmUp()).isEqualTo(Duration.ofSeconds(40));
     assertThat(options.kills()).isEqualTo(20);
     assertThat(options.records()).containsExactly(1_000_000, 10_000_000);
     assertThat(options.contenders()).containsExactly(ContenderKind.values());
@@ -25,7 +48,6 @@ class OptionsTest {
     assertThat(options.inFlight()).containsExactly(1, 64, 1024, 4096);
     assertThat(options.sustained()).isEqualTo(Duration.ofMinutes(10));
     assertThat(options.perSecond()).isEqualTo(20_000);
-    assertThat(options.report()).isEqualTo(SOURCES.resolve("docs/evidence"));
   }
 
   @Test

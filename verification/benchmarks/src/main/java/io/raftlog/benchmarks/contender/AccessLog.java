@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** The lines of a web server's log: those of a file, or made-up ones. */
 public final class AccessLog {
   private static final int LINES = 10_000;
+  private static final int LINES_OF_A_RECORD = 5;
   private static final int PAGES = 1_000;
   private static final int BROWSERS = 100;
   private static final int MAX_REQUESTS_OF_A_VISIT = 12;
@@ -22,9 +23,11 @@ public final class AccessLog {
 
   private AccessLog() {}
 
-  /** The lines of a file; without one, always the same made-up lines. */
-  public static List<String> lines(@Nullable Path file) throws IOException {
-    return file == null ? madeUp() : Files.readAllLines(file, StandardCharsets.ISO_8859_1);
+  /** Payloads of five lines of a file each; without a file, always of the same made-up lines. */
+  public static Payloads payloads(@Nullable Path file) throws IOException {
+    return Payloads.ofLines(
+        file == null ? madeUp() : Files.readAllLines(file, StandardCharsets.ISO_8859_1),
+        LINES_OF_A_RECORD);
   }
 
   private static List<String> madeUp() {

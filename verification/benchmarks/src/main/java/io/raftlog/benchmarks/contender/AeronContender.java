@@ -152,12 +152,11 @@ final class AeronContender implements Contender {
 
   @Override
   public CompletableFuture<?> append(byte[] payload) {
-    applied.expect(payload);
     return Objects.requireNonNull(client, "not started").append(payload);
   }
 
   @Override
-  public SeenNumbers seenBy(int replica, Payloads payloads) {
+  public SeenNumbers seenBy(int replica, List<Payloads> payloads) {
     return applied.of(replica);
   }
 

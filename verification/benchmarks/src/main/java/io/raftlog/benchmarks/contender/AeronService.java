@@ -8,7 +8,7 @@ import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.logbuffer.Header;
-import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -23,7 +23,6 @@ final class AeronService implements ClusteredService {
   private final AppliedNumbers applied;
   private final UnsafeBuffer answer = new UnsafeBuffer(new byte[Long.BYTES]);
   private @Nullable Cluster cluster;
-  private byte[] payload = new byte[0];
   private volatile boolean leads;
 
   AeronService(int replica, AppliedNumbers applied) {
@@ -49,11 +48,7 @@ final class AeronService implements ClusteredService {
       int offset,
       int length,
       Header header) {
-    if (payload.length != length) {
-      payload = new byte[length];
-    }
-    buffer.getBytes(offset, payload);
-    applied.add(replica, ByteBuffer.wrap(payload));
+    applied.of(replica).add(buffer.getLong(offset, ByteOrder.BIG_ENDIAN));
     answer.putBytes(0, buffer, offset, Long.BYTES);
     if (session == null) {
       return;

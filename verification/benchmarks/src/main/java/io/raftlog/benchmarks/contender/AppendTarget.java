@@ -1,6 +1,10 @@
 package io.raftlog.benchmarks.contender;
 
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** The target of a load: a log to which it appends. */
 public interface AppendTarget {
@@ -21,4 +25,28 @@ public interface AppendTarget {
    *     it on disk
    */
   CompletableFuture<?> append(byte[] payload);
+
+  /** A target whose calls find a new leader by themselves. */
+  static AppendTarget of(Function<byte[], CompletableFuture<?>> call) {
+    return new AppendTarget() {
+      @Override
+      public void awaitLeader() {}
+
+      @Override
+      public CompletableFuture<?> append(byte[] payload) {
+        return call.apply(payload);
+      }
+    };
+  }
+
+  /** A target for one thread, which appends to each of some targets of {@link #of} in turn. */
+  static AppendTarget inTurn(List<AppendTarget> targets) {
+    Queue<AppendTarget> turns = new ArrayDeque<>(targets);
+    return of(
+        payload -> {
+          AppendTarget next = turns.remove();
+          turns.add(next);
+          return next.append(payload);
+        });
+  }
 }

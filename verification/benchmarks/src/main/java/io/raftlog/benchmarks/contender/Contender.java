@@ -2,6 +2,7 @@ package io.raftlog.benchmarks.contender;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -34,14 +35,28 @@ public interface Contender extends AppendTarget, AutoCloseable {
   }
 
   /**
+   * Prepares the target of a load, after {@link #awaitLeader}. Blocks.
+   *
+   * @param route where the appends go
+   * @param isText whether the payloads are text, for which a user would turn compression on
+   * @throws Exception if the contender fails, or does not have the route
+   */
+  default AppendTarget target(Route route, boolean isText) throws Exception {
+    if (route != Route.LEADER) {
+      throw new UnsupportedOperationException(description().name() + " has no route " + route);
+    }
+    return this;
+  }
+
+  /**
    * Returns which records a replica has. Called after the load. Blocks.
    *
    * @param replica from 0 to {@link #REPLICAS}, exclusive
-   * @param payloads the payloads of the load
+   * @param payloads the payloads of all loads
    * @return the numbers of the records so far
    * @throws InterruptedException if the thread is interrupted
    */
-  SeenNumbers seenBy(int replica, Payloads payloads) throws InterruptedException;
+  SeenNumbers seenBy(int replica, List<Payloads> payloads) throws InterruptedException;
 
   /** Stops all replicas. Blocks. */
   @Override

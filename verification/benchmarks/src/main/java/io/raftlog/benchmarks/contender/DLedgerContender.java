@@ -84,7 +84,6 @@ final class DLedgerContender implements Contender {
 
   @Override
   public CompletableFuture<?> append(byte[] payload) {
-    applied.expect(payload);
     try {
       return Objects.requireNonNull(leader, "not started")
           .appendAsLeader(payload)
@@ -101,7 +100,7 @@ final class DLedgerContender implements Contender {
   }
 
   @Override
-  public SeenNumbers seenBy(int replica, Payloads payloads) {
+  public SeenNumbers seenBy(int replica, List<Payloads> payloads) {
     return applied.of(replica);
   }
 

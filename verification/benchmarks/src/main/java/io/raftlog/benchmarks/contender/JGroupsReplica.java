@@ -140,7 +140,6 @@ final class JGroupsReplica implements Replica {
 
   @Override
   public CompletableFuture<?> append(byte[] payload) {
-    applied.expect(payload);
     try {
       return handle.setAsync(payload, 0, payload.length, NO_RESULT);
     } catch (Exception e) {

@@ -54,8 +54,8 @@ final class JRaftContender implements Contender {
   }
 
   @Override
-  public SeenNumbers seenBy(int replica, Payloads payloads) {
-    return replicas.get(replica).seen(payloads);
+  public SeenNumbers seenBy(int replica, List<Payloads> payloads) {
+    return applied.of(replica);
   }
 
   @Override

@@ -77,7 +77,6 @@ final class JRaftReplica implements Replica {
 
   @Override
   public CompletableFuture<?> append(byte[] payload) {
-    applied.expect(payload);
     Acknowledgement acknowledgement = new Acknowledgement(new CompletableFuture<>());
     service.getRaftNode().apply(new Task(ByteBuffer.wrap(payload), acknowledgement));
     return acknowledgement.future();

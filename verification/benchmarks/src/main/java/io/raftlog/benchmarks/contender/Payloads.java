@@ -71,6 +71,11 @@ public final class Payloads {
     return payloadBytes;
   }
 
+  /** Whether the payloads are lines of text. */
+  public boolean isText() {
+    return starts.length > 0;
+  }
+
   /** Makes the payload of a record. */
   public byte[] create(long number) {
     byte[] payload = new byte[length(number)];
@@ -95,6 +100,17 @@ public final class Payloads {
             offset + Long.BYTES,
             offset + length(number));
     return same ? number : -1;
+  }
+
+  /** Returns the number of the record with this payload, or -1 if none of the makers made it. */
+  static long verify(List<Payloads> makers, byte[] payload) {
+    for (Payloads maker : makers) {
+      long number = maker.verify(payload);
+      if (number >= 0) {
+        return number;
+      }
+    }
+    return -1;
   }
 
   private int offset(long number) {

@@ -4,6 +4,7 @@ import io.raftlog.Producer;
 import io.raftlog.RaftLogClient;
 import io.raftlog.harness.Waiting;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -67,7 +68,7 @@ final class RaftLogClientContender implements Contender {
   }
 
   @Override
-  public SeenNumbers seenBy(int replica, Payloads payloads) {
+  public SeenNumbers seenBy(int replica, List<Payloads> payloads) {
     return members.seenBy(replica, payloads);
   }
 

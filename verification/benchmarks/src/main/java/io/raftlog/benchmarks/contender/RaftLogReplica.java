@@ -82,6 +82,10 @@ final class RaftLogReplica implements Replica {
     return asked;
   }
 
+  RaftLogNode node() {
+    return node;
+  }
+
   /** Opens a port for clients, and returns its address. */
   String serveClients() {
     return RaftLogNodes.serveClients(node, FreePorts.HOST + ":0");
@@ -94,16 +98,26 @@ final class RaftLogReplica implements Replica {
 
   @Override
   public SeenNumbers seen(Payloads payloads) {
+    return seen(List.of(payloads));
+  }
+
+  /** Reads all logs of the node. */
+  SeenNumbers seen(List<Payloads> payloads) {
     SeenNumbers seen = new SeenNumbers();
+    node.logs().forEach(name -> read(node.log(name), payloads, seen));
+    return seen;
+  }
+
+  private static void read(RaftLog log, List<Payloads> payloads, SeenNumbers seen) {
     long offset = log.status().startOffset();
     while (true) {
       ReadResult result = log.read(offset, ReadOptions.DEFAULT.withMaxRecords(READ_RECORDS)).join();
       for (LogRecord record : result.records()) {
-        seen.add(payloads.verify(record.payloadBytes()));
+        seen.add(Payloads.verify(payloads, record.payloadBytes()));
       }
       offset = result.nextOffset();
       if (result.records().isEmpty()) {
-        return seen;
+        return;
       }
     }
   }

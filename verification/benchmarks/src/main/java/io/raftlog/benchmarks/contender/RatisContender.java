@@ -148,7 +148,6 @@ final class RatisContender implements Contender {
 
   @Override
   public CompletableFuture<?> append(byte[] payload) {
-    applied.expect(payload);
     RaftServer.Division division = Objects.requireNonNull(leader, "not started");
     RaftClientRequest request =
         RaftClientRequest.newBuilder()
@@ -175,7 +174,7 @@ final class RatisContender implements Contender {
   }
 
   @Override
-  public SeenNumbers seenBy(int replica, Payloads payloads) {
+  public SeenNumbers seenBy(int replica, List<Payloads> payloads) {
     return applied.of(replica);
   }
 

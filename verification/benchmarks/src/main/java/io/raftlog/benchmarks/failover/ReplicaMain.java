@@ -51,9 +51,7 @@ public final class ReplicaMain {
               Path.of(arguments[3]),
               Boolean.parseBoolean(arguments[4]));
       Payloads payloads = new Payloads(Integer.parseInt(arguments[5]));
-      AppliedNumbers applied = new AppliedNumbers();
-      applied.expect(payloads.create(0));
-      Replica replica = kind.replica().orElseThrow().start(seat, applied);
+      Replica replica = kind.replica().orElseThrow().start(seat, new AppliedNumbers());
       say(READY + " " + new Gson().toJson(replica.timing()));
       AppendLoop load =
           new AppendLoop(

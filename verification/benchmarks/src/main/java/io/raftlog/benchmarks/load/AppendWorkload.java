@@ -1,5 +1,6 @@
 package io.raftlog.benchmarks.load;
 
+import io.raftlog.benchmarks.contender.AppendTarget;
 import io.raftlog.benchmarks.contender.Contender;
 import io.raftlog.benchmarks.contender.ContenderKind;
 import io.raftlog.benchmarks.contender.Payloads;
@@ -18,30 +19,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Appends as fast as a contender accepts it, with a fixed number of appends in flight. Then checks
- * that every replica has all acknowledged records.
+ * that the replicas have all acknowledged records.
  *
  * @param kind the contender
  * @param round the number of the round, from 1
  * @param flags the flags of this JVM
- * @param payloadBytes size of each payload
  * @param steps the loads, which run one after the other on one cluster
- * @param warmUp time of load before the first measurement, divided among all steps
- * @param duration time of each measurement
+ * @param readsAll whether the logs of all replicas are read back, which takes about as long as the
+ *     loads; otherwise each round reads that of another replica. State machines are always checked
  */
 public record AppendWorkload(
-    ContenderKind kind,
-    int round,
-    Flags flags,
-    int payloadBytes,
-    List<Step> steps,
-    Duration warmUp,
-    Duration duration) {
-
-  /** A load, and its largest number of appends in flight. */
-  public record Step(Load load, int inFlight) {}
-
-  /** Each measurement begins after this part of its duration. */
-  private static final int SETTLING_PARTS = 5;
+    ContenderKind kind, int round, Flags flags, List<Step> steps, boolean readsAll) {
 
   private static final double NANOS_PER_MICRO = 1e3;
   private static final double NANOS_PER_SECOND = 1e9;
@@ -60,33 +48,40 @@ public record AppendWorkload(
    * @throws Exception if the contender fails
    */
   public List<Measurement> run(Path directory) throws Exception {
-    Payloads payloads = new Payloads(payloadBytes);
+    long startNanos = System.nanoTime();
     try (Contender contender = kind.create()) {
       contender.start(directory);
       contender.awaitLeader();
       AppendRun.Totals totals = new AppendRun.Totals(0, Set.of(), 0, null);
       Map<Step, AppendRun.Window> windows = new LinkedHashMap<>();
-      for (boolean isWarm : List.of(false, true)) {
-        for (Step step : steps) {
-          try (AppendRun load =
-              new AppendRun(contender, payloads, step.inFlight(), step.load(), totals.appended())) {
-            load.start();
-            load.warmUp(
-                isWarm ? duration.dividedBy(SETTLING_PARTS) : warmUp.dividedBy(steps.size()));
-            if (isWarm) {
-              windows.put(step, load.measure(duration));
-            }
-            totals = sum(totals, load.stop());
+      for (Step step : steps) {
+        AppendTarget target = contender.target(step.route(), step.payloads().isText());
+        sayTime(startNanos, "step with " + totals.appended() + " records before it");
+        try (AppendRun load =
+            new AppendRun(
+                target, step.payloads(), step.inFlight(), step.load(), totals.appended())) {
+          load.start();
+          load.warmUp(step.warmUp());
+          if (!step.duration().isZero()) {
+            windows.put(step, load.measure(step.duration()));
           }
+          totals = sum(totals, load.stop());
         }
       }
-      Findings findings = audit(contender, payloads, totals);
+      sayTime(startNanos, "audit of " + totals.appended() + " records");
+      Findings findings = audit(contender, totals);
+      sayTime(startNanos, "close");
       List<Measurement> measurements = new ArrayList<>();
       for (var step : windows.entrySet()) {
         measurements.add(measurement(contender, step.getKey(), step.getValue(), totals, findings));
       }
       return measurements;
     }
+  }
+
+  private static void sayTime(long startNanos, String what) {
+    System.err.println(
+        Duration.ofNanos(System.nanoTime() - startNanos).toMillis() + " ms: " + what);
   }
 
   private static AppendRun.Totals sum(AppendRun.Totals before, AppendRun.Totals step) {
@@ -111,10 +106,15 @@ public record AppendWorkload(
    * Compares the acknowledged records with those of each replica, after it has had time to catch
    * up.
    */
-  private static Findings audit(Contender contender, Payloads payloads, AppendRun.Totals totals)
-      throws InterruptedException {
+  private Findings audit(Contender contender, AppendRun.Totals totals) throws InterruptedException {
     Findings worst = new Findings(0, 0, 0);
+    List<Payloads> payloads = steps.stream().map(Step::payloads).distinct().toList();
     for (int replica = 0; replica < Contender.REPLICAS; replica++) {
+      if (!readsAll
+          && contender.description().readsBack()
+          && replica != round % Contender.REPLICAS) {
+        continue;
+      }
       long startNanos = System.nanoTime();
       Findings found = Findings.of(contender.seenBy(replica, payloads), totals);
       while (found.lost() > 0 && System.nanoTime() - startNanos < LAG_LIMIT.toNanos()) {
@@ -136,12 +136,15 @@ public record AppendWorkload(
     Histogram latencies = window.latencies();
     double seconds = used.nanos() / NANOS_PER_SECOND;
     double appends = Math.max(window.acknowledged(), 1);
+    int payloadBytes = step.payloads().payloadBytes();
     double payload = appends * payloadBytes;
     return new Measurement(
         kind.label(),
         round,
         payloadBytes,
+        step.payloads().isText(),
         step.inFlight(),
+        step.route(),
         new Client(step.load(), flags),
         contender.description(),
         seconds,

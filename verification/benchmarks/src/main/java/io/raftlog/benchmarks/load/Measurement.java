@@ -1,6 +1,7 @@
 package io.raftlog.benchmarks.load;
 
 import io.raftlog.benchmarks.contender.Contender.Description;
+import io.raftlog.benchmarks.contender.Route;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -10,8 +11,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param contender the contender's label
  * @param round the number of the round, from 1
- * @param payloadBytes size of each payload
+ * @param payloadBytes size of each payload; of text, the mean
+ * @param text whether the payloads are text, and not random bytes
  * @param inFlight the largest number of appends in flight
+ * @param route where the appends went
  * @param client the load and the flags
  * @param description the contender's name, version and settings
  * @param seconds duration of the measurement, without the warm-up
@@ -38,7 +41,9 @@ public record Measurement(
     String contender,
     int round,
     int payloadBytes,
+    boolean text,
     int inFlight,
+    Route route,
     Client client,
     Description description,
     double seconds,
@@ -60,8 +65,9 @@ public record Measurement(
     long duplicates,
     long foreign) {
 
-  /** Older files of results do not name the client. */
+  /** Older files of results do not name the route and the client. */
   public Measurement {
+    route = Objects.requireNonNullElse(route, Route.LEADER);
     client = Objects.requireNonNullElse(client, new Client(Load.BULK, Flags.TUNED));
   }
 

@@ -1,141 +1,211 @@
 package io.raftlog.benchmarks.report;
 
-import io.raftlog.benchmarks.limits.Limit;
-import io.raftlog.benchmarks.load.Client;
+import io.raftlog.benchmarks.contender.Route;
 import io.raftlog.benchmarks.load.Measurement;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.Locale;
+import java.util.stream.Collectors;
 
-/** Writes the sections about appends: all contenders under two loads, and raftlog under each. */
+/** Writes the comparison of the contenders' appends. Used once, by one thread. */
 final class AppendSection {
-  private static final int KIB = 1_024;
-  private static final String THROUGHPUT = "benchmarks-throughput.png";
-  private static final String LATENCY = "benchmarks-latency.png";
+  /** The same load on a route that spreads it, and on the base of that route. */
+  private record Pair(Cell base, Cell spread) {}
 
   private final List<Measurement> measurements;
   private final List<Cell> cells;
-  private final Bounds bounds;
+  private final Path folder;
   private final List<String> lines = new ArrayList<>();
 
-  AppendSection(Results results) {
-    this.measurements = results.measurements();
+  AppendSection(List<Measurement> measurements, Path folder) {
+    this.measurements = measurements;
     this.cells = Cell.of(measurements);
-    this.bounds = new Bounds(results.limits());
+    this.folder = folder;
   }
 
   /** Draws the bars, and returns the lines of the sections; none if there were no runs. */
-  List<String> write(Path folder) throws IOException {
+  List<String> write() throws IOException {
     if (cells.isEmpty()) {
       return List.of();
     }
-    lines.addAll(Method.heading("## Appends", "append"));
-    lines.add(
-        "Failed appends: %d. Records that a replica lacked, had twice or had changed: %d."
-            .formatted(
-                measurements.stream().mapToLong(Measurement::failed).sum(),
-                measurements.stream().mapToLong(Measurement::unsound).sum()));
-    contenders(folder);
-    loads();
+    List<Pair> pairs = pairs();
+    List<Cell> single = new ArrayList<>(cells);
+    pairs.forEach(pair -> single.removeAll(List.of(pair.base(), pair.spread())));
+    ahead();
+    appends(single);
+    services(pairs);
+    method();
     return lines;
   }
 
-  private void contenders(Path folder) throws IOException {
-    Cell many = cell(1_024);
-    Cell single = cell(1);
-    if (many.measurements().isEmpty()) {
+  private List<Pair> pairs() {
+    List<Pair> pairs = new ArrayList<>();
+    for (Cell spread : cells) {
+      Route route = spread.route().base();
+      cells.stream()
+          .filter(base -> route != spread.route() && base.route() == route)
+          .filter(base -> base.load().equals(spread.load()))
+          .forEach(base -> pairs.add(new Pair(base, spread)));
+    }
+    return pairs;
+  }
+
+  private void ahead() {
+    List<Cell> compared =
+        cells.stream()
+            .filter(cell -> cell.contenders().contains(Cell.OURS))
+            .filter(cell -> !cell.contenders().stream().allMatch(Cell::isOurs))
+            .toList();
+    if (compared.isEmpty()) {
+      return;
+    }
+    lines.addAll(Method.heading("## Where a peer is ahead", "ahead"));
+    int before = lines.size();
+    for (Cell cell : compared) {
+      for (Figure figure : cell.figures()) {
+        String peers =
+            cell.contenders().stream()
+                .filter(who -> !Cell.isOurs(who) && cell.lead(who, figure) > 1)
+                .map(who -> ahead(cell, who, figure))
+                .collect(Collectors.joining("; "));
+        if (!peers.isEmpty()) {
+          lines.add("- **" + cell.title() + "**, " + figure.title() + ": " + peers);
+        }
+      }
+    }
+    if (lines.size() == before) {
+      lines.add("No peer is ahead in any cell.");
+    }
+    lines.add("");
+  }
+
+  private static String ahead(Cell cell, String who, Figure figure) {
+    List<Double> rounds = Cell.leads(cell.of(who), cell.of(Cell.OURS), figure);
+    long won = rounds.stream().filter(lead -> lead > 1).count();
+    return String.format(Locale.ROOT, "%s %.2f × as fast", name(cell, who), cell.lead(who, figure))
+        + (won == rounds.size() ? "" : ", ahead in " + won + " of " + rounds.size() + " rounds");
+  }
+
+  private static String name(Cell cell, String who) {
+    return cell.syncs(who) ? who : who + " (no sync)";
+  }
+
+  private void appends(List<Cell> shown) throws IOException {
+    lines.addAll(Method.heading("## Appends", "append"));
+    List<String> contenders = measurements.stream().map(Measurement::contender).distinct().toList();
+    List<String> titles = new ArrayList<>(List.of(""));
+    for (String who : contenders) {
+      cells.stream()
+          .filter(cell -> cell.contenders().contains(who))
+          .findFirst()
+          .ifPresent(cell -> titles.add(name(cell, who)));
+    }
+    Table table = new Table(titles.toArray(String[]::new));
+    for (Cell cell : shown) {
+      for (Figure figure : cell.figures()) {
+        List<String> row = new ArrayList<>(List.of(cell.title() + ", " + figure.title()));
+        contenders.forEach(who -> row.add(entry(cell, who, figure)));
+        table.row(row);
+      }
+    }
+    lines.addAll(table.lines());
+    draw("latency", panels(shown, Figure.P50, "lower"));
+    draw("throughput", panels(shown, Figure.RATE, "higher"));
+  }
+
+  private static String entry(Cell cell, String who, Figure figure) {
+    if (!cell.contenders().contains(who)) {
+      return Figures.NONE;
+    }
+    String median = Figures.number(cell.spread(who, figure).median());
+    if (who.equals(Cell.OURS) || !cell.contenders().contains(Cell.OURS)) {
+      return median;
+    }
+    double lead = cell.lead(who, figure);
+    String entry = median + " (" + Figures.number(lead) + ")";
+    return lead > 1 ? "**" + entry + "**" : entry;
+  }
+
+  /** A panel for each cell that has the figure, with the fastest contender first. */
+  private static List<Bars.Panel> panels(List<Cell> shown, Figure figure, String better) {
+    Comparator<Bars.Bar> fastestFirst =
+        Comparator.comparingDouble(bar -> -figure.lead(bar.spread().median(), 1));
+    return shown.stream()
+        .filter(cell -> cell.figures().contains(figure))
+        .map(
+            cell ->
+                new Bars.Panel(
+                    cell.title() + ": " + figure.title() + " (" + better + " is better)",
+                    cell.contenders().stream()
+                        .map(who -> new Bars.Bar(who, cell.syncs(who), cell.spread(who, figure)))
+                        .sorted(fastestFirst)
+                        .toList()))
+        .toList();
+  }
+
+  private void services(List<Pair> pairs) throws IOException {
+    if (pairs.isEmpty()) {
       return;
     }
     lines.add("");
-    lines.addAll(Method.heading("### Who is faster", "contenders"));
-    Bars.draw(
-        folder.resolve(THROUGHPUT),
-        "Appends of 1 KiB per second, 1,024 in flight (higher is better)",
-        many,
-        Measurement::appendsPerSecond);
-    lines.addAll(List.of("![appends per second](" + THROUGHPUT + ")", ""));
-    if (!single.measurements().isEmpty()) {
-      Bars.draw(
-          folder.resolve(LATENCY),
-          "Milliseconds for one append of 1 KiB at a time, p50 (lower is better)",
-          single,
-          m -> m.p50Micros() / 1e3);
-      lines.addAll(List.of("![milliseconds for one append](" + LATENCY + ")", ""));
+    lines.addAll(Method.heading("## Loads as services make them", "services"));
+    List<Bars.Panel> panels = new ArrayList<>();
+    for (Pair pair : pairs) {
+      List<Bars.Bar> bars = new ArrayList<>();
+      for (String who : pair.spread().contenders()) {
+        List<Double> shares = Cell.leads(pair.spread().of(who), pair.base().of(who), Figure.RATE);
+        lines.add(
+            "- %s, %s: %s ÷ %s = **%s**"
+                .formatted(
+                    name(pair.spread(), who),
+                    pair.base().load(),
+                    pair.spread().route().title(),
+                    pair.base().route().title(),
+                    Spread.text(Spread.of(shares), Figures::number)));
+        for (Cell cell : List.of(pair.base(), pair.spread())) {
+          String label = who + ", " + cell.route().title();
+          bars.add(new Bars.Bar(label, cell.syncs(who), cell.spread(who, Figure.RATE)));
+        }
+      }
+      panels.add(new Bars.Panel(pair.base().load() + ": appends/s (higher is better)", bars));
     }
-    Table table =
-        new Table(
-            "",
-            "syncs",
-            "rounds",
-            "1,024 in flight: appends/s",
-            "raftlog ÷ it",
-            "CPU µs each",
-            "one at a time: p50 ms",
-            "p99 ms");
-    for (String who : many.contenders()) {
-      table.row(
-          List.of(
-              who,
-              many.syncs(who) ? "yes" : "**no**",
-              String.valueOf(many.of(who).size()),
-              median(many.spread(who, Measurement::appendsPerSecond)),
-              median(many.ratioOfOursTo(who)),
-              median(many.spread(who, Measurement::cpuMicrosPerAppend)),
-              median(single.spread(who, m -> m.p50Micros() / 1e3)),
-              median(single.spread(who, m -> m.p99Micros() / 1e3))));
-    }
-    lines.addAll(table.lines());
+    draw("services", panels);
   }
 
-  private void loads() {
-    List<Cell> ours = cells.stream().filter(c -> c.contenders().contains(Cell.OURS)).toList();
-    if (ours.isEmpty()) {
-      return;
+  private void draw(String name, List<Bars.Panel> panels) throws IOException {
+    if (!panels.isEmpty()) {
+      String file = "benchmarks-" + name + ".png";
+      Bars.draw(folder.resolve(file), panels);
+      lines.addAll(List.of("", "![" + name + ", as bars](" + file + ")"));
     }
+  }
+
+  private void method() {
     lines.add("");
-    lines.addAll(Method.heading("### raftlog under each load", "loads"));
-    Table table =
-        new Table(
-            "", "appends/s", "p50 ms", "p99 ms", "% of the disk", "fastest other", "raftlog ÷ it");
-    for (Cell cell : ours) {
-      Optional<Spread> appends = cell.spread(Cell.OURS, Measurement::appendsPerSecond);
-      Optional<Double> disk = bounds.appendsPerSecond(Limit.Name.PREALLOCATED_FILE, cell);
-      Optional<String> other = fastestOther(cell);
-      table.row(
-          List.of(
-              cell.title(),
-              Spread.text(appends, Figures::number),
-              Spread.text(cell.spread(Cell.OURS, Measurement::p50Micros), Figures::millis),
-              Spread.text(cell.spread(Cell.OURS, Measurement::p99Micros), Figures::millis),
-              disk.flatMap(limit -> appends.map(a -> Figures.number(100 * a.median() / limit)))
-                  .orElse(Figures.NONE),
-              other.map(who -> cell.syncs(who) ? who : who + ", no sync").orElse(Figures.NONE),
-              Spread.text(other.flatMap(cell::ratioOfOursTo), Figures::number)));
+    lines.addAll(Method.heading("## Method", "method"));
+    // Only the workload "peers" has text.
+    if (measurements.stream().anyMatch(Measurement::text)) {
+      lines.addAll(Method.text("peers"));
     }
-    lines.addAll(table.lines());
+    lines.add(
+        "Failed appends: %d. Records that a replica lacked, had twice or had changed: %d."
+            .formatted(
+                ofRuns().stream().mapToLong(Measurement::failed).sum(),
+                ofRuns().stream().mapToLong(Measurement::unsound).sum()));
   }
 
-  private static Optional<String> fastestOther(Cell cell) {
-    return cell.contenders().stream()
-        .filter(who -> !Cell.isOurs(who))
-        .max(
-            Comparator.comparingDouble(
-                who -> cell.spread(who, Measurement::appendsPerSecond).orElseThrow().median()));
-  }
-
-  /** The cell of 1 KiB without tuning; it has no measurements if it was not run. */
-  private Cell cell(int inFlight) {
-    return cells.stream()
-        .filter(c -> c.payloadBytes() == KIB && c.inFlight() == inFlight)
-        .filter(c -> c.client().equals(Client.NATURAL))
-        .findFirst()
-        .orElseGet(() -> new Cell(KIB, inFlight, List.of()));
-  }
-
-  private static String median(Optional<Spread> spread) {
-    return spread.map(s -> Figures.number(s.median())).orElse(Figures.NONE);
+  /** One measurement of each cluster. All measurements of a cluster repeat its totals. */
+  private List<Measurement> ofRuns() {
+    return List.copyOf(
+        measurements.stream()
+            .collect(
+                Collectors.toMap(
+                    m -> m.contender() + "/" + m.round() + "/" + m.appendedInAll(),
+                    m -> m,
+                    (first, same) -> first))
+            .values());
   }
 }

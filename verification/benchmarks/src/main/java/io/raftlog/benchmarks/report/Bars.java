@@ -1,77 +1,83 @@
 package io.raftlog.benchmarks.report;
 
-import io.raftlog.benchmarks.load.Measurement;
 import java.awt.Color;
+import java.awt.Font;
+import java.awt.Graphics2D;
+import java.awt.RenderingHints;
+import java.awt.image.BufferedImage;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
-import org.knowm.xchart.BitmapEncoder;
-import org.knowm.xchart.CategoryChart;
-import org.knowm.xchart.CategoryChartBuilder;
-import org.knowm.xchart.style.CategoryStyler;
-import org.knowm.xchart.style.Styler;
+import javax.imageio.ImageIO;
 
-/** Draws one figure of a cell as bars: the median of each contender, in descending order. */
+/**
+ * Draws panels of horizontal bars, one below the other, each on its own linear scale from zero. A
+ * bar is a median, and the line across it runs from the lowest round to the highest.
+ */
 final class Bars {
-  private static final int WIDTH = 1_400;
-  private static final int HEIGHT = 440;
+  /** Positions and sizes, in pixels. */
+  private static final int WIDTH = 900;
 
-  private enum Kind {
-    OURS("raftlog: syncs before it answers", 0xb2182b),
-    SYNCS("syncs before it answers", 0x4477aa),
-    NO_SYNC("does not sync", 0xbbbbbb);
+  private static final int MARGIN = 10;
+  private static final int ZERO_X = 270;
+  private static final int LONGEST = 430;
+  private static final int ROW = 20;
+  private static final int THICKNESS = 14;
+  private static final int FONT_SIZE = 13;
 
-    private final String title;
-    private final int color;
+  /** Twice as many pixels are stored, so that the text stays sharp. */
+  private static final int ZOOM = 2;
 
-    Kind(String title, int color) {
-      this.title = title;
-      this.color = color;
-    }
-  }
+  private static final int OURS = 0xd6604d;
+  private static final int SYNCS = 0x6699cc;
+  private static final int NO_SYNC = 0xcccccc;
 
-  private record Bar(String contender, Kind kind, double value) {}
+  record Bar(String label, boolean syncs, Spread spread) {}
+
+  record Panel(String title, List<Bar> bars) {}
 
   private Bars() {}
 
-  static void draw(
-      Path file, String title, Cell cell, Function<Measurement, @Nullable Double> figure)
-      throws IOException {
-    List<Bar> bars =
-        cell.contenders().stream()
-            .map(
-                who ->
-                    new Bar(who, kind(cell, who), cell.spread(who, figure).orElseThrow().median()))
-            .sorted(Comparator.comparingDouble(Bar::value).reversed())
-            .toList();
-    CategoryChart chart =
-        new CategoryChartBuilder().width(WIDTH).height(HEIGHT).title(title).build();
-    CategoryStyler styler = chart.getStyler();
-    styler.setChartBackgroundColor(Color.WHITE);
-    styler.setLegendPosition(Styler.LegendPosition.InsideNE);
-    styler.setPlotGridVerticalLinesVisible(false);
-    styler.setOverlapped(true);
-    styler.setYAxisMin(0.0);
-    styler.setYAxisDecimalPattern("#,##0.#");
-    // A series has one colour, so each kind is a series with gaps.
-    for (Kind kind : bars.stream().map(Bar::kind).distinct().sorted().toList()) {
-      List<@Nullable Double> values = new ArrayList<>();
-      bars.forEach(bar -> values.add(bar.kind() == kind ? bar.value() : null));
-      chart
-          .addSeries(kind.title, bars.stream().map(Bar::contender).toList(), values)
-          .setFillColor(new Color(kind.color));
+  static void draw(Path file, List<Panel> panels) throws IOException {
+    int height = ROW * panels.stream().mapToInt(panel -> panel.bars().size() + 2).sum();
+    BufferedImage image =
+        new BufferedImage(ZOOM * WIDTH, ZOOM * height, BufferedImage.TYPE_INT_RGB);
+    Graphics2D canvas = image.createGraphics();
+    canvas.scale(ZOOM, ZOOM);
+    canvas.setRenderingHint(
+        RenderingHints.KEY_TEXT_ANTIALIASING, RenderingHints.VALUE_TEXT_ANTIALIAS_ON);
+    canvas.setColor(Color.WHITE);
+    canvas.fillRect(0, 0, WIDTH, height);
+    for (Panel panel : panels) {
+      canvas.translate(0, ROW);
+      canvas.setColor(Color.BLACK);
+      canvas.setFont(new Font(Font.SANS_SERIF, Font.BOLD, FONT_SIZE));
+      canvas.drawString(panel.title(), MARGIN, 0);
+      canvas.setFont(new Font(Font.SANS_SERIF, Font.PLAIN, FONT_SIZE));
+      double most =
+          panel.bars().stream().mapToDouble(bar -> bar.spread().max()).max().orElseThrow();
+      for (Bar bar : panel.bars()) {
+        canvas.translate(0, ROW);
+        draw(canvas, bar, LONGEST / most);
+      }
+      canvas.translate(0, ROW);
     }
-    BitmapEncoder.saveBitmap(chart, file.toString(), BitmapEncoder.BitmapFormat.PNG);
+    canvas.dispose();
+    ImageIO.write(image, "png", file.toFile());
   }
 
-  private static Kind kind(Cell cell, String contender) {
-    if (Cell.isOurs(contender)) {
-      return Kind.OURS;
-    }
-    return cell.syncs(contender) ? Kind.SYNCS : Kind.NO_SYNC;
+  /** Draws a bar whose texts stand on the line y = 0. */
+  private static void draw(Graphics2D canvas, Bar bar, double scale) {
+    Spread spread = bar.spread();
+    int top = 2 - THICKNESS;
+    canvas.setColor(new Color(Cell.isOurs(bar.label()) ? OURS : bar.syncs() ? SYNCS : NO_SYNC));
+    canvas.fillRect(ZERO_X, top, (int) Math.ceil(spread.median() * scale), THICKNESS);
+    canvas.setColor(Color.BLACK);
+    int from = ZERO_X + (int) (spread.min() * scale);
+    int to = ZERO_X + (int) (spread.max() * scale);
+    canvas.fillRect(from, top + THICKNESS / 2, to - from, 1);
+    String label = bar.syncs() ? bar.label() : bar.label() + " (no sync)";
+    canvas.drawString(label, ZERO_X - MARGIN - canvas.getFontMetrics().stringWidth(label), 0);
+    canvas.drawString(spread.text(Figures::number), to + MARGIN, 0);
   }
 }

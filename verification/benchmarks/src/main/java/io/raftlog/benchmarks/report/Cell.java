@@ -1,26 +1,21 @@
 package io.raftlog.benchmarks.report;
 
+import io.raftlog.benchmarks.contender.Route;
 import io.raftlog.benchmarks.load.Client;
 import io.raftlog.benchmarks.load.Measurement;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The measurements of all contenders and rounds with one client, one payload size and one number of
- * appends in flight.
+ * The measurements of all contenders and rounds under one load.
  *
- * @param payloadBytes size of each payload
- * @param inFlight number of appends in flight
- * @param measurements the measurements of every contender in every round
+ * @param load describes the load, except for its route
+ * @param route where the appends went
+ * @param measurements the measurements of every contender in every round, at least one
  */
-record Cell(int payloadBytes, int inFlight, List<Measurement> measurements) {
+record Cell(String load, Route route, List<Measurement> measurements) {
   /** The contender with which ratios compare the others. */
   static final String OURS = "raftlog";
 
@@ -29,30 +24,33 @@ record Cell(int payloadBytes, int inFlight, List<Measurement> measurements) {
     return contender.startsWith(OURS);
   }
 
-  /** Groups the measurements of a run into cells, in ascending order. */
+  /** Groups the measurements of a run into cells, in the order in which they ran. */
   static List<Cell> of(List<Measurement> measurements) {
-    Map<Measurement, List<Measurement>> groups =
-        new TreeMap<>(
-            Comparator.comparingInt(Measurement::payloadBytes)
-                .thenComparing(m -> m.client().flags())
-                .thenComparing(m -> m.client().load())
-                .thenComparingInt(Measurement::inFlight));
-    measurements.forEach(m -> groups.computeIfAbsent(m, first -> new ArrayList<>()).add(m));
+    Map<String, List<Measurement>> groups = new LinkedHashMap<>();
+    measurements.forEach(
+        m -> groups.computeIfAbsent(load(m) + m.route(), unused -> new ArrayList<>()).add(m));
     return groups.values().stream()
-        .map(all -> new Cell(all.get(0).payloadBytes(), all.get(0).inFlight(), all))
+        .map(all -> new Cell(load(all.get(0)), all.get(0).route(), all))
         .toList();
   }
 
-  Client client() {
-    return measurements.get(0).client();
+  private static String load(Measurement m) {
+    return (m.text()
+            ? "text of " + Figures.number(m.payloadBytes() / 1e3) + " kB"
+            : "random " + Figures.bytes(m.payloadBytes()))
+        + (m.inFlight() == 1 ? ", one at a time" : " × " + Figures.count(m.inFlight()))
+        + (m.client().equals(Client.NATURAL) ? "" : ", " + m.client().title());
   }
 
   String title() {
-    return Figures.bytes(payloadBytes)
-        + ", "
-        + inFlight
-        + " in flight"
-        + (client().equals(Client.NATURAL) ? "" : ", " + client().title());
+    return route == Route.LEADER ? load : load + ", " + route.title();
+  }
+
+  /** The figures by which contenders are compared here, the main one first. */
+  List<Figure> figures() {
+    return measurements.get(0).inFlight() == 1
+        ? List.of(Figure.P50, Figure.P99)
+        : List.of(Figure.RATE);
   }
 
   /** The measured contenders, in the order in which they ran. */
@@ -70,24 +68,26 @@ record Cell(int payloadBytes, int inFlight, List<Measurement> measurements) {
     return of(contender).get(0).description().durable();
   }
 
-  /**
-   * The spread of a figure over the rounds of a contender. Rounds in which the figure is null do
-   * not count.
-   */
-  Optional<Spread> spread(String contender, Function<Measurement, @Nullable Double> figure) {
-    return Spread.of(of(contender).stream().map(figure).filter(Objects::nonNull).toList());
+  /** The spread of a figure over the rounds of a measured contender. */
+  Spread spread(String contender, Figure figure) {
+    return Spread.of(of(contender).stream().map(figure::of).toList()).orElseThrow();
   }
 
-  /** The throughput of raftlog divided by that of another contender, compared within each round. */
-  Optional<Spread> ratioOfOursTo(String contender) {
-    List<Double> ratios = new ArrayList<>();
-    for (Measurement ours : of(OURS)) {
-      for (Measurement theirs : of(contender)) {
-        if (theirs.round() == ours.round() && theirs.appendsPerSecond() > 0) {
-          ratios.add(ours.appendsPerSecond() / theirs.appendsPerSecond());
+  /** How many times as fast as raftlog a contender is, by their medians. Both were measured. */
+  double lead(String contender, Figure figure) {
+    return figure.lead(spread(contender, figure).median(), spread(OURS, figure).median());
+  }
+
+  /** How many times as fast each measurement is as the base of the same round. */
+  static List<Double> leads(List<Measurement> measured, List<Measurement> bases, Figure figure) {
+    List<Double> leads = new ArrayList<>();
+    for (Measurement one : measured) {
+      for (Measurement base : bases) {
+        if (base.round() == one.round()) {
+          leads.add(figure.lead(figure.of(one), figure.of(base)));
         }
       }
     }
-    return Spread.of(ratios);
+    return leads;
   }
 }

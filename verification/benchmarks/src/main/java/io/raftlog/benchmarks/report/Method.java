@@ -18,14 +18,17 @@ final class Method {
 
   /** Returns a title and the text for a key, if there is one, each followed by an empty line. */
   static List<String> heading(String title, String key) {
+    List<String> lines = new ArrayList<>(List.of(title, ""));
+    lines.addAll(text(key));
+    return lines;
+  }
+
+  /** Returns the text for a key, followed by an empty line; nothing if there is no text. */
+  static List<String> text(String key) {
     List<String> text = read().lines().dropWhile(line -> !line.equals("# " + key)).skip(1).toList();
     String paragraphs =
         String.join("\n", text.stream().takeWhile(line -> !line.startsWith("# ")).toList()).strip();
-    List<String> lines = new ArrayList<>(List.of(title, ""));
-    if (!paragraphs.isEmpty()) {
-      lines.addAll(List.of(paragraphs, ""));
-    }
-    return lines;
+    return paragraphs.isEmpty() ? List.of() : List.of(paragraphs, "");
   }
 
   private static String read() {

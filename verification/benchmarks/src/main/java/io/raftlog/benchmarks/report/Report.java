@@ -11,17 +11,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.DoubleFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Writes the report of a run: {@code benchmarks.md} with tables, and PNG files with bars. It shows
- * the main figures; the file of results has all.
+ * Writes the report of a run: {@code benchmarks.md} with PNG files of bars for the appends of all
+ * contenders, and {@code workloads.md} for the other workloads. A page without results is not
+ * written. The pages show the main figures; the file of results has all.
  */
 public final class Report {
-  private static final String FILE = "benchmarks.md";
+  /** The workloads of {@code benchmarks.md}. */
+  private static final Set<String> APPENDS = Set.of("peers", "append");
+
   private static final int SMALL_BYTES = 1_024;
 
   private final Results results;
@@ -40,25 +44,55 @@ public final class Report {
    * Writes the report.
    *
    * @param folder the folder for the files, which is created if it does not exist
-   * @return the file with the tables
+   * @return the pages that were written
    * @throws IOException if a file cannot be written
    */
-  public Path write(Path folder) throws IOException {
+  public List<Path> write(Path folder) throws IOException {
     Files.createDirectories(folder);
-    ScenarioSection scenarios = new ScenarioSection(results.observations());
-    lines.addAll(Method.heading("# Benchmarks", "page"));
+    List<Results.Failure> ofAppends = failures(true);
+    List<Results.Failure> ofOthers = failures(false);
+    boolean hasOthers =
+        !(results.failovers().isEmpty() && results.observations().isEmpty() && ofOthers.isEmpty());
+    List<Path> pages = new ArrayList<>();
+    if (!results.measurements().isEmpty() || !ofAppends.isEmpty()) {
+      begin("# Benchmarks", "benchmarks");
+      section(new AppendSection(results.measurements(), folder).write());
+      machine();
+      if (!hasOthers) {
+        limits();
+      }
+      contenders();
+      pages.add(end(folder.resolve("benchmarks.md"), ofAppends));
+    }
+    if (hasOthers) {
+      ScenarioSection scenarios = new ScenarioSection(results.observations());
+      begin("# Workloads", "workloads");
+      section(new FailoverSection(results.failovers()).lines());
+      section(scenarios.footprint());
+      section(scenarios.lines());
+      machine();
+      limits();
+      pages.add(end(folder.resolve("workloads.md"), ofOthers));
+    }
+    return pages;
+  }
+
+  private List<Results.Failure> failures(boolean ofAppends) {
+    return results.failures().stream()
+        .filter(failure -> APPENDS.contains(failure.workload()) == ofAppends)
+        .toList();
+  }
+
+  private void begin(String title, String key) {
+    lines.clear();
+    lines.addAll(Method.heading(title, "page"));
+    lines.addAll(Method.text(key));
     lines.add("[The benchmarks](../../verification/benchmarks/README.md) write this page.");
-    section(new AppendSection(results).write(folder));
-    section(new FailoverSection(results.failovers()).lines());
-    section(scenarios.footprint());
-    section(scenarios.lines());
-    machine();
-    limits();
-    contenders();
-    failures();
-    Path file = folder.resolve(FILE);
-    Files.write(file, lines, StandardCharsets.UTF_8);
-    return file;
+  }
+
+  private Path end(Path file, List<Results.Failure> failures) throws IOException {
+    listFailures(failures);
+    return Files.write(file, lines, StandardCharsets.UTF_8);
   }
 
   private void machine() {
@@ -80,7 +114,8 @@ public final class Report {
                 Figures.number(machine.loadAverage())));
     section(
         List.of(
-            "`--seconds` is the length of each measurement, and `--warmup` is 40 s unless it is given.",
+            "Unless they are given, `--rounds` is 3, `--seconds` of each measurement is 10, and `--warmup` is 12 s for the"
+                + " comparison with peers and 40 s for other `--workloads`.",
             ""));
     machine
         .runs()
@@ -146,13 +181,13 @@ public final class Report {
     return Spread.text(Spread.of(rounds.stream().map(figure).toList()), format);
   }
 
-  private void failures() {
-    if (results.failures().isEmpty()) {
+  private void listFailures(List<Results.Failure> failures) {
+    if (failures.isEmpty()) {
       return;
     }
     title("## Runs without a result");
     Table table = new Table("workload", "contender", "round", "", "what was seen");
-    for (Results.Failure failure : results.failures()) {
+    for (Results.Failure failure : failures) {
       table.row(
           List.of(
               failure.workload(),

@@ -21,7 +21,6 @@ import java.util.stream.LongStream;
  * without it, and reading the text back. A text record has five lines of a web server's log.
  */
 public final class CompressionScenario implements Scenario {
-  private static final int LINES_OF_A_RECORD = 5;
   private static final List<Compression> MODES = List.of(Compression.OFF, Compression.ON);
 
   /** Each turn begins after this part of its duration. */
@@ -51,7 +50,7 @@ public final class CompressionScenario implements Scenario {
 
   @Override
   public List<Observation> run(Setting setting) throws Exception {
-    Payloads text = Payloads.ofLines(AccessLog.lines(setting.text()), LINES_OF_A_RECORD);
+    Payloads text = AccessLog.payloads(setting.text());
     Payloads random = new Payloads(text.payloadBytes());
     List<Kind> kinds = new ArrayList<>();
     MODES.forEach(mode -> kinds.add(new Kind("random", random, mode)));

@@ -17,8 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -151,20 +149,7 @@ final class LocalCluster implements AutoCloseable {
   AppendTarget producer(String log) throws InterruptedException {
     producerNode = awaitLeader(log);
     Producer producer = log(producerNode, log).producer("load").join();
-    return target(producer::append);
-  }
-
-  /** A target whose calls find a new leader by themselves. */
-  static AppendTarget target(Function<byte[], CompletableFuture<?>> call) {
-    return new AppendTarget() {
-      @Override
-      public void awaitLeader() {}
-
-      @Override
-      public CompletableFuture<?> append(byte[] payload) {
-        return call.apply(payload);
-      }
-    };
+    return AppendTarget.of(producer::append);
   }
 
   @Override

@@ -7,11 +7,9 @@ import io.raftlog.benchmarks.load.AppendRun;
 import io.raftlog.benchmarks.load.MemoryUse;
 import io.raftlog.benchmarks.load.ProcessCounters;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Queue;
 
 /**
  * Measures a thousand idle logs on three nodes, and one load that is divided among 1, 16 and 256
@@ -84,17 +82,11 @@ public final class ManyLogsScenario implements Scenario {
    */
   private static AppendRun.Window turn(LocalCluster cluster, int logs, Duration duration)
       throws Exception {
-    Queue<AppendTarget> turns = new ArrayDeque<>();
+    List<AppendTarget> turns = new ArrayList<>();
     for (int log = 0; log < logs; log++) {
       turns.add(cluster.producer("log-" + log));
     }
-    AppendTarget all =
-        LocalCluster.target(
-            payload -> {
-              AppendTarget next = turns.remove();
-              turns.add(next);
-              return next.append(payload);
-            });
+    AppendTarget all = AppendTarget.inTurn(turns);
     try (AppendRun load = new AppendRun(all, new Payloads(PAYLOAD_BYTES), IN_FLIGHT)) {
       load.start();
       load.warmUp(duration.dividedBy(4));

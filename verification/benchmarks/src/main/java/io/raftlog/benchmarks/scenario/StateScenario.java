@@ -101,7 +101,7 @@ public final class StateScenario implements Scenario {
       Replicated<MapState> leader =
           machines(cluster, SMALL_MAP_KEYS).get(cluster.awaitLeader(LocalCluster.LOG));
       AppendTarget appends = cluster.producer(PLAIN_LOG);
-      AppendTarget commands = LocalCluster.target(leader::submit);
+      AppendTarget commands = AppendTarget.of(leader::submit);
       for (int inFlight : List.of(1, IN_FLIGHT)) {
         new Turns().take(appends, inFlight, setting.warmUp());
         new Turns().take(commands, inFlight, setting.warmUp());
@@ -134,7 +134,7 @@ public final class StateScenario implements Scenario {
     List<Replicated<MapState>> machines = machines(cluster, keys);
     try (AppendRun load =
         load(
-            LocalCluster.target(machines.get(cluster.awaitLeader(LocalCluster.LOG))::submit),
+            AppendTarget.of(machines.get(cluster.awaitLeader(LocalCluster.LOG))::submit),
             IN_FLIGHT)) {
       cluster.awaitEnd(0, commands);
       finish(load);
@@ -159,7 +159,7 @@ public final class StateScenario implements Scenario {
 
     System.gc(); // or the next collection, which moves the new state, would count as a pause
     try (AppendRun load =
-        load(LocalCluster.target(machines.get((follower + 1) % Contender.REPLICAS)::submit), 1)) {
+        load(AppendTarget.of(machines.get((follower + 1) % Contender.REPLICAS)::submit), 1)) {
       load.warmUp(setting.duration().dividedBy(2));
       AppendRun.Window during = load.measure(() -> restarted.snapshot().join());
       AppendRun.Window after = load.measure(Duration.ofNanos(during.used().nanos()));

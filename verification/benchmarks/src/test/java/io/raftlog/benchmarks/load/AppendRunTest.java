@@ -7,6 +7,7 @@ import io.raftlog.benchmarks.contender.Payloads;
 import io.raftlog.benchmarks.contender.SeenNumbers;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -92,7 +93,7 @@ class AppendRunTest {
     }
 
     @Override
-    public SeenNumbers seenBy(int replica, Payloads payloads) {
+    public SeenNumbers seenBy(int replica, List<Payloads> payloads) {
       return seen;
     }
 

@@ -3,6 +3,7 @@ package io.raftlog.benchmarks.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.benchmarks.contender.Contender.Description;
+import io.raftlog.benchmarks.contender.Route;
 import io.raftlog.benchmarks.failover.FailoverRun;
 import io.raftlog.benchmarks.limits.Limit;
 import io.raftlog.benchmarks.load.Client;
@@ -42,28 +43,27 @@ class ReportTest {
   }
 
   @Test
-  void shouldTellMediansRatiosOfRoundsAndFailures() throws IOException {
-    Path report = new Report(results()).write(folder);
+  void shouldTellMediansRatiosAndFailures() throws IOException {
+    new Report(results()).write(folder);
 
-    assertThat(Files.readString(report))
-        // The ratios are 300/100, 200/100 and 200/50, round by round.
-        .contains("| peer | **no** | 3 | 100 | 3.0 |")
-        .contains("| 1 KiB, 1024 in flight | 200 (200–300) |")
-        .contains("| peer, no sync | 3.0 (2.0–4.0) |")
+    assertThat(Files.readString(folder.resolve("benchmarks.md")))
+        .contains("No peer is ahead in any cell.")
+        .contains("|  | raftlog | peer (no sync) |")
+        .contains("| random 1 KiB × 1,024, appends/s | 200 | 100 (0.50) |")
         .contains("| peer | 9 | sync: off |")
-        .contains("| fdatasync | 512 B | 1 |")
         .contains("| append | ratis | 2 | 1024 B, 64 in flight | exit code 1 |")
-        .contains("## Leader's process killed")
-        .contains("## raftlog alone")
-        .contains("](benchmarks-throughput.png)");
+        .contains("](benchmarks-throughput.png)")
+        .doesNotContain("fdatasync", "killed");
     assertThat(folder.resolve("benchmarks-throughput.png")).isNotEmptyFile();
   }
 
   @Test
-  void shouldDescribeOnlyTheRunsThatItShows() throws IOException {
-    Path report = new Report(results()).write(folder);
+  void shouldDescribeOtherWorkloadsOnTheirOwnPage() throws IOException {
+    new Report(results()).write(folder);
 
-    assertThat(Files.readString(report)).contains("One reader takes").doesNotContain("JMH");
+    assertThat(Files.readString(folder.resolve("workloads.md")))
+        .contains("## Leader's process killed", "One reader takes", "| fdatasync | 512 B | 1 |")
+        .doesNotContain("JMH", "exit code");
   }
 
   @Test
@@ -80,18 +80,46 @@ class ReportTest {
   }
 
   @Test
-  void shouldNameTheFastestOtherContender() throws IOException {
-    List<Measurement> runs =
-        List.of(
+  void shouldNameEachCellInWhichAPeerIsAhead() throws IOException {
+    String page =
+        pageOf(
             measurement("raftlog", 1, 100),
+            measurement("raftlog", 2, 300),
             measurement("quick", 1, 200),
-            measurement("slow", 1, 50));
-    Results results = new Results(null, List.of(), runs, List.of(), List.of(), List.of());
+            measurement("quick", 2, 216),
+            measurement("slow", 1, 50),
+            measurement("raftlog", 1, 1, Route.LEADER, 1_000),
+            measurement("quick", 1, 1, Route.LEADER, 500),
+            measurement("slow", 1, 1, Route.LEADER, 2_000));
 
-    assertThat(new AppendSection(results).write(folder))
-        .last()
-        .asString()
-        .endsWith("| quick, no sync | 0.50 |");
+    assertThat(page.lines().filter(line -> line.startsWith("- **")))
+        .containsExactly(
+            "- **random 1 KiB × 1,024**, appends/s: quick (no sync) 1.04 × as fast, ahead in 1 of 2 rounds",
+            "- **random 1 KiB, one at a time**, p50 ms: slow (no sync) 2.00 × as fast",
+            "- **random 1 KiB, one at a time**, p99 ms: slow (no sync) 2.00 × as fast");
+    assertThat(page).contains("p50 ms | 1.0 | 2.0 (0.50) | **0.50 (2.0)** |");
+  }
+
+  @Test
+  void shouldCompareASpreadLoadWithItsBaseInEachRound() throws IOException {
+    String page =
+        pageOf(
+            measurement("raftlog", 1, 999),
+            measurement("raftlog", 1, 1024, Route.ONE_LOG, 100),
+            measurement("raftlog", 1, 1024, Route.MANY_LOGS, 20),
+            measurement("raftlog", 2, 1024, Route.MANY_LOGS, 80),
+            measurement("raftlog", 2, 1024, Route.ONE_LOG, 200));
+
+    assertThat(page)
+        .contains("- raftlog, random 1 KiB × 1,024: 256 logs ÷ 1 log = **0.30 (0.20–0.40)**");
+  }
+
+  /** Returns the page of a run that had only appends, which must leave the other page alone. */
+  private String pageOf(Measurement... runs) throws IOException {
+    Results results = new Results(null, List.of(), List.of(runs), List.of(), List.of(), List.of());
+    Path page = folder.resolve("benchmarks.md");
+    assertThat(new Report(results).write(folder)).containsExactly(page);
+    return Files.readString(page);
   }
 
   private static Results results() {
@@ -114,21 +142,28 @@ class ReportTest {
   }
 
   private static Measurement measurement(String contender, int round, double perSecond) {
+    return measurement(contender, round, 1024, Route.LEADER, perSecond);
+  }
+
+  private static Measurement measurement(
+      String contender, int round, int inFlight, Route route, double perSecond) {
     Description description =
         new Description(contender, "9", contender.equals("raftlog"), false, Map.of("sync", "off"));
     return new Measurement(
         contender,
         round,
         1024,
-        1024,
+        false,
+        inFlight,
+        route,
         Client.NATURAL,
         description,
         10,
         1_000,
         perSecond,
         1,
-        2,
-        3,
+        1e6 / perSecond,
+        2e6 / perSecond,
         4,
         5,
         6,
