@@ -15,8 +15,7 @@ import io.raftlog.spi.StoredEntry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,11 +32,14 @@ public final class LogEntry {
   /** Built on first use; threads that race build equal ones. */
   private volatile @Nullable RecordIndex records;
 
-  /** The plain form of a compressed entry, once it is known. Null if this entry is plain. */
-  private final @Nullable AtomicReference<@Nullable LogEntry> plain;
+  /** Held while the entry is inflated, so that this is done once. Null if this entry is plain. */
+  private final @Nullable ReentrantLock inflating;
+
+  /** The plain form of a compressed entry, once it is known. */
+  private volatile @Nullable LogEntry plain;
 
   private LogEntry(EntryHeader header, ByteBuffer bytes) {
-    this.plain = EntryLayout.isCompressed(bytes) ? new AtomicReference<>() : null;
+    this.inflating = EntryLayout.isCompressed(bytes) ? new ReentrantLock() : null;
     this.header = header;
     this.bytes = bytes;
     this.extent = Extent.of(header, bytes);
@@ -94,17 +96,17 @@ public final class LogEntry {
       return this;
     }
     LogEntry entry = new LogEntry(header.withLength(compressed.limit()), compressed);
-    Objects.requireNonNull(entry.plain).set(this);
+    entry.plain = this;
     return entry;
   }
 
   public boolean isCompressed() {
-    return plain != null;
+    return inflating != null;
   }
 
-  /** Whether this entry is compressed, and has its plain form too. */
+  /** Whether this entry is compressed, and has its plain form too or is getting it. */
   boolean isInflated() {
-    return plain != null && plain.get() != null;
+    return inflating != null && (inflating.isLocked() || plain != null);
   }
 
   /**
@@ -216,18 +218,25 @@ public final class LogEntry {
   private RecordIndex recordIndex() {
     RecordIndex index = records;
     if (index == null) {
-      index = plain == null ? RecordIndex.of(this) : keepInflated(plain).recordIndex();
+      index = inflating == null ? RecordIndex.of(this) : keepInflated(inflating).recordIndex();
       records = index;
     }
     return index;
   }
 
   /** Threads that race all get the same copy, which is the one that budgets count. */
-  private LogEntry keepInflated(AtomicReference<@Nullable LogEntry> kept) {
-    if (kept.get() == null) {
-      kept.compareAndSet(null, inflated());
+  private LogEntry keepInflated(ReentrantLock lock) {
+    lock.lock();
+    try {
+      LogEntry kept = plain;
+      if (kept == null) {
+        kept = inflated();
+        plain = kept;
+      }
+      return kept;
+    } finally {
+      lock.unlock();
     }
-    return Objects.requireNonNull(kept.get());
   }
 
   /**
