@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * and steps down without a quorum (§5.3, §5.4, thesis §3.10, §6.2, §6.4). Owned by the loop thread.
  */
 final class LeaderLogic {
+  /** A request is small below this part of the largest one. */
+  private static final int SMALL_PARTS = 16;
+
   private final RaftState state;
   private final Leader leader;
 
@@ -135,6 +138,9 @@ final class LeaderLogic {
     if (p.mode() == Mode.STREAM) {
       return stream(p, nowNanos);
     }
+    if (mayGrow(p)) {
+      return false;
+    }
     boolean sent = false;
     while (p.nextIndex() <= state.log.lastIndex() && p.hasWindow(state.config)) {
       long from = p.nextIndex();
@@ -144,6 +150,17 @@ final class LeaderLogic {
       sent = true;
     }
     return sent;
+  }
+
+  /**
+   * Whether a few new entries wait for more. They do while the follower's last request is under
+   * way, but only until its entries are durable here: the leader's own next write begins no sooner.
+   */
+  private boolean mayGrow(FollowerProgress p) {
+    long lastSent = p.nextIndex() - 1;
+    return p.hasEntriesInFlight()
+        && lastSent > Math.max(state.writes.durableIndex(), state.commitIndex())
+        && state.log.sizes().bytesAfter(lastSent) < state.config.maxAppendBytes() / SMALL_PARTS;
   }
 
   private boolean probe(FollowerProgress p, long nowNanos) {

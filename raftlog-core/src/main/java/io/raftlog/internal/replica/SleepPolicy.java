@@ -125,6 +125,11 @@ public final class SleepPolicy {
   }
 
   /** The memory that this log's cache shares with the others. */
+  /** See {@link AppendDispatcher#setCrowded}. */
+  public void setCrowded(boolean crowded) {
+    dispatcher.setCrowded(crowded);
+  }
+
   public CacheBudget room() {
     return parts.tail().cache().room();
   }

@@ -16,6 +16,9 @@ final class LeaderLogTest {
   /** The number of a request that was sent after all others. */
   private static final long NEWEST = 1_000;
 
+  /** The least bytes of entries that do not wait for more. */
+  private static final int LARGE = 64 << 10;
+
   /** n1 leads three nodes in term 2; n2's log is known to agree, and n2 is sent entries at once. */
   private static LoneCore replicating() {
     LoneCore lone = LoneCore.leader(3, 2, "1");
@@ -77,9 +80,9 @@ final class LeaderLogTest {
   void shouldSendOnceMoreWhatWasSentBehindALostRequest() {
     // given: three requests are on their way, of which the first is lost
     LoneCore lone = replicating();
-    lone.server().append(100);
-    lone.server().append(100);
-    lone.server().append(100);
+    lone.server().append(LARGE);
+    lone.server().append(LARGE);
+    lone.server().append(LARGE);
     List<AppendRequest> lost = entriesTo(lone, "n2");
     assertThat(lost).hasSize(3);
     // when: the second one is rejected, a heartbeat overtakes the third, which is rejected then
@@ -108,12 +111,40 @@ final class LeaderLogTest {
   void shouldPipelineWhenLogsAgree() {
     LoneCore lone = replicating();
 
-    lone.server().append(100);
-    lone.server().append(100);
-    lone.server().append(100);
+    lone.server().append(LARGE);
+    lone.server().append(LARGE);
+    lone.server().append(LARGE);
 
     assertThat(entriesTo(lone, "n2").stream().map(LeaderLogTest::indexes))
         .containsExactly(List.of(3L), List.of(4L), List.of(5L));
+  }
+
+  @Test
+  @DisplayName("small entries share a request, which waits for no answer")
+  void shouldSendSmallEntriesTogetherWhenTheLastRequestIsDurableHere() {
+    LoneCore lone = replicating();
+
+    lone.server().append(100);
+    lone.server().append(100);
+    lone.server().append(100);
+    lone.advance(1);
+
+    assertThat(entriesTo(lone, "n2").stream().map(LeaderLogTest::indexes))
+        .containsExactly(List.of(3L), List.of(4L, 5L));
+  }
+
+  @Test
+  @DisplayName("small entries do not wait for the leader's disk once the follower has answered")
+  void shouldSendSmallEntriesWhenTheLastRequestIsAnswered() {
+    LoneCore lone = replicating();
+    lone.server().append(100);
+    lone.server().append(100);
+    lone.sent();
+
+    acknowledge(lone, "n2", 3);
+
+    assertThat(entriesTo(lone, "n2").stream().map(LeaderLogTest::indexes))
+        .containsExactly(List.of(4L));
   }
 
   @Test
@@ -122,7 +153,7 @@ final class LeaderLogTest {
     LoneCore lone = replicating();
 
     for (int i = 0; i < 70; i++) {
-      lone.server().append(100);
+      lone.server().append(LARGE);
     }
     assertThat(entriesTo(lone, "n2")).hasSize(64);
 

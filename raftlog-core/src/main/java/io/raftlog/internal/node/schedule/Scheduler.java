@@ -32,6 +32,11 @@ public final class Scheduler {
   /** Most deferred replicas of a round. The answers to their messages come before further ones. */
   private static final int MAX_DEFERRED = 16;
 
+  /** With so many woken replicas in a round, the loop counts as crowded for the time below. */
+  private static final int CROWD = 32;
+
+  private static final long CROWDED_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
@@ -75,6 +80,7 @@ public final class Scheduler {
   private boolean isReluctant;
   private boolean isDiskFull;
   private long slowUntilNanos;
+  private long crowdedUntilNanos;
   private volatile boolean isClosing;
 
   /**
@@ -88,6 +94,7 @@ public final class Scheduler {
     this.clock = clock;
     this.wakeUp = wakeUp;
     this.slowUntilNanos = clock.getAsLong();
+    this.crowdedUntilNanos = slowUntilNanos;
     this.links = new PeerLinks(send, clock.getAsLong());
     this.spread = new LeaderSpread(self, links, logs);
   }
@@ -173,8 +180,12 @@ public final class Scheduler {
     for (ScheduledLog log = campaigns.poll(began); log != null; log = campaigns.poll(began)) {
       log.slot.enqueue();
     }
+    int count = woken.size();
+    if (count >= CROWD) {
+      crowdedUntilNanos = began + CROWDED_NANOS;
+    }
     long now = began;
-    for (int left = woken.size(); left > 0 && now - began < MAX_ROUND_NANOS; left--) {
+    for (int left = count; left > 0 && now - began < MAX_ROUND_NANOS; left--) {
       Slot slot = woken.remove();
       slot.isQueued.set(false); // before the replica looks for work, so that none is missed
       ScheduledLog log = slot.log;
@@ -218,6 +229,7 @@ public final class Scheduler {
 
   private void run(ScheduledLog log, long nowNanos) {
     try {
+      log.sleepPolicy.setCrowded(nowNanos - crowdedUntilNanos < 0);
       log.run(nowNanos);
       if (!log.replica.isClosed()) {
         timers.set(log);

@@ -40,6 +40,7 @@ public final class AppendDispatcher {
   private long growingSinceNanos;
 
   private boolean growing;
+  private boolean isCrowded;
 
   public AppendDispatcher(
       ReplicaConfig config,
@@ -94,7 +95,7 @@ public final class AppendDispatcher {
    * appends have deadlines.
    */
   private boolean mayGrow(long nowNanos) {
-    boolean busy = route != null && route.isBusy();
+    boolean busy = route != null && (route.isBusy() || (isCrowded && !pending.isEmpty()));
     long waiting = accumulator.waitingBytes();
     boolean worthWhile = waiting > 0 && !accumulator.isLarge(waiting) && busy;
     if (worthWhile && !growing) {
@@ -102,6 +103,14 @@ public final class AppendDispatcher {
     }
     growing = worthWhile && nowNanos - growingSinceNanos < core.config().heartbeatNanos();
     return growing;
+  }
+
+  /**
+   * Sets whether many logs wait for this node's loop. Fewer entries then shorten the wait of all,
+   * so a batch counts as under way until it is committed.
+   */
+  public void setCrowded(boolean crowded) {
+    isCrowded = crowded;
   }
 
   /** Sends new batches as they were encoded if they are next. Encodes all other appends anew. */

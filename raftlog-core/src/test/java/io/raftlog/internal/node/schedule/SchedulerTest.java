@@ -5,6 +5,7 @@ import static io.raftlog.internal.node.schedule.VirtualCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlog.AppendResult;
 import io.raftlog.Consistency;
 import io.raftlog.DiskSpace;
 import io.raftlog.LogStatus;
@@ -21,9 +22,11 @@ import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.Frame;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -56,6 +59,26 @@ class SchedulerTest {
     assertThat(append).isCompleted();
     assertThat(read).isCompleted();
     assertThat(cluster.settle().isAsleep()).isTrue();
+  }
+
+  @Test
+  void shouldMakeFewerEntriesWhileManyLogsAreBusy() {
+    assertThat(framesForEachAppend(120)).isLessThan(0.75 * framesForEachAppend(LOGS));
+  }
+
+  private static double framesForEachAppend(int logs) {
+    VirtualCluster busy = new VirtualCluster(logs, Retention.FOREVER, 1).settle();
+    List<CompletableFuture<AppendResult>> appends = new ArrayList<>();
+    busy.logFrames = 0;
+    for (int step = 0; step < 30; step++) {
+      for (int log = 0; log < logs; log++) {
+        appends.add(busy.leader(log).append(log));
+      }
+      busy.run(BEAT / 10);
+    }
+    busy.run(BEAT);
+    assertThat(appends).allSatisfy(append -> assertThat(append).isCompleted());
+    return (double) busy.logFrames / appends.size();
   }
 
   @Test
