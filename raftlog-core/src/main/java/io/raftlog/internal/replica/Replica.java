@@ -133,7 +133,7 @@ public final class Replica {
         new AppendDispatcher(config, core, accumulator, pending, replicator, ports.wakeUp());
     this.forwarded = new ForwardedAppends(replicator);
     ReadIds readIds = new ReadIds();
-    EntryCompressor compressor = new EntryCompressor(config, core, levels);
+    EntryCompressor compressor = new EntryCompressor(config, core, levels, ports.catchUpReads());
     this.leadership =
         new Leadership(core, tail, applier, levels, compressor, readIds, config.maxInFlightBytes());
     this.readRounds = new ReadRounds(config, core, readIds, completions, replicator);

@@ -1,11 +1,7 @@
 package io.raftlog.internal.format.entry;
 
 import java.nio.ByteBuffer;
-import net.jpountz.lz4.LZ4Compressor;
-import net.jpountz.lz4.LZ4Exception;
-import net.jpountz.lz4.LZ4Factory;
-import net.jpountz.lz4.LZ4SafeDecompressor;
-import net.jpountz.util.Utils;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,56 +29,36 @@ public final class CompressedEntry {
   private static final int OUTLINE_LENGTH = INFLATED_LENGTH + Integer.BYTES;
   private static final int OUTLINE = OUTLINE_LENGTH + Integer.BYTES;
 
-  private static final LZ4Compressor COMPRESSOR = fastestJavaCompressor();
-
-  /** Plain Java, in which the JVM checks every access: a block may be damaged. */
-  private static final LZ4SafeDecompressor DECOMPRESSOR =
-      LZ4Factory.safeInstance().safeDecompressor();
-
   private CompressedEntry() {}
-
-  /**
-   * The compressor that reads words with Unsafe is nearly twice as fast, and writes the same
-   * blocks.
-   */
-  @SuppressWarnings("deprecation") // because of that factory's decompressor, which is not used
-  private static LZ4Compressor fastestJavaCompressor() {
-    try {
-      if (Utils.isUnalignedAccessAllowed()) {
-        return LZ4Factory.unsafeInsecureInstance().fastCompressor();
-      }
-    } catch (LinkageError | AssertionError | UnsupportedOperationException e) {
-      // This JVM refuses Unsafe.
-    }
-    return LZ4Factory.safeInstance().fastCompressor();
-  }
 
   /**
    * Compresses a records entry.
    *
    * @param header the plain entry's header
    * @param plain the plain entry with that header, from position 0 to its limit
+   * @param helper may do a part of the work for a long entry
    * @return the compressed entry; null if it would be longer than {@code maxBytes}, or the plain
    *     one is longer than {@link #MAX_INFLATED_BYTES}
    */
   public static @Nullable ByteBuffer tryCompress(
-      EntryHeader header, ByteBuffer plain, int maxBytes) {
+      EntryHeader header, ByteBuffer plain, int maxBytes, Executor helper) {
     int outlineBytes = outlineBytes(plain);
     int blockAt = OUTLINE + outlineBytes;
     if (header.length() > MAX_INFLATED_BYTES || blockAt >= maxBytes) {
       return null;
     }
-    // Room for the longest block, so that the compressor never comes near the array's end.
-    int mostBytes = COMPRESSOR.maxCompressedLength(header.length());
-    ByteBuffer room = ByteBuffer.allocate(blockAt + mostBytes);
-    int length = blockAt + COMPRESSOR.compress(plain, 0, header.length(), room, blockAt, mostBytes);
+    ByteBuffer source = inArray(plain);
+    ByteBuffer block =
+        SharedCompression.compress(
+            source.array(), source.arrayOffset(), source.arrayOffset() + header.length(), helper);
+    int length = blockAt + block.remaining();
     if (length > maxBytes) {
       return null;
     }
-    room.position(INFLATED_LENGTH).putInt(header.length()).putInt(outlineBytes);
-    putOutline(plain, room);
-    // A copy, since caches keep the whole array.
-    ByteBuffer entry = ByteBuffer.allocate(length).put(0, room, 0, length);
+    ByteBuffer entry = ByteBuffer.allocate(length);
+    entry.position(INFLATED_LENGTH).putInt(header.length()).putInt(outlineBytes);
+    putOutline(plain, entry);
+    entry.put(block).flip();
     EntryLayout.putHeader(entry, header.withLength(length), EntryLayout.COMPRESSED_VERSION);
     return entry;
   }
@@ -144,17 +120,14 @@ public final class CompressedEntry {
   public static ByteBuffer inflate(EntryHeader header, ByteBuffer entry) {
     int length = inflatedLength(header, entry);
     int outlineBytes = entry.getInt(OUTLINE_LENGTH);
-    ByteBuffer block =
-        entry.slice(OUTLINE + outlineBytes, header.length() - OUTLINE - outlineBytes);
+    ByteBuffer source = inArray(entry);
+    int at = source.arrayOffset();
     ByteBuffer plain = ByteBuffer.allocate(length);
-    boolean isWhole;
-    try {
-      isWhole = decompress(block, plain.array()) == length;
-    } catch (LZ4Exception | IndexOutOfBoundsException e) {
-      throw new MalformedEntryException("entry " + header.index() + " cannot be inflated: " + e);
+    if (!Lz4Block.tryInflate(
+        source.array(), at + OUTLINE + outlineBytes, at + header.length(), plain.array())) {
+      throw new MalformedEntryException("entry " + header.index() + " cannot be inflated");
     }
-    if (!isWhole
-        || !EntryLayout.header(plain).equals(header.withLength(length))
+    if (!EntryLayout.header(plain).equals(header.withLength(length))
         || EntryLayout.isCompressed(plain)
         || !hasOutline(plain, entry.slice(OUTLINE, outlineBytes))) {
       throw new MalformedEntryException("entry " + header.index() + " inflates to another entry");
@@ -162,12 +135,10 @@ public final class CompressedEntry {
     return plain;
   }
 
-  private static int decompress(ByteBuffer block, byte[] to) {
-    // The library is much slower on a direct or read-only buffer than a copy is.
-    ByteBuffer from =
-        block.hasArray() ? block : ByteBuffer.allocate(block.limit()).put(block).flip();
-    int offset = from.arrayOffset();
-    return DECOMPRESSOR.decompress(from.array(), offset, from.limit(), to, 0, to.length);
+  /** The same bytes, from 0 to the limit, in a buffer whose array can be used. */
+  private static ByteBuffer inArray(ByteBuffer bytes) {
+    int length = bytes.limit();
+    return bytes.hasArray() ? bytes : ByteBuffer.allocate(length).put(0, bytes, 0, length);
   }
 
   private static boolean hasOutline(ByteBuffer plain, ByteBuffer outline) {

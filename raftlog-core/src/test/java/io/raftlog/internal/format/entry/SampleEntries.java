@@ -80,7 +80,8 @@ final class SampleEntries {
   }
 
   static ByteBuffer compressed(ByteBuffer plain) {
-    return CompressedEntry.tryCompress(EntryLayout.header(plain), plain, plain.limit() - 1);
+    return CompressedEntry.tryCompress(
+        EntryLayout.header(plain), plain, plain.limit() - 1, Runnable::run);
   }
 
   private static ByteBuffer sealed(EntryDraft draft) {
