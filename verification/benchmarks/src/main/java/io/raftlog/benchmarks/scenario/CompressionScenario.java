@@ -3,6 +3,7 @@ package io.raftlog.benchmarks.scenario;
 import io.raftlog.Compression;
 import io.raftlog.LogOptions;
 import io.raftlog.benchmarks.contender.AccessLog;
+import io.raftlog.benchmarks.contender.AppendTarget;
 import io.raftlog.benchmarks.contender.Directories;
 import io.raftlog.benchmarks.contender.Payloads;
 import io.raftlog.benchmarks.load.AppendRun;
@@ -23,17 +24,15 @@ import java.util.stream.LongStream;
 public final class CompressionScenario implements Scenario {
   private static final List<Compression> MODES = List.of(Compression.OFF, Compression.ON);
 
+  /** Short turns, since the speed of a disk changes within seconds. */
+  private static final Duration TURN = Duration.ofMillis(250);
+
   /** Each turn begins after this part of its duration. */
   private static final int SETTLING_PARTS = 5;
 
   private record Kind(String content, Payloads payloads, Compression mode) {
     String title() {
       return content + ", " + mode.name().toLowerCase(Locale.ROOT);
-    }
-
-    LocalCluster start(Path directory) {
-      return new LocalCluster(
-          directory, 1, List.of(), LogOptions.builder().compression(mode).build());
     }
   }
 
@@ -65,32 +64,29 @@ public final class CompressionScenario implements Scenario {
     return observations;
   }
 
-  /** Each turn has a new cluster. The first turns warm up, and every other one runs backwards. */
+  /** Each mode has a cluster. The first turns warm up, and every other one runs backwards. */
   private static List<Observation> append(Setting setting, List<Kind> kinds, int inFlight)
       throws IOException, InterruptedException {
     Turns turns = new Turns();
     Path directory = setting.directory().resolve("append");
-    for (int turn = -1; turn < Turns.COUNT; turn++) {
-      Duration duration =
-          turn < 0
-              ? setting.warmUp().dividedBy(kinds.size())
-              : setting.duration().dividedBy(Turns.COUNT);
-      for (int i = 0; i < kinds.size(); i++) {
-        Kind kind = kinds.get(turn % 2 == 0 ? i : kinds.size() - 1 - i);
-        try (LocalCluster cluster = kind.start(directory);
-            AppendRun load =
-                new AppendRun(cluster.producer(LocalCluster.LOG), kind.payloads(), inFlight)) {
-          load.start();
-          load.warmUp(duration.dividedBy(SETTLING_PARTS));
-          AppendRun.Window window = load.measure(duration);
-          load.stop();
+    long warmUps = setting.warmUp().dividedBy(kinds.size()).dividedBy(TURN);
+    long measured = Math.max(1, setting.duration().dividedBy(TURN));
+    try (LocalCluster off = start(directory.resolve("off"), Compression.OFF);
+        LocalCluster on = start(directory.resolve("on"), Compression.ON)) {
+      AppendTarget plain = off.producer(LocalCluster.LOG);
+      AppendTarget compressing = on.producer(LocalCluster.LOG);
+      for (long turn = -warmUps; turn < measured; turn++) {
+        for (int i = 0; i < kinds.size(); i++) {
+          Kind kind = kinds.get(turn % 2 == 0 ? i : kinds.size() - 1 - i);
+          AppendTarget target = kind.mode() == Compression.ON ? compressing : plain;
+          AppendRun.Window window = turn(target, kind.payloads(), inFlight);
           if (turn >= 0) {
             turns.add(kind.title() + ", " + inFlight + " in flight", window);
           }
         }
-        Directories.delete(directory);
       }
     }
+    Directories.delete(directory);
     List<Observation> observations = new ArrayList<>();
     turns
         .figures()
@@ -102,13 +98,29 @@ public final class CompressionScenario implements Scenario {
     return observations;
   }
 
+  private static AppendRun.Window turn(AppendTarget target, Payloads payloads, int inFlight)
+      throws InterruptedException {
+    try (AppendRun load = new AppendRun(target, payloads, inFlight)) {
+      load.start();
+      load.warmUp(TURN.dividedBy(SETTLING_PARTS));
+      AppendRun.Window window = load.measure(TURN);
+      load.stop();
+      return window;
+    }
+  }
+
+  private static LocalCluster start(Path directory, Compression mode) {
+    return new LocalCluster(
+        directory, 1, List.of(), LogOptions.builder().compression(mode).build());
+  }
+
   /** Fills a log, and reads it on a follower after a restart of all nodes, and then again. */
   private static Observation read(Setting setting, Kind kind)
       throws IOException, InterruptedException {
     int records = setting.records().get(0);
     Path directory = setting.directory().resolve("read");
     FigureMap figures = new FigureMap();
-    try (LocalCluster cluster = kind.start(directory)) {
+    try (LocalCluster cluster = start(directory, kind.mode())) {
       figures.put("bytes stored for each", fill(cluster, kind.payloads(), records));
       // A first pass, to warm up the compiler.
       long wrong = pass(cluster, kind, records).wrong();
