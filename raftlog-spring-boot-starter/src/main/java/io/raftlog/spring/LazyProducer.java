@@ -41,7 +41,8 @@ import org.slf4j.LoggerFactory;
  * no leader is known: from there it can be withdrawn.
  *
  * <p>Clients on one host have the same default id. The one that is fenced takes the next of {@code
- * id/2}, {@code id/3} and so on, and repeats its appends. So each ends up with an id of its own.
+ * id/2}, {@code id/3} and so on, and repeats its appends. So each ends up with an id of its own. An
+ * append that may be in the log is not repeated: the log would not know it under another id.
  */
 final class LazyProducer {
   private static final Logger LOG = LoggerFactory.getLogger(LazyProducer.class);
@@ -74,8 +75,17 @@ final class LazyProducer {
   private long idNumber = 1;
   private long queuedBytes;
 
-  /** Appends and registrations that have no outcome yet. */
+  /** Appends that the producer has, without an outcome yet. */
   private int inFlight;
+
+  /** Whether a registration has no outcome yet. A close does not wait for that alone. */
+  private boolean isRegistering;
+
+  /**
+   * Whether the producer has ended with unknown outcomes, which hide the reason. It is kept until
+   * it has refused the next append, since that refusal tells whether it was fenced.
+   */
+  private boolean hasEnded;
 
   /** Whether the queue waits for a timer, which looks for a leader again. */
   private boolean paused;
@@ -203,7 +213,7 @@ final class LazyProducer {
     Producer current = producer;
     if (current != null) {
       sendQueue(current);
-    } else if (inFlight == 0 && !paused && !queue.isEmpty()) {
+    } else if (inFlight == 0 && !isRegistering && !paused && !queue.isEmpty()) {
       register();
     }
     CompletableFuture<Void> waiter = idle;
@@ -223,6 +233,7 @@ final class LazyProducer {
           taken,
           id());
     }
+    isRegistering = true;
     follow(() -> log.producer(id()), this::registered);
   }
 
@@ -259,17 +270,11 @@ final class LazyProducer {
   private <T> void follow(
       Supplier<CompletableFuture<T>> call, BiConsumer<T, @Nullable Throwable> handler) {
     CompletableFuture<T> outcome = callOrFail(call);
-    inFlight++;
     afterUnlock.add(
         () -> {
           var unused =
               outcome.whenComplete(
-                  (value, failure) ->
-                      update(
-                          () -> {
-                            inFlight--;
-                            handler.accept(value, failure);
-                          }));
+                  (value, failure) -> update(() -> handler.accept(value, failure)));
         });
   }
 
@@ -282,8 +287,10 @@ final class LazyProducer {
   }
 
   private void registered(Producer registered, @Nullable Throwable failure) {
+    isRegistering = false;
     if (failure == null) {
       producer = registered;
+      hasEnded = false;
     } else if (Failure.of(failure).retry() == Failure.Retry.LATER) {
       pause();
     } else {
@@ -292,24 +299,32 @@ final class LazyProducer {
   }
 
   private void send(Producer current, Append append) {
+    boolean isAfterEnd = hasEnded;
+    inFlight++;
     follow(
         () -> current.appendMessages(append.messages()),
         (result, failure) -> {
+          inFlight--;
           if (failure == null) {
             afterUnlock.add(() -> append.result().complete(result));
           } else {
-            failed(append, failure);
+            failed(append, failure, isAfterEnd);
           }
         });
   }
 
-  private void failed(Append append, Throwable failure) {
+  private void failed(Append append, Throwable failure, boolean isAfterEnd) {
+    if (failure instanceof AppendOutcomeUnknownException) {
+      hasEnded = true;
+      fail(append, failure);
+      return;
+    }
     if (failure instanceof RaftLogException && !(failure instanceof BackpressureException)) {
       producer = null; // It has ended, and fails its other appends.
     }
     boolean yieldsId = mayChangeId && failure instanceof ProducerFencedException;
     isIdTaken |= yieldsId;
-    if (yieldsId || failure instanceof UnknownProducerException) {
+    if (yieldsId || isAfterEnd || failure instanceof UnknownProducerException) {
       enqueue(append);
     } else {
       fail(append, failure);

@@ -7,8 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.BackpressureException;
 import io.raftlog.LogOptions;
+import io.raftlog.LogRecord;
+import io.raftlog.Message;
 import io.raftlog.NoLeaderException;
 import io.raftlog.NodeClosedException;
+import io.raftlog.Producer;
+import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogException;
 import io.raftlog.RaftLogNode;
 import io.raftlog.junit.RaftLogCluster;
@@ -104,6 +108,48 @@ class RaftLogTemplateTest {
       cluster.await(template.append("test", "c"));
       assertThat(texts(cluster.records())).containsExactly("a", "b", "c");
     }
+  }
+
+  @Test
+  @RaftLogCluster(nodes = 1)
+  void shouldYieldItsIdAlsoWhenItWasFencedWhileRepliesWereLost(TestCluster cluster) {
+    RaftLogClient client = cluster.addClient();
+    try (RaftLogTemplate template =
+        new RaftLogTemplate(
+            client,
+            "shop",
+            true,
+            new JsonConverters.Missing(),
+            Duration.ofMillis(10),
+            Observations.NONE)) {
+      cluster.await(template.append("test", "a"));
+      cluster.isolate(client);
+      var doubtful = template.append("test", "lost");
+      Producer other = cluster.await(cluster.log().producer("shop"));
+      cluster.heal();
+      assertThatThrownBy(() -> cluster.await(doubtful))
+          .isInstanceOf(AppendOutcomeUnknownException.class);
+
+      cluster.await(template.append("test", "b"));
+
+      cluster.await(other.append(new byte[] {'c'}));
+      assertThat(texts(cluster.records())).containsExactly("a", "b", "c");
+      assertThat(cluster.records())
+          .extracting(LogRecord::producerId)
+          .containsExactly("shop", "shop/2", "shop");
+    }
+  }
+
+  @Test
+  @RaftLogCluster(nodes = 1)
+  void shouldNotWaitAtTheCloseForAnAppendThatWasWithdrawn(TestCluster cluster) {
+    RaftLogClient client = cluster.addClient();
+    cluster.kill(cluster.node("n1"));
+    LazyProducer producer = new LazyProducer(client.log("test"), "shop", false);
+    var late = producer.append(List.of(Message.of(new byte[1])), Duration.ofMillis(20));
+    assertThatThrownBy(() -> cluster.await(late)).isInstanceOf(NoLeaderException.class);
+
+    assertThat(producer.whenIdle()).isDone();
   }
 
   @Test
