@@ -1,8 +1,6 @@
 package io.raftlog.spring;
 
-import io.raftlog.RaftLog;
-import io.raftlog.RaftLogClient;
-import io.raftlog.RaftLogs;
+import io.raftlog.spring.internal.InstanceHealth;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.availability.ApplicationAvailabilityBean;
@@ -16,20 +14,10 @@ import org.springframework.boot.availability.ReadinessState;
  * never overrides the application's own refusal of traffic. Thread-safe.
  */
 final class NodeAvailability extends ApplicationAvailabilityBean {
-  private final ObjectProvider<RaftLogs> node;
-  private final ObjectProvider<RaftLog> logBeans;
+  private final ObjectProvider<InstanceHealth> health;
 
-  NodeAvailability(ObjectProvider<RaftLogs> node, ObjectProvider<RaftLog> logBeans) {
-    this.node = node;
-    this.logBeans = logBeans;
-  }
-
-  /** A client outlives a cluster that is formed anew or restored, but its injected logs do not. */
-  private boolean isAlive() {
-    RaftLogs logs = node.getObject();
-    return logs.isAlive()
-        && (!(logs instanceof RaftLogClient)
-            || logBeans.stream().allMatch(log -> log.status().isAlive()));
+  NodeAvailability(ObjectProvider<InstanceHealth> health) {
+    this.health = health;
   }
 
   @Override
@@ -37,10 +25,10 @@ final class NodeAvailability extends ApplicationAvailabilityBean {
       Class<S> type) {
     AvailabilityChangeEvent<S> event = super.getLastChangeEvent(type);
     AvailabilityState state = event == null ? null : event.getState();
-    if (state == LivenessState.CORRECT && !isAlive()) {
+    if (state == LivenessState.CORRECT && !health.getObject().isAlive()) {
       return new AvailabilityChangeEvent<>(this, type.cast(LivenessState.BROKEN));
     }
-    if (state == ReadinessState.ACCEPTING_TRAFFIC && !node.getObject().isReady()) {
+    if (state == ReadinessState.ACCEPTING_TRAFFIC && !health.getObject().isReady()) {
       return new AvailabilityChangeEvent<>(this, type.cast(ReadinessState.REFUSING_TRAFFIC));
     }
     return event;

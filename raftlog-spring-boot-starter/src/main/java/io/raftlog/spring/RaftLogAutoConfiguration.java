@@ -6,6 +6,7 @@ import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
 import io.raftlog.admin.AdminServer;
+import io.raftlog.spring.internal.InstanceHealth;
 import java.util.Objects;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -168,11 +169,16 @@ public final class RaftLogAutoConfiguration {
   }
 
   @Bean
+  @Lazy(false)
+  InstanceHealth raftLogInstanceHealth(RaftLogs node, ObjectProvider<RaftLog> logBeans) {
+    return new InstanceHealth(node, logBeans);
+  }
+
+  @Bean
   @ConditionalOnMissingBean(ApplicationAvailability.class)
   @ConditionalOnProperty(name = "raftlog.probes", matchIfMissing = true)
-  ApplicationAvailabilityBean applicationAvailability(
-      ObjectProvider<RaftLogs> node, ObjectProvider<RaftLog> logBeans) {
-    return new NodeAvailability(node, logBeans);
+  ApplicationAvailabilityBean applicationAvailability(ObjectProvider<InstanceHealth> health) {
+    return new NodeAvailability(health);
   }
 
   @Bean

@@ -3,6 +3,10 @@ package io.raftlog.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.raftlog.ClientAccess;
@@ -15,6 +19,9 @@ import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
 import io.raftlog.StateMachine;
+import io.raftlog.spring.actuate.RaftLogActuatorAutoConfiguration;
+import io.raftlog.spring.actuate.RaftLogEndpoint;
+import io.raftlog.spring.internal.InstanceHealth;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.File;
@@ -28,22 +35,28 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
 @Timeout(90)
@@ -58,6 +71,8 @@ class ClientRoleTest {
 
   @TempDir Path folder;
   private final List<AnnotationConfigApplicationContext> contexts = new ArrayList<>();
+  private final Logger logger = (Logger) LoggerFactory.getLogger(InstanceHealth.class);
+  private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
 
   static final class Listeners {
     final Set<String> billed = ConcurrentHashMap.newKeySet();
@@ -100,8 +115,16 @@ class ClientRoleTest {
   @RaftLogStateMachine(log = "orders")
   static final class EchoOfMembers extends Echo {}
 
+  @BeforeEach
+  void captureLines() {
+    lines.list = new CopyOnWriteArrayList<>();
+    lines.start();
+    logger.addAppender(lines);
+  }
+
   @AfterEach
   void close() {
+    logger.detachAppender(lines);
     for (int i = contexts.size() - 1; i >= 0; i--) {
       contexts.get(i).close();
     }
@@ -201,19 +224,109 @@ class ClientRoleTest {
         .hasCauseInstanceOf(ProducerFencedException.class);
   }
 
-  @Test
-  void shouldAskForARestartWhenItsLogBeansHaveEnded() throws Exception {
-    var member = member();
-    member.getBean(RaftLogNode.class).createLog("created").join();
-    var client = start(context -> {}, serversOf(member), "logs=created");
-    client.getBean(RaftLogTemplate.class).append("created", "a").join();
+  /** Starts a client with the actuator's beans, and tells it that the application has started. */
+  private AnnotationConfigApplicationContext watchedClient(String... settings) {
+    var client =
+        start(
+            context -> {
+              context.register(
+                  RaftLogAutoConfiguration.class, RaftLogActuatorAutoConfiguration.class);
+              context.registerBean(SimpleMeterRegistry.class);
+            },
+            Stream.concat(
+                    Stream.of(settings),
+                    Stream.of("MANAGEMENT_ENDPOINTS_WEB_EXPOSURE_INCLUDE=raftlog"))
+                .toArray(String[]::new));
     AvailabilityChangeEvent.publish(client, LivenessState.CORRECT);
-    ApplicationAvailability availability = client.getBean(ApplicationAvailability.class);
-    assertThat(availability.getLivenessState()).isEqualTo(LivenessState.CORRECT);
+    AvailabilityChangeEvent.publish(client, ReadinessState.ACCEPTING_TRAFFIC);
+    return client;
+  }
+
+  private static Health health(AnnotationConfigApplicationContext client) {
+    return client.getBean(HealthIndicator.class).health();
+  }
+
+  private static void assertEverywhere(
+      AnnotationConfigApplicationContext client, String status, boolean alive, boolean ready) {
+    ApplicationAvailability probes = client.getBean(ApplicationAvailability.class);
+    SimpleMeterRegistry meters = client.getBean(SimpleMeterRegistry.class);
+    assertThat(health(client).getStatus().getCode()).isEqualTo(status);
+    assertThat(health(client).getDetails())
+        .containsEntry("alive", alive)
+        .containsEntry("ready", ready);
+    assertThat(probes.getLivenessState() == LivenessState.CORRECT).isEqualTo(alive);
+    assertThat(probes.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC).isEqualTo(ready);
+    assertThat(meters.get("raftlog.node.alive").gauge().value()).isEqualTo(alive ? 1 : 0);
+    assertThat(meters.get("raftlog.node.ready").gauge().value()).isEqualTo(ready ? 1 : 0);
+  }
+
+  @Test
+  void shouldTellEverywhereThatTheLogOfABeanIsMissingOrDeleted() throws Exception {
+    var member = member();
+    var client = watchedClient(serversOf(member), "logs=created");
+    RaftLog log = client.getBean(RaftLog.class);
+
+    until(() -> hasLogged("WARN", "is not ready: the cluster lacks log \"created\""));
+    until(client.getBean(RaftLogClient.class)::isReady);
+    assertEverywhere(client, "OUT_OF_SERVICE", true, false);
+    assertThat(health(client).getDetails().get("problem")).asString().contains("\"created\"");
+
+    member.getBean(RaftLogNode.class).createLog("created").join();
+    client.getBean(RaftLogTemplate.class).append("created", "a").join();
+    until(() -> log.status().isReady());
+    assertEverywhere(client, "UP", true, true);
 
     member.getBean(RaftLogNode.class).deleteLog("created").join();
+    until(() -> hasLogged("ERROR", "is not alive: log created: it was deleted"));
+    assertEverywhere(client, "DOWN", false, false);
+    assertThat(health(client).getDetails().get("problem"))
+        .asString()
+        .contains("log created: it was deleted");
+  }
 
-    until(() -> availability.getLivenessState() == LivenessState.BROKEN);
+  private boolean hasLogged(String level, String text) {
+    return lines.list.stream()
+        .anyMatch(
+            line ->
+                line.getLevel().toString().equals(level)
+                    && line.getFormattedMessage().contains(text));
+  }
+
+  @Test
+  void shouldNotBeReadyWithoutARightOnTheLogOfABean() throws Exception {
+    ClientAccess access = token -> Optional.of(ClientRights.of("few").allowAll("orders"));
+    var member =
+        start(context -> context.registerBean(ClientAccess.class, () -> access), "in-memory=true");
+    var client = watchedClient(serversOf(member));
+
+    until(client.getBean(RaftLogClient.class)::isReady);
+
+    assertEverywhere(client, "OUT_OF_SERVICE", true, false);
+    assertThat(health(client).getDetails().get("problem")).asString().contains("\"failed\"");
+  }
+
+  @Test
+  void shouldReportOnlyTheLogsThatAClientUses() throws Exception {
+    var client = watchedClient(serversOf(member()), "logs=orders");
+    RaftLogEndpoint endpoint = client.getBean(RaftLogEndpoint.class);
+    until(client.getBean(RaftLogClient.class)::isReady);
+
+    assertThat(endpoint.log("failed")).isNull();
+    assertThat(health(client).getDetails().get("logs"))
+        .asString()
+        .contains("orders")
+        .doesNotContain("failed");
+
+    client.getBean(RaftLogTemplate.class).append("failed", "a").join();
+    until(() -> endpoint.log("failed") != null);
+  }
+
+  @Test
+  void shouldReportTheLogOfABeanBeforeAMemberServesTheClient() {
+    var client = watchedClient(serversOf(member()), "client.token=an-unknown-token");
+
+    assertThat(client.getBean(RaftLogEndpoint.class).log("orders")).containsEntry("ready", false);
+    assertEverywhere(client, "OUT_OF_SERVICE", true, false);
   }
 
   @Test

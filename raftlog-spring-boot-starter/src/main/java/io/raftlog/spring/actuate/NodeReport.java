@@ -8,27 +8,62 @@ import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
 import io.raftlog.StateStatus;
+import io.raftlog.spi.LogObserver;
 import io.raftlog.spring.RaftLogListeners;
+import io.raftlog.spring.internal.InstanceHealth;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
  * Describes a node or client with maps, lists, strings and numbers, which every JSON library writes
- * alike. Never blocks.
+ * alike. Thread-safe; its reports never block.
  */
-record NodeReport(RaftLogs node, RaftLogListeners listeners) {
-  String healthStatus() {
-    if (!node.isAlive()) {
-      return "DOWN";
+final class NodeReport {
+  private final RaftLogs node;
+  private final InstanceHealth health;
+  private final RaftLogListeners listeners;
+
+  /**
+   * The logs that a client's application has opened. A report must open no other: that one would
+   * count for the client's readiness from then on.
+   */
+  private final Map<String, RaftLog> openedLogs = new ConcurrentHashMap<>();
+
+  NodeReport(RaftLogs node, InstanceHealth health, RaftLogListeners listeners) {
+    this.node = node;
+    this.health = health;
+    this.listeners = listeners;
+    if (!(node instanceof RaftLogNode)) {
+      var unused = node.observe((log, usage) -> opened(log)); // ends with the client
     }
-    return node.isReady() ? "UP" : "OUT_OF_SERVICE";
   }
 
-  Map<String, Object> summary() {
-    return describe(log -> summaryOf(log.id(), log.status()));
+  private LogObserver opened(RaftLog log) {
+    openedLogs.put(log.id(), log);
+    return new LogObserver() {
+      @Override
+      public void closed() {
+        openedLogs.remove(log.id(), log);
+      }
+    };
+  }
+
+  /** Takes the status from the details, so that the two agree. */
+  <H> H health(BiFunction<String, Map<String, Object>, H> builder) {
+    Map<String, Object> details = describe(log -> summaryOf(log.id(), log.status()));
+    if (Objects.equals(details.get("alive"), false)) {
+      return builder.apply("DOWN", details);
+    }
+    return builder.apply(
+        Objects.equals(details.get("ready"), true) ? "UP" : "OUT_OF_SERVICE", details);
   }
 
   Map<String, Object> details() {
@@ -37,11 +72,14 @@ record NodeReport(RaftLogs node, RaftLogListeners listeners) {
 
   private Map<String, Object> describe(Function<RaftLog, Map<String, Object>> describer) {
     Map<String, Object> logs = new TreeMap<>();
-    node.logs().forEach(id -> findLog(id).ifPresent(log -> logs.put(id, describer.apply(log))));
+    Set<String> ids = new HashSet<>(isMember() ? node.logs() : openedLogs.keySet());
+    health.neededLogs().forEach(log -> ids.add(log.id()));
+    ids.forEach(id -> findLog(id).ifPresent(log -> logs.put(id, describer.apply(log))));
+    Optional<String> problem = health.problem();
     Map<String, Object> report = new LinkedHashMap<>();
     report.put("node", node.id().value());
-    report.put("alive", node.isAlive());
-    report.put("ready", node.isReady());
+    report.put("alive", health.isAlive());
+    report.put("ready", isMember() ? health.isReady() : problem.isEmpty());
     if (node instanceof RaftLogNode member) {
       member.certificates().stream()
           .flatMap(certificate -> certificate.refusal().stream())
@@ -49,7 +87,7 @@ record NodeReport(RaftLogs node, RaftLogListeners listeners) {
           .ifPresent(refusal -> report.put("certificateRefusal", refusal));
     } else if (node instanceof RaftLogClient client) {
       client.member().ifPresent(member -> report.put("servedBy", member.value()));
-      client.problem().ifPresent(problem -> report.put("problem", problem));
+      problem.ifPresent(text -> report.put("problem", text));
     }
     report.put("logs", logs);
     report.put("listeners", listeners.statuses());
@@ -62,7 +100,13 @@ record NodeReport(RaftLogs node, RaftLogListeners listeners) {
 
   /** A log may be deleted at any time. */
   Optional<RaftLog> findLog(String id) {
-    return node.findLog(id);
+    if (isMember()) {
+      return node.findLog(id);
+    }
+    return health.neededLogs().stream()
+        .filter(log -> log.id().equals(id))
+        .findFirst()
+        .or(() -> Optional.ofNullable(openedLogs.get(id)));
   }
 
   private Map<String, Object> summaryOf(String logId, LogStatus status) {

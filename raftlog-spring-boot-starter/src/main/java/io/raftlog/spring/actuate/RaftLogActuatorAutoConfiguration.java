@@ -5,6 +5,7 @@ import io.raftlog.RaftLogs;
 import io.raftlog.micrometer.RaftLogMetrics;
 import io.raftlog.spring.RaftLogAutoConfiguration;
 import io.raftlog.spring.RaftLogListeners;
+import io.raftlog.spring.internal.InstanceHealth;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
@@ -17,6 +18,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 
 /**
  * Adds the health indicator, the metrics and the endpoint. Spring Boot 3 and 4 have their health
@@ -28,8 +30,9 @@ public final class RaftLogActuatorAutoConfiguration {
   RaftLogActuatorAutoConfiguration() {}
 
   @Bean
-  NodeReport raftLogNodeReport(RaftLogs node, RaftLogListeners listeners) {
-    return new NodeReport(node, listeners);
+  @Lazy
+  NodeReport raftLogNodeReport(RaftLogs node, InstanceHealth health, RaftLogListeners listeners) {
+    return new NodeReport(node, health, listeners);
   }
 
   @Configuration(proxyBeanMethods = false)
@@ -49,7 +52,8 @@ public final class RaftLogActuatorAutoConfiguration {
     @ConditionalOnMissingBean(name = "raftlogHealthIndicator")
     @ConditionalOnEnabledHealthIndicator("raftlog")
     HealthIndicator raftlogHealthIndicator(NodeReport report) {
-      return () -> Health.status(report.healthStatus()).withDetails(report.summary()).build();
+      return () ->
+          report.health((status, details) -> Health.status(status).withDetails(details).build());
     }
   }
 
@@ -63,9 +67,11 @@ public final class RaftLogActuatorAutoConfiguration {
     org.springframework.boot.health.contributor.HealthIndicator raftlogHealthIndicator(
         NodeReport report) {
       return () ->
-          org.springframework.boot.health.contributor.Health.status(report.healthStatus())
-              .withDetails(report.summary())
-              .build();
+          report.health(
+              (status, details) ->
+                  org.springframework.boot.health.contributor.Health.status(status)
+                      .withDetails(details)
+                      .build());
     }
   }
 
@@ -74,8 +80,8 @@ public final class RaftLogActuatorAutoConfiguration {
   static class Metrics {
     @Bean
     @ConditionalOnMissingBean
-    RaftLogMetrics raftLogMetrics(RaftLogs node) {
-      return new RaftLogMetrics(node);
+    RaftLogMetrics raftLogMetrics(InstanceHealth health) {
+      return new RaftLogMetrics(health.forMetrics());
     }
 
     /**

@@ -21,7 +21,7 @@ public final class RaftLogEndpoint {
     return report.details();
   }
 
-  /** {@return the state of one log; null, which is 404, when the node has no such log} */
+  /** {@return the state of one log; null, which is 404, when the instance uses no such log} */
   @ReadOperation
   public @Nullable Map<String, Object> log(@Selector String id) {
     return report.findLog(id).map(report::detailsOf).orElse(null);

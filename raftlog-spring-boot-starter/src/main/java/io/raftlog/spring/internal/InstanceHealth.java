@@ -1,0 +1,173 @@
+package io.raftlog.spring.internal;
+
+import io.raftlog.Commands;
+import io.raftlog.Feed;
+import io.raftlog.NodeId;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogClient;
+import io.raftlog.RaftLogs;
+import io.raftlog.spi.NodeObserver;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+
+/**
+ * Decides whether the instance is alive and ready, for the probes, the health component, the
+ * metrics and the log. Thread-safe.
+ *
+ * <p>A member answers for itself. A client does not know which logs its application needs, so the
+ * {@link RaftLog} beans count too.
+ */
+public final class InstanceHealth implements SmartInitializingSingleton {
+  private static final Logger LOG = LoggerFactory.getLogger(InstanceHealth.class);
+
+  private final RaftLogs node;
+  private final ObjectProvider<RaftLog> beans;
+  private volatile List<RaftLog> neededLogs = List.of();
+
+  /**
+   * Creates the bean.
+   *
+   * @param node the node or client
+   * @param beans the application's logs
+   */
+  public InstanceHealth(RaftLogs node, ObjectProvider<RaftLog> beans) {
+    this.node = node;
+    this.beans = beans;
+  }
+
+  @Override
+  public void afterSingletonsInstantiated() {
+    if (node instanceof RaftLogClient) {
+      neededLogs = beans.stream().toList();
+      watch(List.of());
+    }
+  }
+
+  /** Logs each new fault, until the client is closed. No event tells that a log is absent. */
+  private void watch(List<String> logged) {
+    List<String> ended = endedLogs();
+    List<String> faults = ended.isEmpty() ? absentLogs() : ended;
+    if (!node.isAlive()) {
+      return;
+    }
+    for (String fault : faults) {
+      if (logged.contains(fault)) {
+        continue;
+      }
+      if (ended.isEmpty()) {
+        LOG.warn("client={} is not ready: {}", node.id(), fault);
+      } else {
+        LOG.error("client={} is not alive: {}", node.id(), fault);
+      }
+    }
+    CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(() -> watch(faults));
+  }
+
+  /** A client outlives a cluster that is formed anew or restored, but its injected logs do not. */
+  private List<String> endedLogs() {
+    return neededLogs.stream()
+        .flatMap(log -> log.status().failure().stream())
+        .map(failure -> failure + "; only a restart replaces its RaftLog bean")
+        .toList();
+  }
+
+  /** A log that is served is present: the member's list of names may be a moment behind. */
+  private List<String> absentLogs() {
+    if (!(node instanceof RaftLogClient client) || client.member().isEmpty()) {
+      return List.of();
+    }
+    return neededLogs.stream()
+        .filter(log -> !log.status().isReady() && !client.logs().contains(log.id()))
+        .map(
+            log ->
+                "the cluster lacks log \""
+                    + log.id()
+                    + "\", or this client has no right on it; check raftlog.logs and the rules of access")
+        .toList();
+  }
+
+  /** {@return a client's {@link RaftLog} beans; none on a member} */
+  public List<RaftLog> neededLogs() {
+    return neededLogs;
+  }
+
+  /** {@return whether the instance works without a restart} */
+  public boolean isAlive() {
+    return node.isAlive() && endedLogs().isEmpty();
+  }
+
+  /** {@return whether the instance can serve its logs now} */
+  public boolean isReady() {
+    return node instanceof RaftLogClient ? problem().isEmpty() : node.isReady();
+  }
+
+  /** {@return why a client is not ready; empty if it is, and on a member} */
+  public Optional<String> problem() {
+    if (!(node instanceof RaftLogClient client)) {
+      return Optional.empty();
+    }
+    return endedLogs().stream()
+        .findFirst()
+        .or(client::problem)
+        .or(() -> absentLogs().stream().findFirst());
+  }
+
+  /** {@return the node, or the client with the answers of this class} */
+  public RaftLogs forMetrics() {
+    return node instanceof RaftLogClient ? new JudgedClient() : node;
+  }
+
+  private final class JudgedClient implements RaftLogs {
+    @Override
+    public boolean isAlive() {
+      return InstanceHealth.this.isAlive();
+    }
+
+    @Override
+    public boolean isReady() {
+      return InstanceHealth.this.isReady();
+    }
+
+    @Override
+    public NodeId id() {
+      return node.id();
+    }
+
+    @Override
+    public RaftLog log(String logId) {
+      return node.log(logId);
+    }
+
+    @Override
+    public Optional<RaftLog> findLog(String logId) {
+      return node.findLog(logId);
+    }
+
+    @Override
+    public Set<String> logs() {
+      return node.logs();
+    }
+
+    @Override
+    public Commands commands(String logId) {
+      return node.commands(logId);
+    }
+
+    @Override
+    public Feed observe(NodeObserver observer) {
+      return node.observe(observer);
+    }
+
+    @Override
+    public void close() {
+      node.close();
+    }
+  }
+}
