@@ -11,7 +11,8 @@ import java.util.OptionalLong;
  * @param connected whether this node can send to the member; a member that has just died may seem
  *     connected for some seconds. Always true if the transport does not report its connections
  * @param problem why the last attempt to connect failed, for instance because of a wrong address;
- *     on the leader also the damaged entry that a connected member waits for; otherwise empty
+ *     on the leader also why a connected member cannot catch up: its version is too old, or an
+ *     entry is damaged; otherwise empty
  * @param behind on the leader, how many committed records the member has not stored yet; 0 when it
  *     has all. Empty on other nodes, and until the member has answered this leader
  */

@@ -1,12 +1,16 @@
 package io.raftlog.cli;
 
 import io.raftlog.admin.internal.MembersView;
+import io.raftlog.admin.internal.NodeView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -68,7 +72,9 @@ final class MembersCommand extends Action {
 
   private void list(Terminal terminal) throws IOException {
     expect("list", operands);
-    MembersView view = connection.open(terminal).any(node -> node.get(MEMBERS, MembersView.class));
+    Cluster cluster = connection.open(terminal);
+    MembersView view =
+        explained(cluster.any(node -> node.get(MEMBERS, MembersView.class)), cluster);
     terminal.data(view);
     terminal.table(
         "NODE ADDRESS VOTES CONNECTED BEHIND LEADS PROBLEM",
@@ -88,6 +94,36 @@ final class MembersCommand extends Action {
     if (change != null) {
       terminal.text("Change under way: " + describe(change));
     }
+  }
+
+  /** Adds why connected members cannot catch up, which only the leader of each log knows. */
+  private static MembersView explained(MembersView view, Cluster cluster) {
+    if (view.members().stream().allMatch(m -> !m.connected() || Objects.equals(m.behind(), 0L))) {
+      return view;
+    }
+    Map<String, String> problems = new HashMap<>();
+    for (NodeView node : cluster.survey(null).nodes().values()) {
+      for (NodeView.Log log : node.logs()) {
+        log.peers().stream()
+            .filter(peer -> peer.connected() && peer.problem() != null)
+            .forEach(
+                peer -> problems.putIfAbsent(peer.node(), peer.problem() + " [" + log.log() + "]"));
+      }
+    }
+    return new MembersView(
+        view.members().stream()
+            .map(
+                m ->
+                    new MembersView.Member(
+                        m.node(),
+                        m.address(),
+                        m.voting(),
+                        m.connected(),
+                        m.problem() == null ? problems.get(m.node()) : m.problem(),
+                        m.behind(),
+                        m.leads()))
+            .toList(),
+        view.change());
   }
 
   private Endpoint.Query change() {

@@ -1,9 +1,11 @@
 package io.raftlog.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.raftlog.admin.internal.Protocol;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -22,6 +24,42 @@ class ConnectionTest {
     assertThat(Connection.uri("127.0.0.1.invalid", false)).hasScheme("https");
     assertThatThrownBy(() -> Connection.uri("http://n1.invalid", false))
         .hasMessageContaining("needs https");
+  }
+
+  @Test
+  void shouldShowWhyAConnectedMemberCannotCatchUp() throws IOException {
+    Map<String, String> answers =
+        Map.of(
+            "/v1/members",
+            "{'members':[{'node':'n3','address':'c','connected':true,'behind':5}]}",
+            "/v1/status",
+            "{'node':'n1','ready':true,'logs':[{'log':'orders','role':'LEADER','formed':true,"
+                + "'leader':'n1','ready':true,'fullDisks':[],'subscriptions':[],"
+                + "'peers':[{'node':'n3','connected':true,'problem':'is too old','behind':5}]}]}");
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    answers.forEach(
+        (path, json) ->
+            server.createContext(
+                path,
+                exchange -> {
+                  exchange.getResponseHeaders().set(Protocol.VERSION_HEADER, "1");
+                  exchange.sendResponseHeaders(200, 0);
+                  exchange.getResponseBody().write(json.replace('\'', '"').getBytes(UTF_8));
+                  exchange.close();
+                }));
+    server.start();
+    try {
+      Shell shell = new Shell();
+      shell.environment.put("RAFTLOG_NODES", "127.0.0.1:" + server.getAddress().getPort());
+
+      assertThat(shell.ok("members")).contains("is too old [orders]");
+      assertThat(shell.fails(Exit.PROBLEM_FOUND, "status"))
+          .contains("PROBLEM: n3 is too old [orders]")
+          .doesNotContain("Healthy");
+    } finally {
+      server.stop(0);
+    }
   }
 
   @Test

@@ -225,7 +225,7 @@ final class ChangeDriver {
         : Optional.empty();
   }
 
-  /** Only the leader of a log knows that a member waits for a damaged entry. */
+  /** Only the leader of a log knows why a member cannot catch up. */
   private String catchingUp(NodeId member) {
     return node.logs()
         .replicas()

@@ -2,23 +2,35 @@ package io.raftlog.internal.replica;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.format.entry.RunCursor;
+import io.raftlog.internal.format.entry.RunKind;
+import io.raftlog.internal.format.entry.TrimState;
 import io.raftlog.internal.replica.log.DamagedEntries;
 import io.raftlog.internal.replica.log.EntryTail;
 import io.raftlog.internal.replica.log.LogApplier;
 import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.port.FeatureLevels;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Computes how many committed records each follower lacks, on the leader. The core knows only the
- * entries that a follower has, but an operator counts records. Owned by the loop thread.
+ * entries that a follower has, but an operator counts records. Also says why a follower cannot
+ * catch up. Owned by the loop thread.
  */
 final class FollowerLags {
   /** An entry's index, and the offset after its last record. */
   private record Place(long index, long endOffset) {}
+
+  /** An entry that was sent to a follower which was not known to have the entry's feature level. */
+  private record TooNew(long index, int level, BooleanSupplier isStillOlder) {}
 
   private final RaftCore core;
   private final EntryTail tail;
@@ -33,6 +45,8 @@ final class FollowerLags {
    * in flight: end offsets by index.
    */
   private final Map<NodeId, TreeMap<Long, Long>> read = new TreeMap<>();
+
+  private final Map<NodeId, TooNew> tooNew = new TreeMap<>();
 
   FollowerLags(RaftCore core, EntryTail tail, LogApplier applier, DamagedEntries damaged) {
     this.core = core;
@@ -53,6 +67,57 @@ final class FollowerLags {
     ends.headMap(core.role().matchIndex(follower)).clear();
     ends.put(first.index() - 1, first.header().firstOffset());
     ends.put(last.index(), last.header().endOffset());
+  }
+
+  /** Notes entries that a follower's version may be too old for. */
+  void sent(NodeId follower, List<LogEntry> entries, FeatureLevels levels) {
+    if (levels.common() == FeatureLevels.OWN) {
+      return;
+    }
+    for (LogEntry entry : entries) {
+      int level = levelOf(entry);
+      if (level > levels.common() && levels.below(level).contains(follower)) {
+        tooNew.put(
+            follower,
+            new TooNew(entry.index(), level, () -> levels.below(level).contains(follower)));
+        return;
+      }
+    }
+  }
+
+  /** The feature level that a member needs to decode an entry. */
+  private static int levelOf(LogEntry entry) {
+    if (entry.isCompressed()) {
+      return FeatureLevels.COMPRESSION;
+    }
+    try {
+      return switch (entry.header().kind()) {
+        case NO_OP, MEMBERSHIP -> FeatureLevels.BASIC;
+        case TRIM ->
+            TrimState.decode(entry.bytes().duplicate().position(EntryLayout.HEADER_BYTES))
+                    .hasCeiling()
+                ? FeatureLevels.CEILINGS
+                : FeatureLevels.TRIMMING;
+        case RECORDS -> levelOf(new RunCursor(entry.bytes()));
+      };
+    } catch (MalformedEntryException e) {
+      return FeatureLevels.BASIC; // no update helps with that
+    }
+  }
+
+  private static int levelOf(RunCursor runs) {
+    int level = FeatureLevels.BASIC;
+    while (runs.nextRun()) {
+      int ofRun =
+          switch (runs.isControl() ? runs.control().kind() : RunKind.RECORDS) {
+            case RECORDS, REGISTRATION, CLAIM, POSITION, REMOVAL -> FeatureLevels.BASIC;
+            case RESULTS -> FeatureLevels.STATE_MACHINES;
+            case PRECEDENCE -> FeatureLevels.PRECEDENCE;
+            case SEEK -> FeatureLevels.SEEKS;
+          };
+      level = Math.max(level, ofRun);
+    }
+    return level;
   }
 
   /**
@@ -76,12 +141,24 @@ final class FollowerLags {
         : OptionalLong.of(Math.max(0, tail.appliedEndOffset() - place.endOffset()));
   }
 
-  /** The damage that keeps this leader from sending a follower its next entry, if any. */
+  /** Why a follower that answers this leader cannot catch up: its version, or damage here. */
   Optional<String> problem(NodeId follower, long nowNanos) {
-    if (damaged.isEmpty()
+    if ((damaged.isEmpty() && tooNew.isEmpty())
         || !core.role().hasHeard(follower, nowNanos - core.config().electionTimeoutNanos())) {
       return Optional.empty();
     }
+    TooNew entry = tooNew.get(follower);
+    if (entry != null
+        && entry.index() > core.role().matchIndex(follower)
+        && entry.isStillOlder().getAsBoolean()) {
+      return Optional.of(
+          "runs a version of raftlog that is too old for this log's "
+              + (entry.level() == FeatureLevels.COMPRESSION ? "compressed " : "")
+              + "entries (feature level "
+              + entry.level()
+              + "), and cannot catch up; update it");
+    }
+    tooNew.remove(follower);
     return damaged
         .problem(Math.max(core.role().matchIndex(follower), core.baseIndex()) + 1)
         .map(problem -> "waits for an entry that the leader cannot read: " + problem);

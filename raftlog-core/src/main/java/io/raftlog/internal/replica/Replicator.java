@@ -82,6 +82,7 @@ final class Replicator implements MessageSender {
         loop.wakeUp();
       }
     }
+    lags.sent(send.envelope().to(), entries, levels);
     post(send.envelope(), Frame.Priority.BULK, entries.stream().map(LogEntry::bytes).toList());
   }
 

@@ -1,0 +1,110 @@
+package io.raftlog;
+
+import static io.raftlog.TestCluster.LOG;
+import static io.raftlog.TestCluster.SOON;
+import static io.raftlog.TestCluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.raftlog.internal.format.message.Envelope;
+import io.raftlog.internal.format.wire.Addressed;
+import io.raftlog.internal.format.wire.WireCodec;
+import io.raftlog.internal.replica.port.FeatureLevels;
+import io.raftlog.spi.Frame;
+import io.raftlog.spi.Transport;
+import io.raftlog.spi.TransportContext;
+import io.raftlog.spi.TransportListener;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** A member goes back to a version that is too old for entries that it lacks. */
+@Execution(ExecutionMode.CONCURRENT)
+class OlderMemberTest {
+  private volatile String older = "";
+
+  @Test
+  void shouldSayThatAMemberCannotTakeCompressedEntries() {
+    assertProblem(
+        log -> get(log.append("p", 0, new byte[10_000])), "compressed entries (feature level 8)");
+  }
+
+  @Test
+  void shouldSayThatAMemberCannotTakeASeek() {
+    assertProblem(log -> get(log.seek("mails", StartAt.latest())), "entries (feature level 7)");
+  }
+
+  private void assertProblem(Consumer<RaftLog> write, String cause) {
+    try (TestCluster cluster = TestCluster.of(3, TestCluster.CALM)) {
+      cluster.members().forEach(id -> start(cluster, id));
+      String leader = cluster.awaitLeader();
+      String follower = cluster.other(leader);
+      RaftLog log = cluster.log(leader);
+      get(log.subscription("mails"));
+      await().atMost(SOON).until(() -> peer(log, follower).behind().orElse(1) == 0);
+      cluster.stop(follower);
+      write.accept(log);
+
+      older = follower;
+      start(cluster, follower);
+
+      await().atMost(SOON).until(() -> peer(log, follower).problem().isPresent());
+      assertThat(peer(log, follower).problem().orElseThrow()).contains(cause).endsWith("update it");
+      older = "";
+      await().atMost(SOON).until(() -> peer(log, follower).problem().isEmpty());
+    }
+  }
+
+  private static PeerStatus peer(RaftLog log, String id) {
+    return log.status().peers().stream()
+        .filter(peer -> peer.node().value().equals(id))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private void start(TestCluster cluster, String id) {
+    Transport transport = new Versioned(id, cluster.network.transport());
+    cluster.put(id, cluster.builder(id).transport(transport).log(LOG, TestCluster.CALM).start());
+  }
+
+  /** Gives the older member's messages its level, and drops the entries that it would get. */
+  private final class Versioned implements Transport {
+    private final WireCodec codec = new WireCodec();
+    private final String id;
+    private final Transport network;
+
+    Versioned(String id, Transport network) {
+      this.id = id;
+      this.network = network;
+    }
+
+    @Override
+    public void start(TransportContext context, TransportListener listener) {
+      network.start(context, listener);
+    }
+
+    @Override
+    public void send(NodeId to, Frame frame) {
+      if (id.equals(older)) {
+        Addressed sent = codec.decode(frame.header().duplicate());
+        Envelope stamped = sent.envelope().with(sent.envelope().message(), FeatureLevels.MEMBERS);
+        network.send(
+            to, new Frame(frame.priority(), codec.encode(sent.logId(), stamped), List.of()));
+      } else if (!to.value().equals(older) || frame.body().isEmpty()) {
+        network.send(to, frame);
+      }
+    }
+
+    @Override
+    public boolean isInProcess() {
+      return true;
+    }
+
+    @Override
+    public void close() {
+      network.close();
+    }
+  }
+}
