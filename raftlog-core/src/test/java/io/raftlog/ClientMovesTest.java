@@ -226,9 +226,12 @@ class ClientMovesTest {
     StateOptions options = StateOptions.DEFAULT.withMaxRequests(4);
     ServedCluster.MEMBERS.forEach(id -> cluster.node(id).replicated(LOG, Counter::new, options));
     Commands commands = client.commands(LOG);
-    List.of("a", "b", "c").forEach(id -> get(commands.submit(id, bytes(id))));
+    List.of("a", "b").forEach(id -> get(commands.submit(id, bytes(id))));
+    cluster.rights.put("other", ClientRights.of("other").allowAll("*"));
+    get(cluster.client("c2", "other", "n1").commands(LOG).submit("c", bytes("c")));
 
-    failure(commands.submit("d", bytes("d")), BackpressureException.class);
+    assertThat(failure(commands.submit("d", bytes("d")), BackpressureException.class))
+        .hasMessageContaining("the share of all clients is full");
 
     assertThat(get(commands.submit("a", bytes("a"))).value()).containsExactly(1);
     assertThat(get(cluster.node("n1").commands(LOG).submit("own", bytes("own"))).value())

@@ -77,7 +77,7 @@ final class MachineFeed<S extends StateMachine> {
   /** After {@link #restore}, exactly one of these three is set. */
   private @Nullable CompletableFuture<MachineState<S>> restoring;
 
-  private @Nullable MachineState<S> state;
+  private volatile @Nullable MachineState<S> state;
   private @Nullable Stop stop;
 
   private @Nullable Restore<S> restore;
@@ -326,6 +326,12 @@ final class MachineFeed<S extends StateMachine> {
       pause = comparison.work(status.role() == LogStatus.Role.LEADER, nowNanos);
     }
     return isBusy ? Math.min(pause, log.heartbeatNanos()) : pause;
+  }
+
+  /** The state's requests; null while there is no state. Any thread. */
+  @Nullable RequestTable requests() {
+    MachineState<S> present = state;
+    return present == null ? null : present.requests();
   }
 
   /** The state, once it has all that this node knew when it was restored. */

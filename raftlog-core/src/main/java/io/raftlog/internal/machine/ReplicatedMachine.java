@@ -59,6 +59,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   private final Submissions timed;
   private final Submissions untilAnswered;
   private final RequestRoom requests;
+  private final ClientRequests clients;
   private final Queries<S> queries;
   private final SnapshotWriter writer;
   private final Skips skips;
@@ -94,6 +95,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     queries = new Queries<>(log, completions);
     SignalSender signals = new SignalSender(log);
     requests = new RequestRoom(log, signals, options, heap);
+    clients = new ClientRequests(log, requests, timed);
     writer = new SnapshotWriter(log, signals, completions);
     SkipVote vote = new SkipVote(log, signals, writer);
     skips = new Skips(log, vote, completions);
@@ -120,13 +122,11 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     return timed.submit(Request.encode(requestId, command, requests.limits()));
   }
 
-  /** Submits a client's request, which leaves a quarter of the room for ids to the members. */
-  public CompletableFuture<Answer> submitForClient(String requestId, byte[] command) {
-    StateOptions all = requests.limits();
-    StateOptions part =
-        all.withMaxRequests(all.maxRequests() - all.maxRequests() / 4)
-            .withMaxRequestBytes(all.maxRequestBytes() - all.maxRequestBytes() / 4);
-    return timed.submit(Request.encode(requestId, command, part));
+  /** Submits a client's request; see {@link ClientRequests#submit}. */
+  public CompletableFuture<Answer> submitForClient(
+      String principal, String requestId, byte[] command) {
+    boolean isReady = published.gate() == Submissions.Gate.OPEN;
+    return clients.submit(principal, requestId, command, isReady ? feed.requests() : null);
   }
 
   @Override
@@ -413,7 +413,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   }
 
   private void applied(LogRecord command, Outcome outcome) {
-    timed.applied(command, outcome);
+    timed.applied(command, clients.applied(command, outcome, feed.requests()));
     untilAnswered.applied(command, outcome);
   }
 

@@ -12,15 +12,18 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps request ids and their answers, as a part of the replicated state. Owned like {@link
- * MachineState}.
+ * MachineState}, but any thread may call {@link #knows} and {@link #usage}.
  *
  * <p>At first requests expire oldest first, so one with a long expiry holds back those after it.
  * Earlier versions know only that rule, and all nodes must decide alike. So the table changes to
@@ -31,10 +34,30 @@ import org.jspecify.annotations.Nullable;
  * and the answer.
  */
 final class RequestTable {
-  /** A known request. The digest is the first 64 bits of its command's SHA-256. */
-  private record Known(
-      String id, long offset, long digest, long expiresNanos, @Nullable Answer answer) {}
+  /** A number of requests, and the bytes of their ids and answers. */
+  record Amount(int requests, long bytes) {
+    static final Amount NONE = new Amount(0, 0);
+  }
 
+  /** What the table holds, and the part of it that this node has charged to one principal. */
+  record Usage(Amount all, Amount own) {}
+
+  /**
+   * A known request. The digest is the first 64 bits of its command's SHA-256. The principal is not
+   * replicated: only the node that served the client knows it.
+   */
+  private record Known(
+      String id,
+      long offset,
+      long digest,
+      long expiresNanos,
+      @Nullable Answer answer,
+      @Nullable String principal) {}
+
+  /** Held to change the requests and their counts, and by other threads to read them. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  private final Map<String, Amount> charged = new HashMap<>();
   private final Map<String, Known> requests = new LinkedHashMap<>();
   private final MessageDigest sha256;
   private long bytes;
@@ -60,14 +83,72 @@ final class RequestTable {
       if (next.expiresNanos() >= logTimeNanos) {
         return;
       }
-      bytes -= bytesOf(next);
-      requests.remove(next.id());
+      remove(next.id());
       if (byExpiry != null) {
         byExpiry.remove();
       }
     }
     isOutOfOrder = false;
     latestExpiryNanos = Long.MIN_VALUE;
+  }
+
+  private void remove(String id) {
+    lock.lock();
+    try {
+      Known known = Objects.requireNonNull(requests.remove(id));
+      bytes -= bytesOf(known);
+      if (known.principal() != null) {
+        count(known.principal(), -1, -bytesOf(known));
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Counts a request for a principal until it expires, if the command at an offset added it. */
+  void charge(String id, long offset, String principal) {
+    Known known = requests.get(id);
+    if (known == null || known.offset() != offset) {
+      return;
+    }
+    lock.lock();
+    try {
+      requests.put(
+          known.id(),
+          new Known(
+              known.id(), offset, known.digest(), known.expiresNanos(), known.answer(), principal));
+      count(principal, 1, bytesOf(known));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void count(String principal, int moreRequests, long moreBytes) {
+    Amount last = charged.getOrDefault(principal, Amount.NONE);
+    if (last.requests() + moreRequests == 0) {
+      charged.remove(principal);
+    } else {
+      charged.put(principal, new Amount(last.requests() + moreRequests, last.bytes() + moreBytes));
+    }
+  }
+
+  boolean knows(String id) {
+    lock.lock();
+    try {
+      return requests.containsKey(id);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  Usage usage(String principal) {
+    lock.lock();
+    try {
+      return new Usage(
+          new Amount(requests.size(), bytes), charged.getOrDefault(principal, Amount.NONE));
+    } finally {
+      lock.unlock();
+    }
   }
 
   int size() {
@@ -112,7 +193,12 @@ final class RequestTable {
     Answer answer = apply.get();
     add(
         new Known(
-            request.id(), command.offset(), digest, logTimeNanos + request.expiryNanos(), answer));
+            request.id(),
+            command.offset(),
+            digest,
+            logTimeNanos + request.expiryNanos(),
+            answer,
+            null));
     return Outcome.of(command.offset(), answer);
   }
 
@@ -127,8 +213,13 @@ final class RequestTable {
   }
 
   private void add(Known known) {
-    requests.put(known.id(), known);
-    bytes += bytesOf(known);
+    lock.lock();
+    try {
+      requests.put(known.id(), known);
+      bytes += bytesOf(known);
+    } finally {
+      lock.unlock();
+    }
     isOutOfOrder |= known.expiresNanos() < latestExpiryNanos;
     latestExpiryNanos = Math.max(latestExpiryNanos, known.expiresNanos());
     if (byExpiry != null) {
@@ -166,7 +257,7 @@ final class RequestTable {
       long expiresNanos = in.readLong();
       int length = in.readInt();
       Answer answer = length < 0 ? null : new Answer(offset, in.readNBytes(length));
-      add(new Known(id, offset, digest, expiresNanos, answer));
+      add(new Known(id, offset, digest, expiresNanos, answer, null));
     }
   }
 }

@@ -33,8 +33,9 @@ record LocalCommands(LocalLog log) implements Commands, Host.Machine {
   }
 
   @Override
-  public CompletableFuture<Answer> submitForClient(String requestId, byte[] command) {
-    return call(machine -> machine.submitForClient(requestId, command));
+  public CompletableFuture<Answer> submitForClient(
+      String principal, String requestId, byte[] command) {
+    return call(machine -> machine.submitForClient(principal, requestId, command));
   }
 
   @Override

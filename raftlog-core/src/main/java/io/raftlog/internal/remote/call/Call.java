@@ -46,6 +46,9 @@ final class Call {
   /** Whether it waits for the log to grow, so that a long silence is normal. */
   boolean isLongPoll;
 
+  /** Whether its reply needs the member's state machine to apply it. */
+  boolean isCommand;
+
   long id;
   boolean isSent;
 

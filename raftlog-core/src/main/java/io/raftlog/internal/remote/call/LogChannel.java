@@ -1,5 +1,6 @@
 package io.raftlog.internal.remote.call;
 
+import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.BackpressureException;
 import io.raftlog.LogFailedException;
 import io.raftlog.NoLeaderException;
@@ -281,6 +282,9 @@ final class LogChannel {
                       >= (call.patienceNanos == 0 ? timeoutNanos : call.patienceNanos))
           .forEach(call -> fail(call, late(call)));
     }
+    if (mirror.state.getMachineStalled()) {
+      failStalledCommands(nowNanos - timeoutNanos);
+    }
     maybeAttach(nowNanos);
     sendDue();
     if (problem().isEmpty()) {
@@ -289,6 +293,26 @@ final class LogChannel {
     long patienceNanos = Math.max(MIN_PATIENCE_NANOS, 4 * mirror.state.getElectionTimeoutNanos());
     return nowNanos - servedNanos
         >= (isServed() ? Math.max(patienceNanos, MACHINE_PATIENCE_NANOS) : patienceNanos);
+  }
+
+  /**
+   * A member ends its other calls in time, but a command in the log waits for the machine. The
+   * failed calls stay in the outbox, because a reply to one may put off the calls behind it.
+   */
+  private void failStalledCommands(long calledBeforeNanos) {
+    for (Call call :
+        outbox.sentInOrder(
+            sent ->
+                sent.isCommand
+                    && sent.calledNanos - calledBeforeNanos <= 0
+                    && !sent.reply.isDone())) {
+      fail(
+          call,
+          new AppendOutcomeUnknownException(
+              "log "
+                  + logId
+                  + ": the member's state machine is stopped or far behind, and has not answered in time. The command may take effect; a command with a request id can be repeated"));
+    }
   }
 
   private RaftLogException late(Call call) {

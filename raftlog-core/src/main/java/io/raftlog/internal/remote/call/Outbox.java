@@ -149,6 +149,11 @@ final class Outbox {
     return removed;
   }
 
+  /** Some of the appends and commands that the member has. */
+  List<Call> sentInOrder(Predicate<Call> which) {
+    return sentInOrder.values().stream().filter(which).toList();
+  }
+
   boolean hasWrites() {
     return !sentInOrder.isEmpty()
         || !unsentInOrder.isEmpty()

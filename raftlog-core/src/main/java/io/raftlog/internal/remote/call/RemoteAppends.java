@@ -93,6 +93,7 @@ final class RemoteAppends {
             command.length,
             (request, passed) -> request.setSubmit(submit));
     call.about = new Faults.About(submit.getRequestId(), 0, 0);
+    call.isCommand = true;
     CompletableFuture<Answer> answer = new CompletableFuture<>();
     RuntimeException refusal =
         tryAdd(

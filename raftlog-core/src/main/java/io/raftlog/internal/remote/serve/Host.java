@@ -25,8 +25,11 @@ public interface Host {
 
     CompletableFuture<Answer> submit(byte[] command);
 
-    /** As {@link Commands#submit(String, byte[])}, within the clients' part of the room for ids. */
-    CompletableFuture<Answer> submitForClient(String requestId, byte[] command);
+    /**
+     * As {@link Commands#submit(String, byte[])}, within a principal's share of the room for ids.
+     * Throws {@link io.raftlog.BackpressureException} if that share is full.
+     */
+    CompletableFuture<Answer> submitForClient(String principal, String requestId, byte[] command);
 
     /** As {@link Commands#ask}. The gate runs the query, on the machine's thread, or throws. */
     CompletableFuture<byte[]> ask(

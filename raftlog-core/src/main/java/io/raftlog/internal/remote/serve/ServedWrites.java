@@ -1,6 +1,7 @@
 package io.raftlog.internal.remote.serve;
 
 import com.google.protobuf.ByteString;
+import io.raftlog.Answer;
 import io.raftlog.AppendResult;
 import io.raftlog.BackpressureException;
 import io.raftlog.ClientRights.Action;
@@ -125,11 +126,20 @@ final class ServedWrites {
   private void submit(long id, Submit submit) {
     permissions.check(Action.SUBMIT, log.id());
     byte[] command = submit.getCommand().toByteArray();
+    CompletableFuture<Answer> call;
+    try {
+      call =
+          submit.hasRequestId()
+              ? log.machine.submitForClient(
+                  permissions.rights().principal(), submit.getRequestId(), command)
+              : log.machine.submit(command);
+    } catch (BackpressureException shareIsFull) {
+      attachment.fail(id, shareIsFull); // not put off: ids take minutes to expire
+      return;
+    }
     callInOrder(
         id,
-        submit.hasRequestId()
-            ? log.machine.submitForClient(submit.getRequestId(), command)
-            : log.machine.submit(command),
+        call,
         command.length,
         answer ->
             Reply.newBuilder()

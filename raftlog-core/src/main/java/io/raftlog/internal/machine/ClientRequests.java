@@ -1,0 +1,153 @@
+package io.raftlog.internal.machine;
+
+import io.raftlog.Answer;
+import io.raftlog.BackpressureException;
+import io.raftlog.LogRecord;
+import io.raftlog.StateOptions;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shares the room for request ids among the clients of this member. Any thread submits; the
+ * machine's thread calls {@link #applied}.
+ *
+ * <p>All clients together get three quarters of the room. One principal gets half of what the other
+ * ids leave of that. So room is left even if a principal fills its share on several members.
+ *
+ * <p>A principal with a full share is refused before the append. The size of an answer is not known
+ * then, so a request also carries the share's end as its limit, which the table enforces.
+ */
+final class ClientRequests {
+  /** Ids expire only when a record is applied. So a full share appends one request this often. */
+  private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final MachineLog log;
+  private final RequestRoom room;
+  private final Submissions submissions;
+
+  /** The principal of each request without an answer, by id. */
+  private final Map<String, String> principals = new ConcurrentHashMap<>();
+
+  /** How many requests of each principal have no answer. */
+  private final Map<String, Integer> unanswered = new ConcurrentHashMap<>();
+
+  /** When a client's request was last applied. */
+  private volatile long appliedNanos;
+
+  ClientRequests(MachineLog log, RequestRoom room, Submissions submissions) {
+    this.log = log;
+    this.room = room;
+    this.submissions = submissions;
+    this.appliedNanos = log.ports.nowNanos() - RECHECK_NANOS;
+  }
+
+  /**
+   * Submits a request within its principal's share.
+   *
+   * @param table null while the state is not ready; only the limit of all clients holds then
+   * @throws BackpressureException when the id is new and the share is full
+   */
+  CompletableFuture<Answer> submit(
+      String principal, String id, byte[] command, @Nullable RequestTable table) {
+    StateOptions ofAll = ofAllClients();
+    if (table == null) {
+      return send(principal, id, command, ofAll);
+    }
+    boolean isAlone = !unanswered.containsKey(principal); // first: then the usage has all others
+    RequestTable.Usage usage = table.usage(principal);
+    StateOptions share =
+        ofAll
+            .withMaxRequests(
+                (int) shareEnd(ofAll.maxRequests(), usage.all().requests(), usage.own().requests()))
+            .withMaxRequestBytes(
+                shareEnd(ofAll.maxRequestBytes(), usage.all().bytes(), usage.own().bytes()));
+    if (!isFull(usage, share)) {
+      // A single request exceeds the share by one answer at most, whatever others add meanwhile.
+      return send(principal, id, command, isAlone ? ofAll : share);
+    }
+    if (principals.containsKey(id) || table.knows(id)) {
+      return send(principal, id, command, share);
+    }
+    if (log.ports.nowNanos() - appliedNanos < RECHECK_NANOS) {
+      throw refusal(principal, usage);
+    }
+    // The endpoint puts a failed call off, until a request under way has made old ids expire.
+    return principals.isEmpty()
+        ? send(principal, id, command, share)
+        : CompletableFuture.failedFuture(refusal(principal, usage));
+  }
+
+  private StateOptions ofAllClients() {
+    StateOptions all = room.limits();
+    return all.withMaxRequests(all.maxRequests() - all.maxRequests() / 4)
+        .withMaxRequestBytes(all.maxRequestBytes() - all.maxRequestBytes() / 4);
+  }
+
+  /** The size of the table at which a principal has half of what the other ids leave. */
+  private static long shareEnd(long most, long used, long own) {
+    return most - Math.max(0, most - (used - own)) / 2;
+  }
+
+  private static boolean isFull(RequestTable.Usage usage, StateOptions limits) {
+    return usage.all().requests() >= limits.maxRequests()
+        || usage.all().bytes() >= limits.maxRequestBytes();
+  }
+
+  private CompletableFuture<Answer> send(
+      String principal, String id, byte[] command, StateOptions limits) {
+    boolean isFirst = principals.putIfAbsent(id, principal) == null;
+    unanswered.merge(principal, 1, Integer::sum);
+    Runnable ended =
+        () -> {
+          if (isFirst) {
+            principals.remove(id);
+          }
+          unanswered.computeIfPresent(principal, (name, count) -> count == 1 ? null : count - 1);
+        };
+    try {
+      CompletableFuture<Answer> call = submissions.submit(Request.encode(id, command, limits));
+      CompletableFuture<Answer> counted = call.whenComplete((answer, thrown) -> ended.run());
+      return counted.isDone() ? call : counted; // the endpoint looks for an unwrapped refusal
+    } catch (RuntimeException | OutOfMemoryError e) {
+      ended.run();
+      throw e;
+    }
+  }
+
+  /** Charges a command to its client, if it has one here. Returns the submitter's outcome. */
+  Outcome applied(LogRecord command, Outcome outcome, @Nullable RequestTable table) {
+    Request request = principals.isEmpty() ? null : Request.of(command);
+    String principal = request == null ? null : principals.get(request.id());
+    if (table == null || request == null || principal == null) {
+      return outcome;
+    }
+    appliedNanos = log.ports.nowNanos();
+    if (table.knows(request.id())) {
+      table.charge(request.id(), command.offset(), principal);
+      return outcome;
+    }
+    RequestTable.Usage usage = table.usage(principal);
+    return Outcome.refused(() -> refusal(principal, usage));
+  }
+
+  private BackpressureException refusal(String principal, RequestTable.Usage usage) {
+    StateOptions ofAll = ofAllClients();
+    return new BackpressureException(
+        log.message(
+            "no room for another request id: the share of "
+                + (isFull(usage, ofAll) ? "all clients" : "principal \"" + principal + "\"")
+                + " is full. The principal has "
+                + usage.own().requests()
+                + " ids of "
+                + usage.own().bytes()
+                + " bytes through this member, and gets half of what other ids leave of "
+                + ofAll.maxRequests()
+                + " ids and "
+                + ofAll.maxRequestBytes()
+                + " bytes. The command was not applied. Retry when ids have expired, or raise"
+                + " maxRequests and maxRequestBytes in StateOptions"));
+  }
+}

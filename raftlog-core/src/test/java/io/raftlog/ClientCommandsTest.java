@@ -1,0 +1,126 @@
+package io.raftlog;
+
+import static io.raftlog.ServedCluster.LOG;
+import static io.raftlog.ServedCluster.thrownBy;
+import static io.raftlog.TestCluster.SOON;
+import static io.raftlog.TestCluster.bytes;
+import static io.raftlog.TestCluster.failure;
+import static io.raftlog.TestCluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** The limits of clients' commands, in room and in time. */
+@Execution(ExecutionMode.CONCURRENT)
+class ClientCommandsTest {
+  private static final byte[] COMMAND = bytes("command");
+  private static final StateOptions SMALL = StateOptions.DEFAULT.withMaxRequestBytes(16_000);
+
+  @Test
+  void shouldLeaveOtherPrincipalsRoomWhenLargeAnswersAreUnderWay() {
+    try (ServedCluster cluster = started(SMALL)) {
+      Commands flooding = commands(cluster, "flooding", "n1");
+
+      List<CompletableFuture<Answer>> calls = submit(flooding, "a", 100);
+
+      // Half of 12,000 bytes are six answers. One that is being applied is not charged yet.
+      assertThat(calls.stream().filter(call -> thrownBy(call) != null))
+          .hasSizeBetween(93, 94)
+          .allSatisfy(ClientCommandsTest::assertShareIsFull);
+      get(commands(cluster, "polite", "n1").submit("b", COMMAND));
+      get(commands(cluster, "modest", "n2").submit("c", COMMAND));
+    }
+  }
+
+  @Test
+  void shouldRefuseBeforeTheAppendButAnswerKnownIds() {
+    try (ServedCluster cluster = started(StateOptions.DEFAULT.withMaxRequests(8))) {
+      Answer elsewhere = get(commands(cluster, "flooding", "n2").submit("first", COMMAND));
+      Commands flooding = commands(cluster, "flooding", "n1");
+      Answer here = get(flooding.submit("a", COMMAND));
+      List.of("b", "c").forEach(id -> get(flooding.submit(id, COMMAND)));
+
+      submit(flooding, "d", 500).forEach(ClientCommandsTest::assertShareIsFull);
+
+      // One refused command a second is appended, so that ids expire.
+      assertThat(cluster.payloads("n1")).hasSizeLessThan(4 + (int) SOON.toSeconds());
+      assertThat(get(flooding.submit("a", COMMAND)).offset()).isEqualTo(here.offset());
+      assertThat(get(flooding.submit("first", COMMAND)).offset()).isEqualTo(elsewhere.offset());
+    }
+  }
+
+  @Test
+  void shouldFreeAShareWhenItsIdsExpireInAnIdleLog() {
+    try (ServedCluster cluster = started(SMALL.withRequestExpiry(Duration.ofSeconds(1)))) {
+      Commands flooding = commands(cluster, "flooding", "n1");
+      submit(flooding, "a", 10).forEach(ServedCluster::thrownBy);
+
+      await().atMost(SOON).until(() -> thrownBy(flooding.submit("b", COMMAND)) == null);
+    }
+  }
+
+  @Test
+  void shouldFailACommandInTimeWhenTheOnlyMemberHasAHungMachine() {
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    LogOptions options = TestCluster.fast().appendTimeout(Duration.ofSeconds(2)).build();
+    try (ServedCluster cluster = new ServedCluster(options)) {
+      cluster.node("n1").replicated(LOG, () -> new Answers(released::join));
+      Commands commands = commands(cluster, "patient", "n1");
+      try {
+        assertThat(failure(commands.submit("a", COMMAND), AppendOutcomeUnknownException.class))
+            .hasMessageContaining("has not answered in time");
+      } finally {
+        released.complete(null);
+      }
+
+      await().atMost(SOON).until(() -> thrownBy(commands.submit("a", COMMAND)) == null);
+    }
+  }
+
+  private static ServedCluster started(StateOptions options) {
+    ServedCluster cluster = new ServedCluster(TestCluster.CALM);
+    ServedCluster.MEMBERS.stream()
+        .map(id -> cluster.node(id).replicated(LOG, () -> new Answers(() -> {}), options))
+        .toList()
+        .forEach(machine -> get(machine.query(ReadOptions.DEFAULT, state -> true)));
+    return cluster;
+  }
+
+  private static Commands commands(ServedCluster cluster, String principal, String member) {
+    cluster.rights.put(principal, ClientRights.of(principal).allowAll("*"));
+    return cluster.client(principal + "-" + member, principal, member).commands(LOG);
+  }
+
+  private static List<CompletableFuture<Answer>> submit(Commands to, String prefix, int count) {
+    return IntStream.range(0, count).mapToObj(i -> to.submit(prefix + i, COMMAND)).toList();
+  }
+
+  private static void assertShareIsFull(CompletableFuture<Answer> call) {
+    assertThat(failure(call, BackpressureException.class))
+        .hasMessageContaining("the share of principal \"flooding\" is full");
+  }
+
+  /** Answers each command with 1,000 bytes. */
+  private record Answers(Runnable beforeEach) implements StateMachine {
+    @Override
+    public byte[] apply(LogRecord command) {
+      beforeEach.run();
+      return new byte[1_000];
+    }
+
+    @Override
+    public void save(DataOutputStream out) {}
+
+    @Override
+    public void load(DataInputStream in) {}
+  }
+}
