@@ -12,7 +12,11 @@ public enum Compression {
    */
   AUTO,
 
-  /** Compresses new records. Afterwards no version without compression can open the log. */
+  /**
+   * Compresses new records. A version without compression cannot read or follow the log afterwards:
+   * it may start, but its replica stops at the first read of a compressed entry. A log that such a
+   * version made with {@code createLog} ignores this value, and keeps its format.
+   */
   ON,
 
   /** Stores new records as they are. Those that are compressed already stay so. */
