@@ -103,6 +103,12 @@ final class StoredLogs implements Closeable {
     return new StoredLog(log, directory.log(stored), terminal::progress);
   }
 
+  /** The message of a log's failure. The storage knows a created log only by an internal id. */
+  String describe(String log, RuntimeException failure) {
+    return String.valueOf(failure.getMessage())
+        .replace(names.storageIds().getOrDefault(log, log), log);
+  }
+
   Summary verify(String log) {
     StoredLog.Extent extent = open(log).verify();
     return new Summary(

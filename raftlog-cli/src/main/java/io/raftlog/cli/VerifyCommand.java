@@ -71,7 +71,7 @@ final class VerifyCommand extends Action {
         try {
           intact.add(logs.verify(log));
         } catch (StorageException | NodeStartException e) {
-          problems.add(e.getMessage() + " [" + log + "]");
+          problems.add(logs.describe(log, e) + " [" + log + "]");
         }
       }
     } catch (StorageException | NoSuchFileException e) {

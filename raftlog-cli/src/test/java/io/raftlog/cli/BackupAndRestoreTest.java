@@ -233,6 +233,17 @@ class BackupAndRestoreTest {
 
   @Test
   @Tag("long")
+  void shouldCallADamagedCreatedLogByItsName() throws IOException {
+    append(startAll("n1").createLog("created", Shell.QUICK).join(), 0, 20);
+    stopAll();
+    damage("n1", 10);
+
+    assertThat(shell.fails(Exit.PROBLEM_FOUND, "verify", folder.resolve("n1")))
+        .contains("cannot read log created ");
+  }
+
+  @Test
+  @Tag("long")
   void shouldMovePositionsAndSnapshotsBackWhenItSalvagesATrimmedLog() throws IOException {
     RaftLogNode node = startAll("n1");
     RaftLog log = node.log("orders");
