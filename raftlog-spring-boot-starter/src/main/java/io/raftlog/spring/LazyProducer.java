@@ -324,7 +324,8 @@ final class LazyProducer {
     }
     boolean yieldsId = mayChangeId && failure instanceof ProducerFencedException;
     isIdTaken |= yieldsId;
-    if (yieldsId || isAfterEnd || failure instanceof UnknownProducerException) {
+    boolean wasOnlyLate = isAfterEnd && failure instanceof RaftLogException;
+    if (yieldsId || wasOnlyLate || failure instanceof UnknownProducerException) {
       enqueue(append);
     } else {
       fail(append, failure);

@@ -67,7 +67,8 @@ public final class InstanceHealth implements SmartInitializingSingleton {
         LOG.error("client={} is not alive: {}", node.id(), fault);
       }
     }
-    CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(() -> watch(faults));
+    CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run)
+        .execute(() -> watch(faults));
   }
 
   /** A client outlives a cluster that is formed anew or restored, but its injected logs do not. */
