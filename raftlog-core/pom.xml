@@ -31,7 +31,11 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- Relocated into the jar; applications do not see it. -->
+    <!-- These two are relocated into the jar; applications do not see them. -->
+    <dependency>
+      <groupId>at.yawk.lz4</groupId>
+      <artifactId>lz4-java</artifactId>
+    </dependency>
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
@@ -65,11 +69,6 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>at.yawk.lz4</groupId>
-      <artifactId>lz4-java</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -123,7 +122,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
-            <!-- It would name the dependency on protobuf, which the jar does not have. -->
+            <!-- It would name the dependencies on LZ4 and protobuf, which the jar does not have. -->
             <addMavenDescriptor>false</addMavenDescriptor>
           </archive>
         </configuration>
@@ -142,16 +141,36 @@
               <createDependencyReducedPom>true</createDependencyReducedPom>
               <artifactSet>
                 <includes>
+                  <include>at.yawk.lz4:lz4-java</include>
                   <include>com.google.protobuf:protobuf-java</include>
                 </includes>
               </artifactSet>
               <relocations>
+                <relocation>
+                  <pattern>net.jpountz</pattern>
+                  <shadedPattern>io.raftlog.internal.jpountz</shadedPattern>
+                </relocation>
                 <relocation>
                   <pattern>com.google.protobuf</pattern>
                   <shadedPattern>io.raftlog.internal.protobuf</shadedPattern>
                 </relocation>
               </relocations>
               <filters>
+                <filter>
+                  <!-- Only the block codec in Java: no native library, no JNI. -->
+                  <artifact>at.yawk.lz4:lz4-java</artifact>
+                  <includes>
+                    <include>net/jpountz/lz4/*.class</include>
+                    <include>net/jpountz/util/*Utils.class</include>
+                    <!-- Never called, but the factory names it, and jdeps looks for it. -->
+                    <include>net/jpountz/util/Native*.class</include>
+                  </includes>
+                  <excludes>
+                    <exclude>**/*JNI*</exclude>
+                    <exclude>**/*Stream*</exclude>
+                    <exclude>**/*WithLength*</exclude>
+                  </excludes>
+                </filter>
                 <filter>
                   <artifact>com.google.protobuf:protobuf-java</artifact>
                   <excludes>
@@ -169,6 +188,10 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/licenses/protobuf-java.txt</resource>
                   <file>${project.basedir}/src/licenses/protobuf-java.txt</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/licenses/lz4-java.txt</resource>
+                  <file>${project.basedir}/src/licenses/lz4-java.txt</file>
                 </transformer>
               </transformers>
             </configuration>

@@ -9,7 +9,7 @@ module io.raftlog.core {
   requires org.slf4j;
   requires static org.jspecify;
 
-  // For the protobuf that the jar contains, relocated.
+  // For the protobuf and the LZ4 that the jar contains, relocated.
   requires java.logging;
   requires jdk.unsupported;
 

@@ -97,6 +97,7 @@ class ArchitectureTest {
           "format", Set.of("NodeId", "Message", "Header", "Retention", "Frame"),
           "replica.tables", Set.of("NodeId"));
 
+  private static final String COMPRESSED_ENTRY = INTERNAL + "format.entry.CompressedEntry";
   private static final String[] EXPORTED = {API, SPI, MEMORY, TLS};
   private static final String[] DETERMINISTIC =
       Stream.of(
@@ -144,6 +145,8 @@ class ArchitectureTest {
     classes()
         .that()
         .resideOutsideOfPackages(WIRE, REMOTE, GENERATED)
+        .and()
+        .doNotHaveFullyQualifiedName(COMPRESSED_ENTRY)
         .should()
         .onlyDependOnClassesThat(
             are("in java.base, slf4j, jspecify or ours", c -> isCommon(javaBase, c)))
@@ -158,6 +161,15 @@ class ArchitectureTest {
                 "in java.base, slf4j, jspecify, ours or protobuf",
                 c -> isCommon(javaBase, c) || c.getPackageName().equals("com.google.protobuf")))
         .allowEmptyShould(true)
+        .check(OURS);
+    classes()
+        .that()
+        .haveFullyQualifiedName(COMPRESSED_ENTRY)
+        .should()
+        .onlyDependOnClassesThat(
+            are(
+                "in java.base, slf4j, jspecify, ours or LZ4",
+                c -> isCommon(javaBase, c) || c.getPackageName().startsWith("net.jpountz.")))
         .check(OURS);
   }
 

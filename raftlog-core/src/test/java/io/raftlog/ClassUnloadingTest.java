@@ -13,6 +13,7 @@ import java.net.URLClassLoader;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import net.jpountz.lz4.LZ4Factory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
@@ -64,7 +65,13 @@ class ClassUnloadingTest {
   /** The application has classes of its own, and a thread that knows their loader. */
   private static WeakReference<ClassLoader> deployAndStop() throws Exception {
     URL[] jars =
-        List.of(ClassUnloadingTest.class, RaftLogNode.class, Logger.class, Message.class).stream()
+        List.of(
+                ClassUnloadingTest.class,
+                RaftLogNode.class,
+                Logger.class,
+                Message.class,
+                LZ4Factory.class)
+            .stream()
             .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
             .toArray(URL[]::new);
     try (URLClassLoader loader = new URLClassLoader(jars, ClassLoader.getPlatformClassLoader())) {

@@ -133,7 +133,7 @@ public final class Replica {
         new AppendDispatcher(config, core, accumulator, pending, replicator, ports.wakeUp());
     this.forwarded = new ForwardedAppends(replicator);
     ReadIds readIds = new ReadIds();
-    EntryCompressor compressor = new EntryCompressor(config, core, levels, ports.catchUpReads());
+    EntryCompressor compressor = new EntryCompressor(config, core, levels);
     this.leadership =
         new Leadership(core, tail, applier, levels, compressor, readIds, config.maxInFlightBytes());
     this.readRounds = new ReadRounds(config, core, readIds, completions, replicator);

@@ -1,7 +1,9 @@
 package io.raftlog.internal.format.entry;
 
 import java.nio.ByteBuffer;
-import java.util.concurrent.Executor;
+import net.jpountz.lz4.LZ4Compressor;
+import net.jpountz.lz4.LZ4Factory;
+import net.jpountz.util.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,36 +31,52 @@ public final class CompressedEntry {
   private static final int OUTLINE_LENGTH = INFLATED_LENGTH + Integer.BYTES;
   private static final int OUTLINE = OUTLINE_LENGTH + Integer.BYTES;
 
+  private static final LZ4Compressor COMPRESSOR = fastestJavaCompressor();
+
   private CompressedEntry() {}
+
+  /**
+   * The compressor that reads words with Unsafe is nearly twice as fast, and writes the same
+   * blocks.
+   */
+  @SuppressWarnings("deprecation") // because of that factory's decompressor, which is not used
+  private static LZ4Compressor fastestJavaCompressor() {
+    try {
+      if (Utils.isUnalignedAccessAllowed()) {
+        return LZ4Factory.unsafeInsecureInstance().fastCompressor();
+      }
+    } catch (LinkageError | AssertionError | UnsupportedOperationException e) {
+      // This JVM refuses Unsafe.
+    }
+    return LZ4Factory.safeInstance().fastCompressor();
+  }
 
   /**
    * Compresses a records entry.
    *
    * @param header the plain entry's header
    * @param plain the plain entry with that header, from position 0 to its limit
-   * @param helper may do a part of the work for a long entry
    * @return the compressed entry; null if it would be longer than {@code maxBytes}, or the plain
    *     one is longer than {@link #MAX_INFLATED_BYTES}
    */
   public static @Nullable ByteBuffer tryCompress(
-      EntryHeader header, ByteBuffer plain, int maxBytes, Executor helper) {
+      EntryHeader header, ByteBuffer plain, int maxBytes) {
     int outlineBytes = outlineBytes(plain);
     int blockAt = OUTLINE + outlineBytes;
     if (header.length() > MAX_INFLATED_BYTES || blockAt >= maxBytes) {
       return null;
     }
-    ByteBuffer source = inArray(plain);
-    ByteBuffer block =
-        SharedCompression.compress(
-            source.array(), source.arrayOffset(), source.arrayOffset() + header.length(), helper);
-    int length = blockAt + block.remaining();
+    // Room for the longest block, so that the compressor never comes near the array's end.
+    int mostBytes = COMPRESSOR.maxCompressedLength(header.length());
+    ByteBuffer room = ByteBuffer.allocate(blockAt + mostBytes);
+    int length = blockAt + COMPRESSOR.compress(plain, 0, header.length(), room, blockAt, mostBytes);
     if (length > maxBytes) {
       return null;
     }
-    ByteBuffer entry = ByteBuffer.allocate(length);
-    entry.position(INFLATED_LENGTH).putInt(header.length()).putInt(outlineBytes);
-    putOutline(plain, entry);
-    entry.put(block).flip();
+    room.position(INFLATED_LENGTH).putInt(header.length()).putInt(outlineBytes);
+    putOutline(plain, room);
+    // A copy, since caches keep the whole array.
+    ByteBuffer entry = ByteBuffer.allocate(length).put(0, room, 0, length);
     EntryLayout.putHeader(entry, header.withLength(length), EntryLayout.COMPRESSED_VERSION);
     return entry;
   }
@@ -120,11 +138,10 @@ public final class CompressedEntry {
   public static ByteBuffer inflate(EntryHeader header, ByteBuffer entry) {
     int length = inflatedLength(header, entry);
     int outlineBytes = entry.getInt(OUTLINE_LENGTH);
-    ByteBuffer source = inArray(entry);
-    int at = source.arrayOffset();
+    ByteBuffer block =
+        entry.slice(OUTLINE + outlineBytes, header.length() - OUTLINE - outlineBytes);
     ByteBuffer plain = ByteBuffer.allocate(length);
-    if (!Lz4Block.tryInflate(
-        source.array(), at + OUTLINE + outlineBytes, at + header.length(), plain.array())) {
+    if (!tryInflate(block, plain.array())) {
       throw new MalformedEntryException("entry " + header.index() + " cannot be inflated");
     }
     if (!EntryLayout.header(plain).equals(header.withLength(length))
@@ -135,10 +152,11 @@ public final class CompressedEntry {
     return plain;
   }
 
-  /** The same bytes, from 0 to the limit, in a buffer whose array can be used. */
-  private static ByteBuffer inArray(ByteBuffer bytes) {
-    int length = bytes.limit();
-    return bytes.hasArray() ? bytes : ByteBuffer.allocate(length).put(0, bytes, 0, length);
+  private static boolean tryInflate(ByteBuffer block, byte[] to) {
+    ByteBuffer from =
+        block.hasArray() ? block : ByteBuffer.allocate(block.limit()).put(block).flip();
+    int offset = from.arrayOffset();
+    return Lz4Inflater.tryInflate(from.array(), offset, offset + from.limit(), to);
   }
 
   private static boolean hasOutline(ByteBuffer plain, ByteBuffer outline) {

@@ -4,7 +4,6 @@ import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.port.FeatureLevels;
 import io.raftlog.internal.replica.port.ReplicaConfig;
-import java.util.concurrent.Executor;
 
 /**
  * Decides which of a leader's new entries are compressed. Owned by the loop thread.
@@ -24,20 +23,15 @@ public final class EntryCompressor {
   private final RaftCore core;
   private final FeatureLevels levels;
 
-  /** Shares the work, which otherwise takes half of a busy leader's loop. */
-  private final Executor helper;
-
   /** The entries to skip after the next failed attempt; doubles with each one. */
   private int pause;
 
   private int toSkip;
 
-  public EntryCompressor(
-      ReplicaConfig config, RaftCore core, FeatureLevels levels, Executor helper) {
+  public EntryCompressor(ReplicaConfig config, RaftCore core, FeatureLevels levels) {
     this.config = config;
     this.core = core;
     this.levels = levels;
-    this.helper = helper;
   }
 
   /** Returns a records entry in the form in which it is stored and sent. */
@@ -65,9 +59,9 @@ public final class EntryCompressor {
     };
   }
 
-  private LogEntry attempt(LogEntry plain) {
+  private static LogEntry attempt(LogEntry plain) {
     try {
-      return plain.compressedTo(plain.length() - plain.length() / LEAST_SAVING, helper);
+      return plain.compressedTo(plain.length() - plain.length() / LEAST_SAVING);
     } catch (OutOfMemoryError e) {
       return plain; // the leader's tables have the entry already, so it must be appended
     }

@@ -15,7 +15,6 @@ import io.raftlog.spi.StoredEntry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -91,8 +90,8 @@ public final class LogEntry {
   }
 
   /** This plain records entry, compressed; or itself if that takes more than {@code maxBytes}. */
-  public LogEntry compressedTo(int maxBytes, Executor helper) {
-    ByteBuffer compressed = CompressedEntry.tryCompress(header, bytes, maxBytes, helper);
+  public LogEntry compressedTo(int maxBytes) {
+    ByteBuffer compressed = CompressedEntry.tryCompress(header, bytes, maxBytes);
     if (compressed == null) {
       return this;
     }

@@ -8,7 +8,6 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The exact bytes of one entry a kind. */
 class EntryGoldenTest {
@@ -72,21 +71,15 @@ class EntryGoldenTest {
     }
   }
 
-  /** A change of the compressor may write another block. Then keep reading this file too. */
+  /** A new version of the codec may write another block. Then keep reading this file too. */
   @Test
-  void shouldWriteTheGoldenBytesOfACompressedEntry() {
-    ByteBuffer written = SampleEntries.compressed(SampleEntries.repetitiveRecords());
+  void shouldWriteAndInflateTheGoldenBytesOfACompressedEntry() {
+    ByteBuffer plain = SampleEntries.repetitiveRecords();
 
-    GoldenBytes.assertGolden("entry/records_compressed_2", written, WHEN_CHANGED);
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"entry/records_compressed", "entry/records_compressed_2"})
-  void shouldInflateTheGoldenBytesOfEachCompressor(String file) {
-    ByteBuffer golden = ByteBuffer.wrap(GoldenBytes.read(file));
-
-    assertThat(CompressedEntry.inflate(EntryLayout.header(golden), golden))
-        .isEqualTo(SampleEntries.repetitiveRecords());
+    GoldenBytes.assertGolden(
+        "entry/records_compressed", SampleEntries.compressed(plain), WHEN_CHANGED);
+    ByteBuffer golden = ByteBuffer.wrap(GoldenBytes.read("entry/records_compressed"));
+    assertThat(CompressedEntry.inflate(EntryLayout.header(golden), golden)).isEqualTo(plain);
   }
 
   @ParameterizedTest

@@ -80,8 +80,7 @@ final class SampleEntries {
   }
 
   static ByteBuffer compressed(ByteBuffer plain) {
-    return CompressedEntry.tryCompress(
-        EntryLayout.header(plain), plain, plain.limit() - 1, Runnable::run);
+    return CompressedEntry.tryCompress(EntryLayout.header(plain), plain, plain.limit() - 1);
   }
 
   private static ByteBuffer sealed(EntryDraft draft) {
