@@ -174,9 +174,15 @@ class BadRequestsTest {
       try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), brokers.port(0))) {
         socket.setSoTimeout(20_000);
         String upgrade =
-            "GET /v1/Follow?topic=t HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\n"
-                + "Upgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
-                + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n";
+            """
+            GET /v1/Follow?topic=t HTTP/1.1\r
+            Host: localhost\r
+            Connection: Upgrade\r
+            Upgrade: websocket\r
+            Sec-WebSocket-Version: 13\r
+            Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r
+            \r
+            """;
         socket.getOutputStream().write(upgrade.getBytes(UTF_8));
         Scanner in = new Scanner(socket.getInputStream(), ISO_8859_1);
         in.findWithinHorizon("cursor", 0);
