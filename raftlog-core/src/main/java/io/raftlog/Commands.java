@@ -5,7 +5,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The calls of a state machine that work on a member and on a client; see {@link
  * RaftLogs#commands}. Any thread may call, and no method blocks. The futures fail as those of
- * {@link Replicated} do, and with {@link NoLeaderException} while no machine runs on the log.
+ * {@link Replicated} do, and with {@link NoLeaderException} while no machine runs on the log. A
+ * member whose machine was removed says so with a {@link LogFailedException}, until it is
+ * restarted.
  */
 public interface Commands {
   /**

@@ -18,7 +18,10 @@ public final class LogFailedException extends RaftLogException {
      * or the machine, and start the node again.
      */
     REPLICA_STOPPED,
-    /** The storage failed to read records, and the replica goes on. Read on another node. */
+    /**
+     * A read failed, and the replica goes on. Read on another node. This version does not report
+     * it: a failing storage stops the replica, and damage is a {@link CorruptedLogException}.
+     */
     READ_FAILED,
     /** The log was deleted on all nodes. Nothing is broken. */
     LOG_DELETED,

@@ -86,6 +86,24 @@ class ClientCommandsTest {
     }
   }
 
+  @Test
+  void shouldNotAskToRepeatACommandForARemovedMachine() {
+    try (ServedCluster cluster = started(StateOptions.DEFAULT)) {
+      RaftLogNode member = cluster.node("n1");
+      Commands ofClient = commands(cluster, "late", "n1");
+
+      get(member.removeStateMachine(LOG));
+      await().atMost(SOON).until(() -> member.findReplicated(LOG).isEmpty());
+
+      for (Commands commands : List.of(member.commands(LOG), ofClient)) {
+        assertThat(failure(commands.submit("a", COMMAND), LogFailedException.class).reason())
+            .isEqualTo(LogFailedException.Reason.STATE_MACHINE_REMOVED);
+      }
+      member.replicated(LOG, () -> new Answers(() -> {}));
+      get(ofClient.submit("a", COMMAND));
+    }
+  }
+
   private static ServedCluster started(StateOptions options) {
     ServedCluster cluster = new ServedCluster(TestCluster.CALM);
     ServedCluster.MEMBERS.stream()

@@ -76,17 +76,25 @@ public final class MachineLog {
     boolean hadClaim = wasClaimed;
     Subscribed snapshot = replica.positions().get(SubscriptionId.SNAPSHOT);
     if (snapshot == null && hadClaim && !isClosed()) {
-      close(
-          new LogFailedException(
-              LogFailedException.Reason.STATE_MACHINE_REMOVED,
-              RaftLogException.Fate.NOT_APPENDED,
-              message("its state machine was removed"),
-              null));
+      close(removed(config.logId()));
       warn("was removed from the cluster, and closes", null);
     } else if (snapshot != null && !hadClaim) {
       wasClaimed = true;
     }
     return snapshot == null ? UNCLAIMED : snapshot.position();
+  }
+
+  /** The failure of a call to a machine that was removed from the cluster. */
+  public static LogFailedException removed(String logId) {
+    return new LogFailedException(
+        LogFailedException.Reason.STATE_MACHINE_REMOVED,
+        RaftLogException.Fate.NOT_APPENDED,
+        "log " + logId + ": its state machine was removed",
+        null);
+  }
+
+  boolean wasClaimed() {
+    return wasClaimed;
   }
 
   /** What a start that does not get on is waiting for. */

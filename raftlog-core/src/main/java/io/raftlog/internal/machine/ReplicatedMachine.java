@@ -282,6 +282,11 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
         && !log.replica.machine().olderMembers().isEmpty();
   }
 
+  /** Whether this machine has ever seen the cluster's claim for it. Any thread. */
+  public boolean wasClaimed() {
+    return log.wasClaimed();
+  }
+
   /** Records in the log what this machine has applied, before its replica closes. Any thread. */
   public void markApplied() {
     var unused = mark.write();

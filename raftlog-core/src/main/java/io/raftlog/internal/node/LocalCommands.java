@@ -6,6 +6,7 @@ import io.raftlog.NamedQueries;
 import io.raftlog.NoLeaderException;
 import io.raftlog.ReadOptions;
 import io.raftlog.StateMachine;
+import io.raftlog.internal.machine.MachineLog;
 import io.raftlog.internal.machine.ReplicatedMachine;
 import io.raftlog.internal.remote.serve.Host;
 import io.raftlog.internal.support.Futures;
@@ -64,6 +65,9 @@ record LocalCommands(LocalLog log) implements Commands, Host.Machine {
     Optional<ReplicatedMachine<?>> machine = log.machine().flatMap(MachineThreads::machine);
     if (machine.isPresent()) {
       return call.apply(machine.get());
+    }
+    if (log.isMachineRemoved()) {
+      return CompletableFuture.failedFuture(MachineLog.removed(log.api.id()));
     }
     Throwable over = Futures.failureOf(log.backend.readEnd(ReadOptions.DEFAULT));
     return CompletableFuture.failedFuture(

@@ -27,6 +27,7 @@ final class LocalLog {
   final ErasableLog storage;
   private final AtomicReference<@Nullable MachineThreads> machine = new AtomicReference<>();
   private volatile WeakReference<@Nullable StateMachine> lastState = new WeakReference<>(null);
+  private volatile boolean hadMachine;
 
   LocalLog(NodeLog api, ReplicaBackend backend, LogOptions options, ErasableLog storage) {
     this.api = api;
@@ -44,6 +45,9 @@ final class LocalLog {
         new MachineThreads(
             "raftlog-" + node + "-state-" + api.id(),
             ended -> {
+              if (ended.machine().filter(ReplicatedMachine::wasClaimed).isPresent()) {
+                hadMachine = true;
+              }
               machine.compareAndSet(ended, null);
               watch.remove(ended);
             });
@@ -74,6 +78,11 @@ final class LocalLog {
 
   Optional<MachineThreads> machine() {
     return Optional.ofNullable(machine.get());
+  }
+
+  /** Whether the cluster has removed a machine that ran here since the log was opened. */
+  boolean isMachineRemoved() {
+    return hadMachine && !replica.positions().hasMachine();
   }
 
   boolean isMachineReady() {

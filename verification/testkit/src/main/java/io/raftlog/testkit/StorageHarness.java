@@ -36,7 +36,8 @@ abstract class StorageHarness {
 
   /**
    * Creates a storage for a place. A storage created later for the same place must find the data of
-   * the one before. A new place is empty.
+   * the one before. A new place is empty. A storage that refuses copied files must accept them
+   * here, since the tests of {@linkplain #noticesDamage damage} restore files from copies.
    *
    * @param place a directory that may not exist yet; the suite deletes its parent after the test. A
    *     storage without files uses the path as a name
