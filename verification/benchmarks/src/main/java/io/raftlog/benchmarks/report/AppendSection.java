@@ -8,6 +8,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /** Writes the comparison of the contenders' appends. Used once, by one thread. */
@@ -191,10 +194,20 @@ final class AppendSection {
       lines.addAll(Method.text("peers"));
     }
     lines.add(
-        "Failed appends: %d. Records that a replica lacked, had twice or had changed: %d."
-            .formatted(
-                ofRuns().stream().mapToLong(Measurement::failed).sum(),
-                ofRuns().stream().mapToLong(Measurement::unsound).sum()));
+        "Failed appends: %s. Records that a replica lacked, had twice or had changed: %s."
+            .formatted(byContender(Measurement::failed), byContender(Measurement::unsound)));
+  }
+
+  /** Names each contender that has any of these, with their number. */
+  private String byContender(ToLongFunction<Measurement> count) {
+    Map<String, Long> sums = new TreeMap<>();
+    ofRuns().forEach(run -> sums.merge(run.contender(), count.applyAsLong(run), Long::sum));
+    sums.values().removeIf(sum -> sum == 0);
+    return sums.isEmpty()
+        ? "none"
+        : sums.entrySet().stream()
+            .map(sum -> String.format(Locale.ROOT, "%,d of %s", sum.getValue(), sum.getKey()))
+            .collect(Collectors.joining(", "));
   }
 
   /** One measurement of each cluster. All measurements of a cluster repeat its totals. */

@@ -51,6 +51,7 @@ class ReportTest {
         .contains("|  | raftlog | peer (no sync) |")
         .contains("| random 1 KiB × 1,024, appends/s | 200 | 100 (0.50) |")
         .contains("| peer | 9 | sync: off |")
+        .contains("Failed appends: 6 of peer.", "had changed: none.")
         .contains("| append | ratis | 2 | 1024 B, 64 in flight | exit code 1 |")
         .contains("](benchmarks-throughput.png)")
         .doesNotContain("fdatasync", "killed");
@@ -172,7 +173,7 @@ class ReportTest {
         3.5,
         null,
         2_000,
-        0,
+        contender.equals("raftlog") ? 0 : round,
         0,
         0,
         0);
