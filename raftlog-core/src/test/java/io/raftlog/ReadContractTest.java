@@ -77,6 +77,18 @@ class ReadContractTest {
   }
 
   @Test
+  void shouldShowInTheStatusWhatAReadHasReturned() {
+    for (int i = 0; i < 300; i++) {
+      CompletableFuture<AppendResult> append = log("n1").append(p, i, bytes("" + i));
+      while (!append.isDone()) {
+        long read = get(log("n1").read(end + i)).endOffset();
+        assertThat(log("n1").status().endOffset()).isGreaterThanOrEqualTo(read);
+      }
+      get(append);
+    }
+  }
+
+  @Test
   void shouldReadTenRecordsUnlessToldOtherwise() {
     appendAll(25);
     for (String id : cluster.members()) {

@@ -65,24 +65,22 @@ final class StatusBoard {
   }
 
   /**
-   * The status of the last round of the loop, with the present state of the connections; any
-   * thread.
+   * The status of the last round of the loop, with the present offsets and the present state of the
+   * connections; any thread.
    */
   LogStatus current() {
     LogStatus last = current;
+    CommittedRange view = applier.view(); // readers see it before the round ends
     Map<NodeId, PeerConnection> known = connections.get();
     Optional<DiskSpace> disk = disks.space(); // it changes while the replica sleeps
-    if (known.isEmpty() && disk.equals(last.disk())) {
-      return last;
-    }
     return new LogStatus(
         last.role(),
         last.term(),
         last.formed(),
         last.leader(),
         last.voting(),
-        last.startOffset(),
-        last.endOffset(),
+        view.startOffset(),
+        view.endOffset(),
         last.failure(),
         last.caughtUp(),
         last.storageDelay(),
