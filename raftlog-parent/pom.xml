@@ -34,8 +34,8 @@
       unless told that it is wanted; older ones do not know these options, hence the first.
     -->
     <jvm.flags>-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
-    <!-- With a small young generation a JVM reuses its memory, instead of having the kernel clear more. -->
-    <test.jvm.flags>-Xmx1g -Xmn32m -Djava.awt.headless=true ${jvm.flags} -XX:+UseSerialGC -XX:+UseTransparentHugePages ${test.jit.flags} ${test.module.flags}</test.jvm.flags>
+    <!-- With a small young generation a JVM reuses its memory, instead of having the kernel clear more. @Timeout on a class does not cover its setup and teardown. -->
+    <test.jvm.flags>-Xmx1g -Xmn32m -Djava.awt.headless=true -Djunit.jupiter.execution.timeout.lifecycle.method.default=5m ${jvm.flags} -XX:+UseSerialGC -XX:+UseTransparentHugePages ${test.jit.flags} ${test.module.flags}</test.jvm.flags>
     <test.module.flags/>
     <!-- Most tests end before the optimizing compiler pays off. -->
     <test.jit.flags>-XX:TieredStopAtLevel=1</test.jit.flags>

@@ -35,10 +35,11 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
 class BadRequestsTest {
-  private static final TestBrokers brokers = new TestBrokers();
+  private static TestBrokers brokers;
 
   @BeforeAll
   static void start() {
+    brokers = new TestBrokers();
     brokers.start(
         Map.of(
             "BROKER_URLS", "n0=http://broker.example:8080",

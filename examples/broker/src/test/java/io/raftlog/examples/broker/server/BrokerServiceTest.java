@@ -51,14 +51,16 @@ import org.junit.jupiter.api.Timeout;
 class BrokerServiceTest {
   private record Push(String path, Batch batch, HttpServerResponse response) {}
 
-  private static final TestBrokers brokers = new TestBrokers();
-  private static final BlockingQueue<Push> pushes = new LinkedBlockingQueue<>();
+  private static TestBrokers brokers;
+  private static BlockingQueue<Push> pushes;
   private static String receiver;
 
   private String topic;
 
   @BeforeAll
   static void start() {
+    brokers = new TestBrokers();
+    pushes = new LinkedBlockingQueue<>();
     int port =
         brokers
             .vertx
