@@ -1,6 +1,6 @@
 package io.raftlog;
 
-import io.raftlog.internal.client.CapacityWaiters;
+import io.raftlog.internal.handles.CapacityWaiters;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package io.raftlog;
 
-import io.raftlog.internal.client.CapacityWaiters;
-import io.raftlog.internal.client.RecordFeed;
+import io.raftlog.internal.handles.CapacityWaiters;
+import io.raftlog.internal.handles.RecordFeed;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -58,7 +58,7 @@ class ArchitectureTest {
       List.of(
           Set.of("node"),
           Set.of("backup", "remote"),
-          Set.of("cluster", "client", "machine"),
+          Set.of("cluster", "handles", "machine"),
           Set.of("replica"),
           Set.of("core"),
           Set.of("format", "support"));
@@ -80,7 +80,7 @@ class ArchitectureTest {
               SPI,
               INTERNAL + "node",
               INTERNAL + "backup",
-              INTERNAL + "client",
+              INTERNAL + "handles",
               INTERNAL + "support",
               INTERNAL + "replica.port.LogDroppedException"),
           SPI,
@@ -103,7 +103,7 @@ class ArchitectureTest {
       Stream.of(
               "node.schedule",
               "cluster..",
-              "client.consume",
+              "handles.consume",
               "machine",
               "replica..",
               "core..",
@@ -219,7 +219,7 @@ class ArchitectureTest {
   void shouldFindDependenciesThatRunUpwardsOrSideways() {
     assertThat(mayUse(INTERNAL + "node", INTERNAL + "replica.log.Journal")).isTrue();
     assertThat(mayUse(INTERNAL + "replica", INTERNAL + "node.Node")).isFalse();
-    assertThat(mayUse(INTERNAL + "client", INTERNAL + "machine.Mailbox")).isFalse();
+    assertThat(mayUse(INTERNAL + "handles", INTERNAL + "machine.Mailbox")).isFalse();
     assertThat(mayUse(INTERNAL + "replica.log", INTERNAL + "replica.Replica")).isFalse();
     assertThat(mayUse(INTERNAL + "replica.log", INTERNAL + "replica.read.LogReader")).isFalse();
     assertThat(mayUse(INTERNAL + "core.state", API + ".RaftLog")).isFalse();

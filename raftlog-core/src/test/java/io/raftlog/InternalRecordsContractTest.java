@@ -7,7 +7,7 @@ import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftlog.internal.client.RecordFeed;
+import io.raftlog.internal.handles.RecordFeed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

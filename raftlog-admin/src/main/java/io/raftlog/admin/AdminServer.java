@@ -66,7 +66,8 @@ public final class AdminServer implements AutoCloseable {
     UnaryOperator<SocketAddress> callers = relay == null ? seen -> seen : relay::callerBehind;
     http.setExecutor(workers);
     http.createContext(
-        "/", new Gate(node, token, readOnly, workers, new Operations(node, own), callers));
+        "/",
+        new RequestHandler(node, token, readOnly, workers, new Operations(node, own), callers));
     // The server's thread is a daemon only if a daemon starts it.
     CompletableFuture.runAsync(http::start, workers).join();
     if (relay != null) {

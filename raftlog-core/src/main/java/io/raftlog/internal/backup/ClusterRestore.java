@@ -1,11 +1,11 @@
 package io.raftlog.internal.backup;
 
 import io.raftlog.ClusterBackup;
-import io.raftlog.internal.client.consume.DeadLetters;
 import io.raftlog.internal.cluster.catalog.CatalogState;
 import io.raftlog.internal.cluster.catalog.CreatedLog;
 import io.raftlog.internal.cluster.catalog.LogTemplate;
 import io.raftlog.internal.cluster.catalog.StoredCatalog;
+import io.raftlog.internal.handles.consume.DeadLetters;
 import io.raftlog.internal.replica.log.ImportState;
 import io.raftlog.internal.replica.log.ReplicatedTables;
 import io.raftlog.internal.replica.log.ShiftedStorage;

@@ -2,9 +2,9 @@ package io.raftlog.internal.node;
 
 import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
-import io.raftlog.internal.client.consume.Consumers;
-import io.raftlog.internal.client.subscription.PooledDeliveries;
-import io.raftlog.internal.client.subscription.Subscriptions;
+import io.raftlog.internal.handles.consume.Consumers;
+import io.raftlog.internal.handles.subscription.PooledDeliveries;
+import io.raftlog.internal.handles.subscription.Subscriptions;
 import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.NonBlockingThread;
 import io.raftlog.internal.support.threads.CallbackQueue;

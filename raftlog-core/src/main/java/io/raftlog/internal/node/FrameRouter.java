@@ -1,7 +1,6 @@
 package io.raftlog.internal.node;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.client.consume.Consumers;
 import io.raftlog.internal.cluster.NoteInbox;
 import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.format.message.Envelope;
@@ -11,6 +10,7 @@ import io.raftlog.internal.format.wire.Addressed;
 import io.raftlog.internal.format.wire.MalformedFrameException;
 import io.raftlog.internal.format.wire.NodeHeartbeat;
 import io.raftlog.internal.format.wire.WireCodec;
+import io.raftlog.internal.handles.consume.Consumers;
 import io.raftlog.internal.node.schedule.ScheduledLog;
 import io.raftlog.internal.node.schedule.Scheduler;
 import io.raftlog.internal.replica.port.ReplicaConfig;

@@ -8,7 +8,7 @@ import io.raftlog.ReadOptions;
 import io.raftlog.StateMachine;
 import io.raftlog.internal.machine.MachineLog;
 import io.raftlog.internal.machine.ReplicatedMachine;
-import io.raftlog.internal.remote.serve.Host;
+import io.raftlog.internal.remote.server.Host;
 import io.raftlog.internal.support.Futures;
 import java.util.Objects;
 import java.util.Optional;

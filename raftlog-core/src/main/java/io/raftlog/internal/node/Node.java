@@ -25,7 +25,7 @@ import io.raftlog.internal.cluster.catalog.Catalog;
 import io.raftlog.internal.format.entry.Member;
 import io.raftlog.internal.format.wire.WireCodec;
 import io.raftlog.internal.machine.MachineRemoval;
-import io.raftlog.internal.remote.serve.Endpoint;
+import io.raftlog.internal.remote.server.Endpoint;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.support.NonBlockingThread;
 import io.raftlog.internal.support.threads.NodeThreads;

@@ -1,9 +1,9 @@
 package io.raftlog.internal.node;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.client.consume.Consumers;
 import io.raftlog.internal.cluster.ClusterAgent;
-import io.raftlog.internal.remote.serve.Host;
+import io.raftlog.internal.handles.consume.Consumers;
+import io.raftlog.internal.remote.server.Host;
 import io.raftlog.internal.support.threads.NodeTimer;
 import java.util.Optional;
 import java.util.Set;

@@ -156,7 +156,7 @@ public final class CompressedEntry {
     ByteBuffer from =
         block.hasArray() ? block : ByteBuffer.allocate(block.limit()).put(block).flip();
     int offset = from.arrayOffset();
-    return Lz4Inflater.tryInflate(from.array(), offset, offset + from.limit(), to);
+    return Lz4Decompressor.tryInflate(from.array(), offset, offset + from.limit(), to);
   }
 
   private static boolean hasOutline(ByteBuffer plain, ByteBuffer outline) {

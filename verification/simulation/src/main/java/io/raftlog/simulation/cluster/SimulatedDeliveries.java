@@ -1,6 +1,6 @@
 package io.raftlog.simulation.cluster;
 
-import io.raftlog.internal.client.subscription.DeliveryThreads;
+import io.raftlog.internal.handles.subscription.DeliveryThreads;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -6,9 +6,9 @@ import java.util.stream.Stream;
 /** Typical bugs of consumers and seeks. The simulator must find every one of them. */
 public final class ConsumerMutants {
   private static final String TABLE = "replica/tables/PositionTable.java";
-  private static final String DELIVERY = "client/consume/Delivery.java";
-  private static final String READS = "client/consume/SliceReads.java";
-  private static final String WORK = "client/consume/SliceWork.java";
+  private static final String DELIVERY = "handles/consume/Delivery.java";
+  private static final String READS = "handles/consume/SliceReads.java";
+  private static final String WORK = "handles/consume/SliceWork.java";
 
   /** All of them. */
   public static final List<Mutant> ALL =
@@ -83,7 +83,7 @@ public final class ConsumerMutants {
               Mutant.of(
                   "a seek that another has overtaken counts as done",
                   "the operator's call has no effect",
-                  "client/consume/Seeks.java",
+                  "handles/consume/Seeks.java",
                   "outcome.isDone() ? done() : seek(group, mode, slices, position);",
                   "done();"),
               Mutant.of(
@@ -93,7 +93,7 @@ public final class ConsumerMutants {
                       "mapToLong(this::positionOf).min()",
                       "mapToLong(this::positionOf).max()")
                   .and(
-                      "client/consume/GroupConsumer.java",
+                      "handles/consume/GroupConsumer.java",
                       "hasTakenOldSlices && positions.getMin() == positions.getMax()",
                       "true")
                   .andIsSlow(),
@@ -106,25 +106,25 @@ public final class ConsumerMutants {
               Mutant.of(
                   "a position that has passed only other slices' records is not committed",
                   "a slice without records holds back trimming",
-                  "client/consume/GroupConsumer.java",
+                  "handles/consume/GroupConsumer.java",
                   "slice -> slice.isCommitDue = true",
                   "slice -> {}"),
               Mutant.of(
                   "the lease of a dead consumer never ends",
                   "its slices get no other owner",
-                  "client/consume/Peers.java",
+                  "handles/consume/Peers.java",
                   "nowNanos - nanos < entry.presence().leaseNanos()",
                   "true"),
               Mutant.of(
                   "no consumer gives a slice up",
                   "new instances get no work",
-                  "client/consume/SlicePlan.java",
+                  "handles/consume/SliceAssignor.java",
                   "balance(takers, byShare, shares);",
                   ""),
               Mutant.of(
                   "a renewal does not extend the owner's lease",
                   "idle consumers claim their slices again and again",
-                  "client/consume/GroupConsumer.java",
+                  "handles/consume/GroupConsumer.java",
                   "leaseEndNanos = sinceNanos +",
                   "leaseEndNanos = !granted().isEmpty() ? leaseEndNanos : sinceNanos +"))
           .map(Mutant::andRunsAgents)

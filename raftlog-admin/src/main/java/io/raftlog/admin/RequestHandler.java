@@ -1,0 +1,114 @@
+package io.raftlog.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import io.raftlog.NodeId;
+import io.raftlog.RaftLogNode;
+import io.raftlog.admin.internal.Problem;
+import io.raftlog.admin.internal.ProblemException;
+import java.io.IOException;
+import java.net.SocketAddress;
+import java.security.MessageDigest;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Admits a request, runs its operation, and answers a failure. Thread-safe. */
+final class RequestHandler implements HttpHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+
+  /** The scheme has any case, see RFC 9110, section 11.1. */
+  private static final Pattern BEARER = Pattern.compile("(?i)bearer +(\\S+)");
+
+  /** Reads, appends and exports at a time. The other threads stay free for status and repairs. */
+  private static final int MAX_DATA_REQUESTS = Workers.THREADS / 2;
+
+  private final NodeId node;
+  private final byte[] token;
+  private final boolean readOnly;
+  private final Workers workers;
+  private final Operations operations;
+  private final UnaryOperator<SocketAddress> callers;
+  private final Semaphore dataRequests = new Semaphore(MAX_DATA_REQUESTS);
+  private final WarningLimit warnings = new WarningLimit();
+
+  RequestHandler(
+      RaftLogNode node,
+      String token,
+      boolean readOnly,
+      Workers workers,
+      Operations operations,
+      UnaryOperator<SocketAddress> callers) {
+    this.node = node.id();
+    this.token = token.getBytes(UTF_8);
+    this.readOnly = readOnly;
+    this.workers = workers;
+    this.operations = operations;
+    this.callers = callers;
+  }
+
+  /**
+   * An {@link IOException} makes the server drop the connection, so a part never looks complete.
+   */
+  @Override
+  public void handle(HttpExchange exchange) throws IOException {
+    try {
+      authenticate(exchange);
+      run(new AdminRequest(exchange, workers), callers.apply(exchange.getRemoteAddress()));
+    } catch (RuntimeException e) {
+      Problem problem = AdminRequest.problemOf(e);
+      if (problem.error() == Problem.Kind.INTERNAL) {
+        LOG.error("node={} admin request failed", node, e);
+      }
+      AdminRequest.send(exchange, problem.error().httpStatus, problem);
+    }
+    exchange.close();
+  }
+
+  private void authenticate(HttpExchange exchange) {
+    String header = exchange.getRequestHeaders().getFirst("Authorization");
+    Matcher shown = BEARER.matcher(Objects.requireNonNullElse(header, ""));
+    // The time of this comparison depends only on the length of its first argument.
+    if (shown.matches() && MessageDigest.isEqual(shown.group(1).getBytes(UTF_8), token)) {
+      return;
+    }
+    if (warnings.tryAcquire()) {
+      LOG.warn(
+          "node={} admin request without the right token from={}",
+          node,
+          callers.apply(exchange.getRemoteAddress()));
+    }
+    exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer");
+    throw new ProblemException(Problem.Kind.UNAUTHORIZED, "the token is wrong or missing");
+  }
+
+  private void run(AdminRequest request, SocketAddress caller) throws IOException {
+    if (readOnly && request.isChange()) {
+      request.discardBody();
+      throw new ProblemException(
+          Problem.Kind.FORBIDDEN, "the admin endpoint of node " + node + " is read-only");
+    }
+    boolean isExport = request.route().endsWith("/export") || request.route().endsWith("/backup");
+    if (request.isChange() || isExport) {
+      LOG.info("node={} admin request {} from={}", node, request, caller);
+    }
+    int permits = isExport || request.route().matches(".*/(records|replay|replay/skip)") ? 1 : 0;
+    if (!dataRequests.tryAcquire(permits)) {
+      request.discardBody();
+      throw new ProblemException(
+          Problem.Kind.UNAVAILABLE,
+          "node " + node + " already serves " + MAX_DATA_REQUESTS + " reads, appends and exports");
+    }
+    try {
+      operations.run(request);
+    } finally {
+      dataRequests.release(permits);
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.raftlog.internal.handles;
+
+import io.raftlog.AppendResult;
+import io.raftlog.BackpressureException;
+import io.raftlog.NodeId;
+import io.raftlog.RaftLogException;
+import io.raftlog.Retention;
+import io.raftlog.internal.format.entry.EntryDraft;
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.handles.port.LogPort;
+import io.raftlog.internal.replica.StatusListeners;
+import io.raftlog.internal.replica.append.AppendCaller;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** What {@link NodeLog} needs of a member's replica, or of a client's connection. Any thread. */
+public interface LogBackend extends LogPort {
+  /** The most bytes of one record and of one list. */
+  record Sizes(int maxPayloadBytes, int maxBatchBytes) {
+    /** Throws if records exceed a limit, so that they can never be appended. */
+    public void check(ProducerId producer, long firstSequence, RecordBodies records) {
+      if (records.count() == 0) {
+        throw new IllegalArgumentException("a list to append must have at least one payload");
+      }
+      if (firstSequence < 0 || firstSequence > Long.MAX_VALUE - records.count()) {
+        throw new IllegalArgumentException(
+            "sequence must be from 0 to 2^63 - 2, is "
+                + firstSequence
+                + (records.count() > 1 ? " for the first of " + records.count() : ""));
+      }
+      if (records.longest() > maxPayloadBytes) {
+        throw new IllegalArgumentException(
+            "payload, with key and headers, has "
+                + records.longest()
+                + " bytes, maxPayloadBytes is "
+                + maxPayloadBytes);
+      }
+      long bytes = EntryLayout.HEADER_BYTES + EntryDraft.bytesFor(producer, records);
+      if (bytes > maxBatchBytes) {
+        throw new IllegalArgumentException(
+            "the list needs " + bytes + " bytes as one batch, maxBatchBytes is " + maxBatchBytes);
+      }
+    }
+  }
+
+  Sizes sizes();
+
+  long maxInFlightBytes();
+
+  /** Most bytes that a producer may hold while the log has no room for them. */
+  long maxWaitingBytes();
+
+  /** Appends records without a registration. */
+  CompletableFuture<AppendResult> append(
+      ProducerId producer, long firstSequence, RecordBodies records);
+
+  /** Returns why the records are refused; null if the caller will get an outcome. */
+  @Nullable RaftLogException tryAppend(
+      ProducerId producer,
+      long registration,
+      long firstSequence,
+      RecordBodies records,
+      AppendCaller caller);
+
+  /** Why a commit with results is refused now, whatever its size; null if it is not. */
+  @Nullable BackpressureException refusalOfResults();
+
+  /** Sets a task to run each time an append has got its outcome, so that others may fit. */
+  void onRelease(Runnable task);
+
+  /** Sets a task to run when there may be more internal records. */
+  void onInternalRecords(Runnable task);
+
+  StatusListeners statusListeners();
+
+  /** How long the log remembers an idle producer. */
+  long producerExpiryNanos();
+
+  /** Sets a task to run when new producers have taken an eighth of the table. */
+  void onProducerTurnover(Runnable task);
+
+  /** Gives a task, on any thread, a test of whether a producer's registration may be in force. */
+  void withRegistrations(Consumer<BiPredicate<ProducerId, Long>> task);
+
+  /** See {@link io.raftlog.RaftLog#trimBefore}. */
+  CompletableFuture<Long> trimBefore(long offset);
+
+  /** See {@link io.raftlog.RaftLog#changeRetention}. */
+  CompletableFuture<Void> changeRetention(Retention retention);
+
+  Retention retention();
+
+  /** See {@link io.raftlog.RaftLog#transferLeadership}. */
+  CompletableFuture<NodeId> transferLeadership(List<String> candidates);
+}

@@ -1,0 +1,462 @@
+package io.raftlog.internal.handles;
+
+import io.raftlog.AppendResult;
+import io.raftlog.BackpressureException;
+import io.raftlog.Consistency;
+import io.raftlog.ConsumeHandler;
+import io.raftlog.ConsumeOptions;
+import io.raftlog.ConsumerFeed;
+import io.raftlog.ConsumerStatus;
+import io.raftlog.Feed;
+import io.raftlog.LogRecord;
+import io.raftlog.LogStatus;
+import io.raftlog.Message;
+import io.raftlog.NodeId;
+import io.raftlog.Producer;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogException;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.Retention;
+import io.raftlog.StartAt;
+import io.raftlog.SubscribeOptions;
+import io.raftlog.Subscription;
+import io.raftlog.SubscriptionStatus;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.handles.consume.Consumers;
+import io.raftlog.internal.handles.consume.Handling;
+import io.raftlog.internal.handles.subscription.LogPublisher;
+import io.raftlog.internal.handles.subscription.Offsets;
+import io.raftlog.internal.handles.subscription.RecordSource;
+import io.raftlog.internal.handles.subscription.Subscriptions;
+import io.raftlog.internal.replica.append.AppendCaller;
+import io.raftlog.internal.replica.log.ControlOutcome;
+import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.replica.port.Probe;
+import io.raftlog.internal.replica.tables.Subscribed;
+import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.Futures;
+import io.raftlog.internal.support.threads.NodeTimer;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Flow;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Implements the API of one log: checks arguments, then calls its backend. Any thread. */
+public final class NodeLog implements RaftLog, ProducerLog {
+
+  /** Pause before a producer repeats appends that were refused for want of room: 50 ms. */
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private final NodeId node;
+  private final String id;
+  private final LogBackend log;
+  private final Subscriptions subscriptions;
+  private final Callbacks callbacks;
+  private final NodeTimer timer;
+  private final CapacityWaiters room;
+  private final Consumers consumers;
+  private final Offsets offsets;
+  private final PositionMover positions;
+  private final OpenProducers producers;
+  private volatile @Nullable RaftLogException dropped;
+
+  /**
+   * Producers and subscriptions that wait for room, each with the task that repeats its appends.
+   */
+  private final Map<Object, Runnable> waitingForRoom = new ConcurrentHashMap<>();
+
+  public NodeLog(
+      NodeId node,
+      LogBackend log,
+      Subscriptions subscriptions,
+      Callbacks callbacks,
+      NodeTimer timer,
+      CapacityWaiters room,
+      Consumers consumers) {
+    this.node = node;
+    this.id = log.logId();
+    this.log = log;
+    this.subscriptions = subscriptions;
+    this.callbacks = callbacks;
+    this.timer = timer;
+    this.room = room;
+    this.consumers = consumers;
+    this.offsets = new Offsets(log);
+    this.positions = new PositionMover(log, this::sendLater);
+    this.producers = new OpenProducers(log, timer);
+    log.onRelease(room::freed);
+    positions.readPositions();
+  }
+
+  public LogBackend backend() {
+    return log;
+  }
+
+  @Override
+  public String id() {
+    return id;
+  }
+
+  @Override
+  public CompletableFuture<AppendResult> append(String producerId, long sequence, byte[] payload) {
+    return append(
+        producerId, sequence, List.of(Objects.requireNonNull(payload, "payload must not be null")));
+  }
+
+  @Override
+  public CompletableFuture<AppendResult> append(
+      String producerId, long firstSequence, List<byte[]> payloads) {
+    return appendUnregistered(producerId, firstSequence, RecordBodies.of(payloads));
+  }
+
+  @Override
+  public CompletableFuture<AppendResult> appendMessages(
+      String producerId, long firstSequence, List<Message> messages) {
+    return appendUnregistered(producerId, firstSequence, RecordBodies.ofMessages(messages));
+  }
+
+  @Override
+  public CompletableFuture<Producer> producer(String producerId) {
+    ProducerId id = producerId(producerId);
+    return Futures.unwrapped(
+        offsets
+            .caughtUp()
+            .thenCompose(end -> ProducerHandle.register(this, id))
+            .thenApply(producers::add));
+  }
+
+  private static ProducerId producerId(String name) {
+    return ProducerId.of(Objects.requireNonNull(name, "producer id must not be null"));
+  }
+
+  @Override
+  public <T> CompletableFuture<T> whenRoom(Supplier<CompletableFuture<T>> call)
+      throws InterruptedException {
+    return room.await(call);
+  }
+
+  @Override
+  public CapacityWaiters room() {
+    return room;
+  }
+
+  @Override
+  public CompletableFuture<ControlOutcome> append(ControlRun run) {
+    return log.append(run);
+  }
+
+  @Override
+  public @Nullable RaftLogException tryAppend(
+      ProducerId producer,
+      long registration,
+      long firstSequence,
+      RecordBodies records,
+      AppendCaller caller) {
+    checkLimits(producer, firstSequence, records);
+    return log.tryAppend(producer, registration, firstSequence, records, caller);
+  }
+
+  private CompletableFuture<AppendResult> appendUnregistered(
+      String id, long firstSequence, RecordBodies records) {
+    ProducerId producer = producerId(id);
+    checkLimits(producer, firstSequence, records);
+    return log.append(producer, firstSequence, records);
+  }
+
+  @Override
+  public void refused(RaftLogException cause) {
+    Probe probe = log.probe();
+    if (probe != null) {
+      probe.appendFailed(cause);
+    }
+  }
+
+  @Override
+  public void complete(Runnable task) {
+    callbacks.execute(task);
+  }
+
+  @Override
+  public void completeAll(List<Runnable> tasks) {
+    callbacks.executeAll(tasks);
+  }
+
+  @Override
+  public void sendLater(Object sender, Runnable send) {
+    if (waitingForRoom.putIfAbsent(sender, send) == null) {
+      timer.execute(() -> sendNow(sender), RETRY_NANOS);
+    }
+  }
+
+  private void sendNow(Object sender) {
+    Runnable send = waitingForRoom.remove(sender);
+    if (send != null) {
+      complete(send);
+    }
+  }
+
+  @Nullable BackpressureException refusalOfResults() {
+    return log.refusalOfResults();
+  }
+
+  /** Ends the subscriptions, before the log is dropped. */
+  public void drop(RaftLogException failure) {
+    dropped = failure;
+    subscriptions.close(failure);
+  }
+
+  int maxBatchBytes() {
+    return log.sizes().maxBatchBytes();
+  }
+
+  /**
+   * Called when the backend is closed. Lets waiting producers send at once: their appends fail now.
+   */
+  public void closed() {
+    producers.close();
+    waitingForRoom.keySet().forEach(this::sendNow);
+  }
+
+  @Override
+  public long maxInFlightBytes() {
+    return log.maxInFlightBytes();
+  }
+
+  @Override
+  public long maxWaitingBytes() {
+    return log.maxWaitingBytes();
+  }
+
+  @Override
+  public void checkLimits(ProducerId producer, long firstSequence, RecordBodies records) {
+    log.sizes().check(producer, firstSequence, records);
+  }
+
+  @Override
+  public CompletableFuture<ReadResult> read(long offset, ReadOptions readOptions) {
+    return read(offset, readOptions, null);
+  }
+
+  /** Reads for a subscriber, whose records count in the node's budget, or else for a caller. */
+  CompletableFuture<ReadResult> read(
+      long offset, ReadOptions readOptions, @Nullable ReadLease lease) {
+    Objects.requireNonNull(readOptions, "read options must not be null");
+    if (offset < 0) {
+      throw new IllegalArgumentException("offset must not be negative, is " + offset);
+    }
+    return ObservedReads.read(log, offset, readOptions, lease);
+  }
+
+  @Override
+  public CompletableFuture<Long> offsetAt(Instant time) {
+    return offsets.at(time);
+  }
+
+  @Override
+  public Flow.Publisher<LogRecord> subscribe(StartAt start, SubscribeOptions subscribeOptions) {
+    Objects.requireNonNull(start, "start must not be null");
+    Objects.requireNonNull(subscribeOptions, "subscribe options must not be null");
+    return publisher("", new FromStart(start), subscribeOptions, subscriptions);
+  }
+
+  @Override
+  public CompletableFuture<Subscription> subscription(
+      String name, StartAt start, SubscribeOptions subscribeOptions) {
+    Objects.requireNonNull(start, "start must not be null");
+    Objects.requireNonNull(subscribeOptions, "subscribe options must not be null");
+    SubscriptionId id = subscriptionId(name);
+    RecordSource first = new FromStart(start);
+    return Futures.unwrapped(
+        offsets
+            .caughtUp()
+            .thenCompose(end -> SubscriptionHandle.claim(this, id, first, subscribeOptions)));
+  }
+
+  @Override
+  public List<SubscriptionStatus> subscriptions() {
+    return log.positions().groupPositions().entrySet().stream()
+        .map(
+            group ->
+                new SubscriptionStatus(group.getKey(), group.getValue(), lag(group.getValue())))
+        .toList();
+  }
+
+  @Override
+  public ConsumerFeed consume(
+      String name, ConsumeOptions consumeOptions, ConsumeHandler<? super LogRecord> handler) {
+    return consumers.add(log, subscriptionId(name), consumeOptions, Handling.ofRecords(handler));
+  }
+
+  @Override
+  public ConsumerFeed consumeBatches(
+      String name, ConsumeOptions consumeOptions, ConsumeHandler<? super List<LogRecord>> handler) {
+    return consumers.add(
+        log,
+        subscriptionId(name),
+        consumeOptions,
+        new Handling(consumeOptions.maxBatch(), handler));
+  }
+
+  private static SubscriptionId subscriptionId(String name) {
+    return SubscriptionId.of(Objects.requireNonNull(name, "subscription name must not be null"));
+  }
+
+  @Override
+  public List<ConsumerStatus> consumers() {
+    return consumers.statuses(id);
+  }
+
+  @Override
+  public CompletableFuture<Long> seek(String name, StartAt to) {
+    Objects.requireNonNull(to, "the target must not be null");
+    return Futures.unwrapped(consumers.seeks(log).move(subscriptionId(name), to));
+  }
+
+  @Override
+  public CompletableFuture<Void> skip(String name, long offset) {
+    return Futures.unwrapped(consumers.seeks(log).skip(subscriptionId(name), offset));
+  }
+
+  @Override
+  public CompletableFuture<Void> removeSubscription(String name) {
+    return Futures.unwrapped(consumers.seeks(log).remove(subscriptionId(name)));
+  }
+
+  /** Whether the subscription has several slices, as far as this node knows. */
+  boolean isSliced(SubscriptionId subscription) {
+    return log.positions().slicesOf(subscription).size() > 1;
+  }
+
+  /** The state of a subscription as this node knows it, or null. */
+  @Nullable Subscribed subscribed(SubscriptionId subscription) {
+    return log.positions().get(subscription);
+  }
+
+  PositionMover positions() {
+    return positions;
+  }
+
+  /** How many offsets are committed from the first record on that a subscriber has yet to get. */
+  long lag(long position) {
+    long endOffset = endOffset(); // first: internal records may follow meanwhile
+    return Math.max(0, endOffset - log.afterInternal(position));
+  }
+
+  @Override
+  public CompletableFuture<Long> endOffset(Consistency consistency) {
+    return Futures.unwrapped(
+        offsets
+            .readEnd(ReadOptions.DEFAULT.withConsistency(consistency))
+            .thenApply(ReadResult::endOffset));
+  }
+
+  /** The end offset of the records that this node knows to be committed. */
+  long endOffset() {
+    return log.endOffset();
+  }
+
+  Offsets offsets() {
+    return offsets;
+  }
+
+  /** A new group of the node's subscriptions, which can be closed without the others. */
+  Subscriptions someSubscriptions() {
+    return subscriptions.some();
+  }
+
+  /**
+   * Makes a publisher of this log's records, which adds its subscriptions to a group of the node's.
+   */
+  Flow.Publisher<LogRecord> publisher(
+      String what, RecordSource source, SubscribeOptions subscribeOptions, Subscriptions to) {
+    return new LogPublisher("node=" + node + " log=" + id + what, source, subscribeOptions, to);
+  }
+
+  /** Reads this log's records from a start on. */
+  private final class FromStart implements RecordSource {
+    private final StartAt start;
+
+    FromStart(StartAt start) {
+      this.start = start;
+    }
+
+    @Override
+    public CompletableFuture<Long> firstOffset() {
+      return offsets.of(start);
+    }
+
+    @Override
+    public boolean beginsAtEarliest() {
+      return start.kind() == StartAt.Kind.EARLIEST;
+    }
+
+    @Override
+    public long endOffset() {
+      return NodeLog.this.endOffset();
+    }
+
+    @Override
+    public CompletableFuture<ReadResult> read(
+        long offset, ReadOptions readOptions, ReadLease lease) {
+      return NodeLog.this.read(offset, readOptions, lease);
+    }
+  }
+
+  @Override
+  public CompletableFuture<Long> trimBefore(long offset) {
+    if (offset < 0) {
+      throw new IllegalArgumentException("offset must not be negative, is " + offset);
+    }
+    return log.trimBefore(offset);
+  }
+
+  @Override
+  public CompletableFuture<Void> changeRetention(Retention retention) {
+    Objects.requireNonNull(retention, "retention must not be null");
+    return log.changeRetention(retention);
+  }
+
+  @Override
+  public Retention retention() {
+    return log.retention();
+  }
+
+  @Override
+  public CompletableFuture<NodeId> transferLeadership(String... candidates) {
+    return log.transferLeadership(List.of(candidates));
+  }
+
+  @Override
+  public LogStatus status() {
+    return log.status();
+  }
+
+  @Override
+  public Feed watchStatus(Consumer<? super LogStatus> listener) {
+    Objects.requireNonNull(listener, "listener must not be null");
+    StatusFeed feed =
+        new StatusFeed(
+            "node=" + node + " log=" + id,
+            this::status,
+            subscriptions.threads()::execute,
+            listener);
+    feed.whenDropped(() -> dropped);
+    Runnable refresh = feed::refresh;
+    log.statusListeners().add(refresh);
+    var unused =
+        feed.ended().whenComplete((closed, thrown) -> log.statusListeners().remove(refresh));
+    feed.refresh();
+    return feed;
+  }
+}

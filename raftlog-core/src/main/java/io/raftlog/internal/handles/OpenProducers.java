@@ -1,0 +1,87 @@
+package io.raftlog.internal.handles;
+
+import io.raftlog.Producer;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.support.threads.NodeTimer;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a log from forgetting the producers that are open on this node. It checks them four times
+ * in each expiry, and whenever new producers have taken an eighth of the table. A producer that was
+ * idle between two checks renews its registration. Any thread.
+ */
+final class OpenProducers {
+  private static final int CHECKS_PER_EXPIRY = 4;
+
+  private final LogBackend log;
+  private final NodeTimer timer;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /** Weak, so that a handle which the application drops without closing it expires. */
+  private final Set<ProducerHandle> handles = Collections.newSetFromMap(new WeakHashMap<>());
+
+  /** Ends the checks; null before the first producer. */
+  private @Nullable Runnable endChecks;
+
+  OpenProducers(LogBackend log, NodeTimer timer) {
+    this.log = log;
+    this.timer = timer;
+  }
+
+  /** Keeps a producer alive until it ends, and returns it. */
+  Producer add(ProducerHandle handle) {
+    lock.lock();
+    try {
+      handles.add(handle);
+      if (endChecks == null) {
+        long intervalNanos = Math.max(1, log.producerExpiryNanos() / CHECKS_PER_EXPIRY);
+        endChecks = timer.repeat(this::check, intervalNanos);
+        log.onProducerTurnover(this::check);
+      }
+    } finally {
+      lock.unlock();
+    }
+    return handle;
+  }
+
+  private void check() {
+    try {
+      log.withRegistrations(this::renew);
+    } catch (OutOfMemoryError e) {
+      // The timer would never repeat a task that throws. The next check is still in time.
+    }
+  }
+
+  /** A renewal would bring back a producer that is forgotten, as a new one. */
+  private void renew(BiPredicate<ProducerId, Long> isInForce) {
+    List<ProducerHandle> inForce;
+    lock.lock();
+    try {
+      inForce = handles.stream().filter(handle -> handle.isInForce(isInForce)).toList();
+    } finally {
+      lock.unlock();
+    }
+    if (!inForce.isEmpty()) {
+      timer.execute(() -> inForce.forEach(ProducerHandle::renewIfIdle), 0);
+    }
+  }
+
+  /** Ends the checks for good. */
+  void close() {
+    lock.lock();
+    try {
+      if (endChecks != null) {
+        endChecks.run();
+      }
+      endChecks = () -> {};
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,559 @@
+package io.raftlog.internal.handles;
+
+import io.raftlog.AppendOutcomeUnknownException;
+import io.raftlog.AppendResult;
+import io.raftlog.BackpressureException;
+import io.raftlog.Failure;
+import io.raftlog.LogFailedException;
+import io.raftlog.Message;
+import io.raftlog.NodeClosedException;
+import io.raftlog.Producer;
+import io.raftlog.RaftLogException;
+import io.raftlog.SequenceGapException;
+import io.raftlog.SequenceReusedException;
+import io.raftlog.UnknownProducerException;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.EntryDraft;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.replica.append.AppendCaller;
+import io.raftlog.internal.replica.log.ControlOutcome;
+import io.raftlog.internal.support.Futures;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements a registered producer. It numbers the appends, and sends those again, in order, that
+ * have no outcome within the append timeout; until then the replica takes care of them. Guarded by
+ * its lock, except futures, which complete outside of it.
+ *
+ * <p>An idle handle renews its registration, so that the log does not forget the producer:
+ *
+ * <ol>
+ *   <li>{@link OpenProducers} calls {@link #renewIfIdle}.
+ *   <li>The handle appends a registration that replaces its own, and repeats that until it has an
+ *       outcome. New appends wait meanwhile: the renewal would fence them.
+ *   <li>The waiting appends are sent under the new registration.
+ * </ol>
+ */
+final class ProducerHandle implements Producer {
+  /** Most appends of one producer without an outcome. */
+  static final int MAX_WINDOW = 16_384;
+
+  private final ProducerLog log;
+  private final ProducerId producer;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final CapacityWaiters room;
+
+  /** Appends without an outcome, in order. */
+  private final ArrayDeque<Unsettled> window = new ArrayDeque<>();
+
+  /**
+   * How many of them wait to be sent, plus one for a renewal. While there are any, new appends
+   * queue up behind them.
+   */
+  private int waiting;
+
+  private volatile long registration;
+
+  /** The renewal that has no outcome yet, or null. */
+  private ControlRun.@Nullable Registration renewal;
+
+  /** The next sequence at the last call of {@link #renewIfIdle}; -1 before the first. */
+  private long checkedSequence = -1;
+
+  /** Set by {@link #close}, which takes effect after a renewal that appends wait for. */
+  private @Nullable RaftLogException closed;
+
+  /** Bytes of all appends in the window. */
+  private long windowBytes;
+
+  private long nextSequence;
+  private long lastSequence;
+  private long lastOffset;
+
+  /** Why it can append no more; null while it can. */
+  private volatile @Nullable RaftLogException ended;
+
+  /** One append without an outcome. */
+  private final class Unsettled implements AppendCaller {
+    final long sequence;
+    final int count;
+    final long bytes;
+    final CompletableFuture<AppendResult> future = new CompletableFuture<>();
+    boolean underWay;
+
+    /** Null while it is under way: then the log's batch has the only copy of the records. */
+    @Nullable Supplier<RecordBodies> records;
+
+    /** The last sequence that was known to be in the log when this append was sent. */
+    long provenWhenSent;
+
+    /** Whether an earlier attempt may have got it into the log. */
+    boolean doubtful;
+
+    Unsettled(long sequence, int count, long bytes) {
+      this.sequence = sequence;
+      this.count = count;
+      this.bytes = bytes;
+    }
+
+    long lastSequence() {
+      return sequence + count - 1;
+    }
+
+    @Override
+    public void succeeded(AppendResult result) {
+      onSuccess(this, result);
+    }
+
+    @Override
+    public void failed(RaftLogException cause, Supplier<RecordBodies> sent) {
+      onFailure(this, cause, sent);
+    }
+  }
+
+  private ProducerHandle(ProducerLog log, ProducerId producer, ControlOutcome registered) {
+    this.log = log;
+    this.producer = producer;
+    this.registration = registered.inForce();
+    this.nextSequence = registered.next();
+    this.lastSequence = registered.next() - 1;
+    this.lastOffset = registered.lastOffset();
+    this.room = log.room().anotherLine();
+  }
+
+  /** Registers a producer, and replaces the registration in force. */
+  static CompletableFuture<ProducerHandle> register(ProducerLog log, ProducerId producer) {
+    return register(log, producer, 0, newNonce());
+  }
+
+  private static long newNonce() {
+    return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+  }
+
+  /**
+   * Tries again when another registration has come first. That may happen each time, but then the
+   * other client has made progress.
+   */
+  private static CompletableFuture<ProducerHandle> register(
+      ProducerLog log, ProducerId producer, long replaces, long nonce) {
+    return Futures.unwrapped(
+        log.append(new ControlRun.Registration(producer, replaces, nonce))
+            .thenCompose(
+                outcome ->
+                    outcome.isDone()
+                        ? CompletableFuture.completedFuture(
+                            new ProducerHandle(log, producer, outcome))
+                        : register(log, producer, outcome.inForce(), nonce)));
+  }
+
+  /** Whether this handle may append, by a test of its producer and registration. */
+  boolean isInForce(BiPredicate<ProducerId, Long> registrations) {
+    return ended == null && registrations.test(producer, registration);
+  }
+
+  /** Renews the registration, if nothing was appended since the last call. */
+  void renewIfIdle() {
+    ControlRun.Registration run;
+    lock.lock();
+    try {
+      boolean isIdle = checkedSequence == nextSequence && window.isEmpty();
+      checkedSequence = nextSequence;
+      if (!isIdle || renewal != null || ended != null || closed != null) {
+        return;
+      }
+      run = new ControlRun.Registration(producer, registration, newNonce());
+      renewal = run;
+      waiting++;
+    } finally {
+      lock.unlock();
+    }
+    renew(run);
+  }
+
+  private void renew(ControlRun.Registration run) {
+    CompletableFuture<ControlOutcome> sent;
+    try {
+      sent = log.append(run);
+    } catch (OutOfMemoryError e) {
+      log.sendLater(run, () -> renew(run));
+      return;
+    }
+    var unused = sent.whenComplete((outcome, thrown) -> onRenewal(run, outcome, thrown));
+  }
+
+  /** If the renewal was fenced or the log has stopped, the next append fails for that reason. */
+  private void onRenewal(
+      ControlRun.Registration run, @Nullable ControlOutcome outcome, @Nullable Throwable thrown) {
+    RaftLogException cause;
+    boolean isUndecided = thrown != null && Failure.of(thrown).retry() == Failure.Retry.LATER;
+    boolean maySend = !isUndecided;
+    lock.lock();
+    try {
+      cause = closed;
+      if (outcome != null && outcome.isDone()) {
+        registration = outcome.inForce();
+        if (outcome.next() <= lastSequence) { // the producer was forgotten before the renewal
+          cause = new UnknownProducerException(id(), lastSequence + 1);
+          maySend = false;
+        }
+      }
+      if (maySend && ended == null) {
+        renewal = null;
+        waiting--;
+      }
+    } finally {
+      lock.unlock();
+    }
+    if (maySend) {
+      sendWaiting();
+    }
+    if (cause != null) {
+      end(cause);
+    } else if (isUndecided && ended == null) {
+      log.sendLater(run, () -> renew(run));
+    }
+  }
+
+  @Override
+  public String id() {
+    return producer.toString();
+  }
+
+  @Override
+  public CompletableFuture<AppendResult> append(byte[] payload) {
+    return append(List.of(Objects.requireNonNull(payload, "payload must not be null")));
+  }
+
+  @Override
+  public CompletableFuture<AppendResult> append(List<byte[]> payloads) {
+    return append(RecordBodies.of(payloads));
+  }
+
+  @Override
+  public CompletableFuture<AppendResult> append(Message message) {
+    return appendMessages(List.of(message));
+  }
+
+  @Override
+  public CompletableFuture<AppendResult> appendMessages(List<Message> messages) {
+    return append(RecordBodies.ofMessages(messages));
+  }
+
+  /** Appends records whose arrays the caller may change after the call. */
+  private CompletableFuture<AppendResult> append(RecordBodies records) {
+    Unsettled append;
+    RaftLogException refusal = null;
+    lock.lock();
+    try {
+      RaftLogException over = ended == null ? closed : ended;
+      if (over != null) {
+        return refuse(over);
+      }
+      long bytes = EntryDraft.bytesFor(producer, records);
+      long mostBytes = waiting > 0 ? log.maxWaitingBytes() : log.maxInFlightBytes();
+      if (window.size() >= MAX_WINDOW || (!window.isEmpty() && windowBytes + bytes > mostBytes)) {
+        return refuse(windowIsFull());
+      }
+      append = new Unsettled(nextSequence, records.count(), bytes);
+      if (waiting > 0) {
+        log.checkLimits(producer, nextSequence, records);
+        RecordBodies own = records.copy();
+        append.records = () -> own;
+        waiting++;
+      } else {
+        refusal = send(append, records);
+        if (refusal instanceof BackpressureException) {
+          return CompletableFuture.failedFuture(refusal);
+        }
+      }
+      nextSequence = append.lastSequence() + 1;
+      windowBytes += bytes;
+      window.add(append);
+    } finally {
+      lock.unlock();
+    }
+    if (refusal != null) {
+      failLater(append, refusal);
+    }
+    return append.future;
+  }
+
+  @Override
+  public <T> CompletableFuture<T> whenRoom(Supplier<CompletableFuture<T>> call)
+      throws InterruptedException {
+    return room.await(call);
+  }
+
+  private CompletableFuture<AppendResult> refuse(RaftLogException cause) {
+    log.refused(cause);
+    return CompletableFuture.failedFuture(cause);
+  }
+
+  private BackpressureException windowIsFull() {
+    return new BackpressureException(
+        "producer \""
+            + producer
+            + "\": "
+            + window.size()
+            + " appends of "
+            + windowBytes
+            + " bytes have no outcome yet; nothing was appended, retry when some have completed");
+  }
+
+  /** Hands an append to the log. Returns the refusal, if the log has no room or has stopped. */
+  private @Nullable RaftLogException send(Unsettled append, RecordBodies records) {
+    RaftLogException refusal =
+        log.tryAppend(producer, registration, append.sequence, records, append);
+    if (!(refusal instanceof BackpressureException)) {
+      append.underWay = true;
+      append.provenWhenSent = lastSequence;
+      append.records = null;
+    }
+    return refusal;
+  }
+
+  /** Sends a waiting append, unless room or memory is lacking. Returns the log's refusal. */
+  private @Nullable RaftLogException sendIfThereIsMemory(Unsettled append) {
+    try {
+      return send(append, Objects.requireNonNull(append.records).get());
+    } catch (OutOfMemoryError e) {
+      return null;
+    }
+  }
+
+  /** Not on this caller's thread, which would also run the callbacks of other appends. */
+  private void failLater(Unsettled append, RaftLogException refusal) {
+    log.complete(() -> onFailure(append, refusal, null));
+  }
+
+  private void onSuccess(Unsettled append, AppendResult result) {
+    boolean othersWait;
+    lock.lock();
+    try {
+      remove(append);
+      othersWait = waiting > 0;
+      if (append.lastSequence() > lastSequence) {
+        lastSequence = append.lastSequence();
+        boolean known = result.offset() >= 0;
+        lastOffset = known ? result.offset() + append.count - 1 : -1;
+      }
+    } finally {
+      lock.unlock();
+    }
+    log.room().freed();
+    try {
+      if (othersWait) {
+        sendWaiting(); // a callback of this append may wait for those
+      }
+    } finally {
+      // Only this handle has used the sequence, so a duplicate is its own earlier attempt.
+      // Callers may rely on an appended record having an offset.
+      append.future.complete(
+          result.outcome() == AppendResult.Outcome.APPENDED
+                  || result.offset() == AppendResult.OFFSET_UNKNOWN
+              ? result
+              : new AppendResult(
+                  result.offset(), result.timestamp(), AppendResult.Outcome.APPENDED));
+    }
+  }
+
+  /** Sends an append again if its failure allows that. Any other failure ends this producer. */
+  private void onFailure(
+      Unsettled append, Throwable thrown, @Nullable Supplier<RecordBodies> records) {
+    boolean again = false;
+    Throwable told = thrown;
+    lock.lock();
+    try {
+      append.underWay = false;
+      append.doubtful |= thrown instanceof AppendOutcomeUnknownException;
+      boolean repeatable =
+          Failure.of(thrown).retry() == Failure.Retry.LATER
+              || (thrown instanceof SequenceGapException && wasBehindAnother(append));
+      if (repeatable && ended == null) {
+        append.records = records;
+        waiting++;
+        again = true;
+      } else {
+        told =
+            thrown instanceof SequenceReusedException // the log has something else in its place
+                ? thrown
+                : verdict(append, repeatable && ended != null ? ended : thrown);
+        remove(append);
+      }
+    } finally {
+      lock.unlock();
+    }
+    if (again) {
+      sendWaiting();
+      return;
+    }
+    log.room().freed();
+    // First, so that a callback of this append cannot append more.
+    end(reasonForOthers(thrown));
+    append.future.completeExceptionally(told);
+  }
+
+  /**
+   * The failure for appends that were never sent because another one has failed: they are
+   * definitely not in the log.
+   */
+  static RaftLogException reasonForOthers(Throwable thrown) {
+    return thrown instanceof RaftLogException known
+            && known.fate() == RaftLogException.Fate.NOT_APPENDED
+        ? known
+        : new LogFailedException(
+            RaftLogException.Fate.NOT_APPENDED, String.valueOf(thrown.getMessage()), thrown);
+  }
+
+  /**
+   * Whether other appends were on their way before this one when it was sent. Then a gap is normal,
+   * and the append is sent again. The present state and the sequence that the leader expected do
+   * not matter: the refusal may be older than what is known here by now.
+   */
+  private static boolean wasBehindAnother(Unsettled append) {
+    return append.sequence > append.provenWhenSent + 1;
+  }
+
+  /**
+   * Sends the appends that are not under way, in order. If one is refused for want of room or
+   * memory, it and those behind it are sent later.
+   */
+  void sendWaiting() {
+    Map<Unsettled, RaftLogException> refusals = new LinkedHashMap<>();
+    lock.lock();
+    try {
+      if (waiting == 0 || ended != null || renewal != null) {
+        return;
+      }
+      for (Unsettled append : window) {
+        if (!append.underWay) {
+          RaftLogException refusal = sendIfThereIsMemory(append);
+          if (!append.underWay) {
+            log.sendLater(this, this::sendWaiting);
+            break;
+          }
+          waiting--;
+          if (refusal != null) {
+            refusals.put(append, refusal);
+          }
+        }
+      }
+    } finally {
+      lock.unlock();
+    }
+    refusals.forEach(this::failLater);
+  }
+
+  /**
+   * Ends this producer: fails the appends that are not under way. Those under way get their own
+   * outcome.
+   */
+  private void end(RaftLogException cause) {
+    List<Unsettled> given = new ArrayList<>();
+    RaftLogException first;
+    lock.lock();
+    try {
+      first = ended == null ? cause : ended;
+      ended = first;
+      for (Unsettled append : window) {
+        if (!append.underWay) {
+          given.add(append);
+        }
+      }
+      given.forEach(this::remove);
+      waiting = 0;
+    } finally {
+      lock.unlock();
+    }
+    if (!given.isEmpty()) {
+      log.completeAll(
+          given.stream()
+              .<Runnable>map(
+                  append -> () -> append.future.completeExceptionally(verdict(append, first)))
+              .toList());
+    }
+  }
+
+  /**
+   * The failure of an append that will not be sent again. It says so if an earlier attempt may have
+   * got the append into the log, whatever happened to later attempts.
+   */
+  private Throwable verdict(Unsettled append, Throwable cause) {
+    return append.doubtful
+        ? new AppendOutcomeUnknownException(
+            "producer \""
+                + producer
+                + "\" sequence "
+                + append.sequence
+                + " may be in the log, and will not be tried again: "
+                + cause.getMessage())
+        : cause;
+  }
+
+  private void remove(Unsettled append) {
+    window.remove(append);
+    windowBytes -= append.bytes;
+  }
+
+  @Override
+  public long lastSequence() {
+    lock.lock();
+    try {
+      return lastSequence;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public long lastOffset() {
+    lock.lock();
+    try {
+      return lastOffset;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public CompletableFuture<Void> flush() {
+    lock.lock();
+    try {
+      CompletableFuture<?>[] unsettled =
+          window.stream().map(append -> append.future).toArray(CompletableFuture[]::new);
+      return Futures.unwrapped(CompletableFuture.allOf(unsettled));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void close() {
+    RaftLogException cause =
+        new NodeClosedException(
+            NodeClosedException.Reason.HANDLE_CLOSED,
+            "producer \"" + producer + "\" was closed by its owner; nothing was appended");
+    lock.lock();
+    try {
+      closed = cause;
+      if (renewal != null && !window.isEmpty()) {
+        return; // without the renewal, these appends would have been handed to the log
+      }
+    } finally {
+      lock.unlock();
+    }
+    end(cause);
+  }
+}

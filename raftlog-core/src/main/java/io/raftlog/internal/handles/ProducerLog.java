@@ -1,0 +1,49 @@
+package io.raftlog.internal.handles;
+
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.replica.append.AppendAccumulator;
+import io.raftlog.internal.replica.append.AppendCaller;
+import io.raftlog.internal.replica.log.ControlOutcome;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The log as a {@link ProducerHandle} uses it. Any thread. */
+interface ProducerLog {
+  /** Appends a control run; see {@link AppendAccumulator#append(ControlRun)}. */
+  CompletableFuture<ControlOutcome> append(ControlRun run);
+
+  /** Checks and appends; see {@link AppendAccumulator#tryAppend}. */
+  @Nullable RaftLogException tryAppend(
+      ProducerId producer,
+      long registration,
+      long firstSequence,
+      RecordBodies records,
+      AppendCaller caller);
+
+  /** Throws if records exceed a limit, so that they can never be appended. */
+  void checkLimits(ProducerId producer, long firstSequence, RecordBodies records);
+
+  /** Tells the observers of an append that the producer itself has refused. */
+  default void refused(RaftLogException cause) {}
+
+  long maxInFlightBytes();
+
+  /** Most bytes that a producer may hold while the log has no room for them. */
+  long maxWaitingBytes();
+
+  /** Where callers wait while too much is in flight. */
+  CapacityWaiters room();
+
+  /** Runs a task that completes futures, on the thread for callbacks. */
+  void complete(Runnable task);
+
+  /** The same for several that do not wait for each other. */
+  void completeAll(List<Runnable> tasks);
+
+  /** Runs a sender's task after a pause, or when the node closes; one task for each sender. */
+  void sendLater(Object sender, Runnable send);
+}

@@ -1,0 +1,67 @@
+package io.raftlog.internal.handles;
+
+import io.raftlog.Feed;
+import io.raftlog.LogRecord;
+import io.raftlog.NodeClosedException;
+import io.raftlog.internal.replica.port.LogDroppedException;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Passes a publisher's records to a consumer. Called by one thread of the publisher at a time. */
+public final class RecordFeed implements Feed, Flow.Subscriber<LogRecord> {
+  private static final Logger LOG = LoggerFactory.getLogger(RecordFeed.class);
+
+  private final String logId;
+  private final Consumer<? super LogRecord> consumer;
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  public RecordFeed(String logId, Consumer<? super LogRecord> consumer) {
+    this.logId = logId;
+    this.consumer = Objects.requireNonNull(consumer, "consumer must not be null");
+  }
+
+  @Override
+  public CompletableFuture<Void> ended() {
+    return ended;
+  }
+
+  @Override
+  public void onSubscribe(Flow.Subscription subscription) {
+    var unused = ended.whenComplete((closed, thrown) -> subscription.cancel());
+    subscription.request(Long.MAX_VALUE);
+  }
+
+  @Override
+  public void onNext(LogRecord record) {
+    try {
+      if (!ended.isDone()) {
+        consumer.accept(record);
+      }
+    } catch (Throwable e) {
+      LOG.error(
+          "log={} offset={} a feed has ended: exception from its consumer",
+          logId,
+          record.offset(),
+          e);
+      ended.completeExceptionally(e);
+    }
+  }
+
+  @Override
+  public void onError(Throwable failure) {
+    if (!(failure instanceof NodeClosedException
+        || failure.getCause() instanceof LogDroppedException)) {
+      LOG.error("log={} a feed of records has ended", logId, failure);
+    }
+    ended.completeExceptionally(failure);
+  }
+
+  @Override
+  public void onComplete() {
+    close();
+  }
+}

@@ -1,0 +1,167 @@
+package io.raftlog.internal.handles;
+
+import io.raftlog.AppendResult;
+import io.raftlog.BackpressureException;
+import io.raftlog.LogOptions;
+import io.raftlog.NodeId;
+import io.raftlog.RaftLogException;
+import io.raftlog.Retention;
+import io.raftlog.internal.format.entry.LogSettings;
+import io.raftlog.internal.format.entry.Membership;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.handles.port.ReplicaPort;
+import io.raftlog.internal.handles.subscription.Offsets;
+import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.StatusListeners;
+import io.raftlog.internal.replica.append.AppendCaller;
+import io.raftlog.internal.replica.memory.HeapShares;
+import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.Futures;
+import io.raftlog.internal.support.threads.NodeTimer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A member's replica as a {@link LogBackend}. Any thread. */
+public final class ReplicaBackend extends ReplicaPort implements LogBackend {
+  private final Replica replica;
+  private final LogOptions options;
+  private final Sizes sizes;
+  private final HeapShares heap;
+  private final NodeTimer timer;
+  private final Callbacks callbacks;
+
+  public ReplicaBackend(
+      Replica replica, LogOptions options, HeapShares heap, NodeTimer timer, Callbacks callbacks) {
+    super(replica, System::nanoTime);
+    this.replica = replica;
+    this.options = options;
+    this.sizes = new Sizes(options.maxPayloadBytes(), options.maxBatchBytes());
+    this.heap = heap;
+    this.timer = timer;
+    this.callbacks = callbacks;
+  }
+
+  public Replica replica() {
+    return replica;
+  }
+
+  @Override
+  public Sizes sizes() {
+    return sizes;
+  }
+
+  @Override
+  public long maxInFlightBytes() {
+    return options.maxInFlightBytes();
+  }
+
+  @Override
+  public long maxWaitingBytes() {
+    return heap.maxWaitingBytes(options);
+  }
+
+  @Override
+  public CompletableFuture<AppendResult> append(
+      ProducerId producer, long firstSequence, RecordBodies records) {
+    return replica.appends().append(producer, 0, firstSequence, records);
+  }
+
+  @Override
+  public @Nullable RaftLogException tryAppend(
+      ProducerId producer,
+      long registration,
+      long firstSequence,
+      RecordBodies records,
+      AppendCaller caller) {
+    return replica.appends().tryAppend(producer, registration, firstSequence, records, caller);
+  }
+
+  @Override
+  public @Nullable BackpressureException refusalOfResults() {
+    return replica.appends().refusalOfResults();
+  }
+
+  @Override
+  public void onRelease(Runnable task) {
+    replica.appends().onRelease(task);
+  }
+
+  @Override
+  public void onInternalRecords(Runnable task) {
+    replica.reader().onInternalRecords(task);
+  }
+
+  @Override
+  public StatusListeners statusListeners() {
+    return replica.statusListeners();
+  }
+
+  /** The settings in force are those of the log's first leader, not this node's options. */
+  public LogSettings settings() {
+    Membership membership = replica.members().committed();
+    return membership == null ? replica.config().core().settings() : membership.settings();
+  }
+
+  @Override
+  public long producerExpiryNanos() {
+    return settings().producerExpiryNanos();
+  }
+
+  @Override
+  public void onProducerTurnover(Runnable task) {
+    replica.onProducerTurnover(task);
+  }
+
+  @Override
+  public void withRegistrations(Consumer<BiPredicate<ProducerId, Long>> task) {
+    replica
+        .tasks()
+        .execute(() -> task.accept((producer, held) -> replica.registration(producer) == held));
+  }
+
+  @Override
+  public CompletableFuture<Long> trimBefore(long offset) {
+    Offsets offsets = new Offsets(this);
+    CompletableFuture<?> known =
+        offset > replica.positions().trimLimit() ? offsets.caughtUp() : offsets.awaitEnd(offset);
+    return Futures.unwrapped(known.thenCompose(end -> trimKnown(offset)));
+  }
+
+  private CompletableFuture<Long> trimKnown(long offset) {
+    long limit = replica.positions().trimLimit();
+    if (offset > limit) {
+      throw new IllegalStateException(
+          "log "
+              + logId()
+              + ": its state machine needs the records from offset "
+              + limit
+              + " on; run `raftlog machine snapshot "
+              + logId()
+              + "`, and trim before the offset that it prints");
+    }
+    return replica.trims().trimBefore(offset, System.nanoTime());
+  }
+
+  @Override
+  public CompletableFuture<Void> changeRetention(Retention retention) {
+    return Futures.unwrapped(
+        new Offsets(this)
+            .caughtUp()
+            .thenCompose(end -> replica.trims().changeRetention(retention, System.nanoTime()))
+            .thenAccept(start -> {}));
+  }
+
+  @Override
+  public Retention retention() {
+    return replica.trims().retention();
+  }
+
+  @Override
+  public CompletableFuture<NodeId> transferLeadership(List<String> candidates) {
+    return new TransferCall(replica, candidates, timer::execute, callbacks).start();
+  }
+}

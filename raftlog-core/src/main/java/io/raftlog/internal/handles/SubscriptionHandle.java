@@ -1,0 +1,500 @@
+package io.raftlog.internal.handles;
+
+import io.raftlog.AppendOutcomeUnknownException;
+import io.raftlog.BackpressureException;
+import io.raftlog.LogFailedException;
+import io.raftlog.LogRecord;
+import io.raftlog.Message;
+import io.raftlog.NodeClosedException;
+import io.raftlog.RaftLogException;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.SubscribeOptions;
+import io.raftlog.Subscription;
+import io.raftlog.SubscriptionFencedException;
+import io.raftlog.TooManySubscriptionsException;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.EntryDraft;
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.handles.subscription.RecordSource;
+import io.raftlog.internal.handles.subscription.Subscriptions;
+import io.raftlog.internal.replica.log.ControlOutcome;
+import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.replica.tables.PositionTable;
+import io.raftlog.internal.replica.tables.Subscribed;
+import io.raftlog.internal.support.Futures;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements a claimed subscription. At most one commit is under way; all calls that come meanwhile
+ * become the next one, or several if their results exceed a batch. Guarded by its lock, except
+ * futures, which complete outside of it.
+ *
+ * <p>A commit with results is repeated unchanged until it has an outcome, and no later commit is
+ * sent before it has succeeded. So a position that has reached it under this generation proves that
+ * its records are in the log, and the leader leaves out every further copy.
+ */
+final class SubscriptionHandle implements Subscription, RecordSource {
+  /** Most calls that wait behind the commit under way: each has a future. */
+  static final int MAX_CALLS = 65_536;
+
+  /** Calls of {@link #commit} that are sent as one commit. */
+  private static final class Wave {
+    final List<CompletableFuture<Void>> calls = new ArrayList<>();
+    final List<RecordBodies> results = new ArrayList<>();
+    long bytes;
+    long position;
+
+    /** Whether an attempt may have got it into the log. */
+    volatile boolean doubtful;
+  }
+
+  private final NodeLog log;
+  private final SubscriptionId id;
+  private final long generation;
+  private final SubscribeOptions options;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /** The subscriptions of its publishers, which end with it. */
+  private final Subscriptions subscribers;
+
+  private @Nullable Wave underWay;
+  private final ArrayDeque<Wave> waiting = new ArrayDeque<>();
+  private int waitingCalls;
+  private long waitingBytes;
+
+  /** The highest offset of an accepted call. */
+  private long acceptedOffset;
+
+  /** The offsets of refused calls with results. No commit may pass one until it is repeated. */
+  private final TreeSet<Long> refusedOffsets = new TreeSet<>();
+
+  private volatile long position;
+
+  /** Why it is over; null while it is not. */
+  private volatile @Nullable RaftLogException ended;
+
+  private SubscriptionHandle(
+      NodeLog log, SubscriptionId id, ControlOutcome claimed, SubscribeOptions options) {
+    this.log = log;
+    this.id = id;
+    this.generation = claimed.inForce();
+    this.position = claimed.next();
+    this.acceptedOffset = claimed.next();
+    this.options = options;
+    this.subscribers = log.someSubscriptions();
+  }
+
+  /**
+   * Claims a subscription, and replaces its present owner. This node must have caught up with the
+   * log.
+   */
+  static CompletableFuture<Subscription> claim(
+      NodeLog log, SubscriptionId id, RecordSource start, SubscribeOptions options) {
+    long nonce = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    return claim(log, id, nonce, generation(log, id), start, options);
+  }
+
+  /** The generation that this node knows of, 0 for none. */
+  private static long generation(NodeLog log, SubscriptionId id) {
+    Subscribed known = log.subscribed(id);
+    return known == null ? 0 : known.generation();
+  }
+
+  /**
+   * Tries again when another claim or a removal has come first. That may happen each time, but then
+   * the other client has made progress.
+   */
+  private static CompletableFuture<Subscription> claim(
+      NodeLog log,
+      SubscriptionId id,
+      long nonce,
+      long replaces,
+      RecordSource start,
+      SubscribeOptions options) {
+    if (replaces == 0 && log.isSliced(id)) {
+      return CompletableFuture.failedFuture(
+          new IllegalStateException(
+              "subscription \""
+                  + id
+                  + "\" is shared in slices, so it cannot have one owner; use consume, seek or removeSubscription"));
+    }
+    CompletableFuture<Long> first =
+        replaces == 0
+            ? start
+                .firstOffset()
+                .thenCompose(offset -> log.offsets().awaitEnd(offset).thenApply(known -> offset))
+            : CompletableFuture.completedFuture(0L);
+    return first
+        .thenCompose(offset -> log.append(new ControlRun.Claim(id, replaces, nonce, offset)))
+        .thenCompose(
+            outcome ->
+                switch (outcome.answer()) {
+                  case DONE ->
+                      new SubscriptionHandle(log, id, outcome, options).begin(replaces == 0, start);
+                  case FULL ->
+                      CompletableFuture.failedFuture(
+                          new TooManySubscriptionsException(
+                              id.toString(), PositionTable.MAX_SUBSCRIPTIONS));
+                  default -> claim(log, id, nonce, outcome.inForce(), start, options);
+                });
+  }
+
+  /** Moves a new subscription to the earliest record, if a trim has overtaken its claim. */
+  private CompletableFuture<Subscription> begin(boolean isNew, RecordSource start) {
+    log.positions().claimed(id, this);
+    return isNew && start.beginsAtEarliest()
+        ? start.firstOffset().thenCompose(this::commit).thenApply(done -> this)
+        : CompletableFuture.completedFuture(this);
+  }
+
+  @Override
+  public String name() {
+    return id.toString();
+  }
+
+  @Override
+  public long position() {
+    return position;
+  }
+
+  @Override
+  public long lag() {
+    return log.lag(position);
+  }
+
+  @Override
+  public Flow.Publisher<LogRecord> records() {
+    return log.publisher(" subscribed=" + id, this, options, subscribers);
+  }
+
+  @Override
+  public CompletableFuture<Void> commit(long nextOffset) {
+    checkNotNegative(nextOffset);
+    if (nextOffset > log.endOffset()) {
+      return Futures.unwrapped(
+          log.offsets().awaitEnd(nextOffset).thenCompose(reached -> commit(nextOffset)));
+    }
+    return submit(nextOffset, null);
+  }
+
+  @Override
+  public CompletableFuture<Void> commit(long nextOffset, List<Message> results) {
+    checkNotNegative(nextOffset);
+    return submit(nextOffset, Objects.requireNonNull(results, "results must not be null"));
+  }
+
+  private static void checkNotNegative(long nextOffset) {
+    if (nextOffset < 0) {
+      throw new IllegalArgumentException("the position must not be negative, is " + nextOffset);
+    }
+  }
+
+  /** Takes a call; the results of a plain commit are null. */
+  private CompletableFuture<Void> submit(long nextOffset, @Nullable List<Message> results) {
+    CompletableFuture<Void> told;
+    RaftLogException over;
+    Wave first;
+    lock.lock();
+    try {
+      Long passed =
+          results == null ? refusedOffsets.floor(nextOffset) : refusedOffsets.lower(nextOffset);
+      if (passed != null && ended == null) {
+        ended =
+            new NodeClosedException(
+                NodeClosedException.Reason.HANDLE_CLOSED,
+                "subscription \""
+                    + id
+                    + "\" is closed: a commit would have skipped the results for offset "
+                    + passed
+                    + ", which were refused. Claim it again; repeat refused calls, as whenRoom does");
+      }
+      over = ended;
+      told = over == null ? tryQueue(nextOffset, results) : CompletableFuture.failedFuture(over);
+      first = underWay == null ? nextWave() : null;
+    } finally {
+      lock.unlock();
+    }
+    if (over != null) {
+      subscribers.close(over);
+    }
+    if (first != null) {
+      send(first);
+    }
+    return told;
+  }
+
+  private CompletableFuture<Void> tryQueue(long nextOffset, @Nullable List<Message> results) {
+    RecordBodies records = null;
+    if (results != null && !results.isEmpty()) {
+      if (nextOffset <= acceptedOffset) {
+        return CompletableFuture.failedFuture(
+            new IllegalStateException(
+                "subscription \""
+                    + id
+                    + "\": results for offset "
+                    + nextOffset
+                    + " come after a commit of "
+                    + acceptedOffset
+                    + "; this call has appended nothing"));
+      }
+      refusedOffsets.add(nextOffset); // until it is queued: whatever throws below refuses it too
+      records = RecordBodies.ofMessages(results);
+      log.checkLimits(id.name(), 0, records);
+    }
+    if (nextOffset <= position) {
+      return CompletableFuture.completedFuture(null);
+    }
+    if (nextOffset > log.endOffset()) {
+      throw new IllegalArgumentException(
+          "the position " + nextOffset + " is beyond this node's end offset " + log.endOffset());
+    }
+    BackpressureException refused = refusal(records);
+    return refused == null ? queue(nextOffset, records) : CompletableFuture.failedFuture(refused);
+  }
+
+  private @Nullable BackpressureException refusal(@Nullable RecordBodies records) {
+    boolean fits =
+        records == null
+            || waitingBytes == 0
+            || waitingBytes + records.encodedBytes() <= log.maxWaitingBytes();
+    if (waitingCalls < MAX_CALLS && fits) {
+      return records == null ? null : log.refusalOfResults();
+    }
+    return new BackpressureException(
+        "subscription \""
+            + id
+            + "\": "
+            + waitingCalls
+            + " commits wait for the one under way; the position was not moved by this one,"
+            + " commit again when some have completed");
+  }
+
+  private CompletableFuture<Void> queue(long nextOffset, @Nullable RecordBodies records) {
+    long alone =
+        records == null ? 0 : EntryLayout.HEADER_BYTES + EntryDraft.bytesFor(id.name(), records);
+    long bytes = records == null ? 0 : records.encodedBytes();
+    Wave wave = waiting.peekLast();
+    if (wave == null || wave.bytes + alone > log.maxBatchBytes()) {
+      wave = new Wave();
+      waiting.add(wave);
+    }
+    CompletableFuture<Void> told = new CompletableFuture<>();
+    wave.calls.add(told);
+    waitingCalls++;
+    if (records != null) {
+      wave.results.add(records);
+    }
+    wave.bytes += bytes;
+    waitingBytes += bytes;
+    wave.position = Math.max(wave.position, nextOffset);
+    acceptedOffset = Math.max(acceptedOffset, nextOffset);
+    refusedOffsets.remove(nextOffset);
+    return told;
+  }
+
+  /** The subscription as this node knows it; null when it has another owner, or was removed. */
+  @Nullable Subscribed owned() {
+    Subscribed known = log.subscribed(id);
+    return known != null && known.generation() == generation ? known : null;
+  }
+
+  /**
+   * Commits an offset up to which only internal records follow the committed position, also after
+   * {@link #close}. The owner's own commits go first, and so do results that it has to repeat.
+   */
+  void passInternal(long nextOffset) {
+    Wave wave;
+    lock.lock();
+    try {
+      if (underWay != null || !refusedOffsets.isEmpty()) {
+        return;
+      }
+      var unused = queue(nextOffset, null);
+      wave = Objects.requireNonNull(nextWave());
+    } finally {
+      lock.unlock();
+    }
+    send(wave);
+  }
+
+  /** Makes the first waiting wave the one under way, which the caller must send. */
+  private @Nullable Wave nextWave() {
+    underWay = waiting.poll();
+    if (underWay != null) {
+      waitingCalls -= underWay.calls.size();
+      waitingBytes -= underWay.bytes;
+    }
+    return underWay;
+  }
+
+  private void send(Wave wave) {
+    // The outcome is not handled on this caller's thread, even if the commit is refused at once:
+    // that would also send and complete the commits of other callers.
+    CompletableFuture<ControlOutcome> sent;
+    try {
+      sent = log.append(new ControlRun.Position(id, generation, wave.position).with(wave.results));
+    } catch (OutOfMemoryError e) {
+      sent = CompletableFuture.failedFuture(e);
+    }
+    var unused =
+        sent.whenCompleteAsync((outcome, thrown) -> sent(wave, outcome, thrown), log::complete);
+  }
+
+  private void sent(Wave wave, @Nullable ControlOutcome outcome, @Nullable Throwable thrown) {
+    if (outcome != null && outcome.isDone()) {
+      position = Math.max(position, outcome.next());
+      finish(wave, null);
+    } else if (thrown == null) {
+      end(fenced());
+      finish(wave, fenced());
+    } else if (wave.results.isEmpty()) {
+      finish(wave, Futures.cause(thrown));
+    } else {
+      resultsFailed(wave, Futures.cause(thrown));
+    }
+  }
+
+  /** Repeats a commit with results, unless this node or this owner has stopped. */
+  private void resultsFailed(Wave wave, Throwable cause) {
+    if (cause instanceof RaftLogException known && known.fate() == RaftLogException.Fate.UNKNOWN) {
+      wave.doubtful = true;
+    }
+    if (cause instanceof NodeClosedException || cause instanceof LogFailedException) {
+      end(ProducerHandle.reasonForOthers(cause));
+    }
+    // A wave that is refused for a full disk never reaches the tables that would fence it.
+    RaftLogException over = over();
+    if (over != null) {
+      finish(wave, over);
+    } else if (cause instanceof AppendOutcomeUnknownException) {
+      send(wave);
+    } else {
+      log.sendLater(this, () -> send(wave));
+    }
+  }
+
+  private void finish(Wave wave, @Nullable Throwable failure) {
+    RaftLogException over;
+    List<Wave> dropped = List.of();
+    Wave following;
+    lock.lock();
+    try {
+      over = ended;
+      if (over != null) {
+        dropped = List.copyOf(waiting);
+        waiting.clear();
+      }
+      following = nextWave();
+    } finally {
+      lock.unlock();
+    }
+    if (following != null) {
+      send(following); // first: a callback of this wave may wait for the next
+    }
+    log.room().freed();
+    tell(wave, failure != null && wave.doubtful ? unknown(failure) : failure);
+    dropped.forEach(unsent -> tell(unsent, over));
+    log.positions().moveSoon();
+  }
+
+  private AppendOutcomeUnknownException unknown(Throwable cause) {
+    return new AppendOutcomeUnknownException(
+        "subscription \""
+            + id
+            + "\": the commit and its results may be in the log; claim it again, and continue at"
+            + " its position: "
+            + cause.getMessage());
+  }
+
+  private void tell(Wave wave, @Nullable Throwable failure) {
+    log.completeAll(
+        wave.calls.stream()
+            .<Runnable>map(
+                call ->
+                    failure == null
+                        ? () -> call.complete(null)
+                        : () -> call.completeExceptionally(failure))
+            .toList());
+  }
+
+  @Override
+  public CompletableFuture<Void> remove() {
+    RaftLogException over = ended;
+    if (over != null) {
+      return CompletableFuture.failedFuture(over);
+    }
+    return Futures.unwrapped(
+        log.append(new ControlRun.Removal(id, generation))
+            .thenCompose(
+                outcome -> {
+                  end(fenced());
+                  return outcome.isDone()
+                      ? CompletableFuture.<Void>completedFuture(null)
+                      : CompletableFuture.<Void>failedFuture(fenced());
+                }));
+  }
+
+  private SubscriptionFencedException fenced() {
+    return new SubscriptionFencedException(name());
+  }
+
+  private void end(RaftLogException cause) {
+    RaftLogException first;
+    lock.lock();
+    try {
+      first = ended == null ? cause : ended;
+      ended = first;
+    } finally {
+      lock.unlock();
+    }
+    subscribers.close(first);
+  }
+
+  @Override
+  public void close() {
+    end(
+        new NodeClosedException(
+            NodeClosedException.Reason.HANDLE_CLOSED,
+            "subscription \"" + id + "\" was closed by its owner"));
+  }
+
+  // ---- where its publishers get their records
+
+  @Override
+  public CompletableFuture<Long> firstOffset() {
+    return CompletableFuture.completedFuture(position);
+  }
+
+  @Override
+  public long endOffset() {
+    return log.endOffset();
+  }
+
+  @Override
+  public CompletableFuture<ReadResult> read(long offset, ReadOptions readOptions, ReadLease lease) {
+    RaftLogException over = over();
+    return over == null
+        ? log.read(offset, readOptions, lease)
+        : CompletableFuture.failedFuture(over);
+  }
+
+  @Override
+  public @Nullable RaftLogException over() {
+    if (ended == null && generation(log, id) != generation) {
+      end(fenced());
+    }
+    return ended;
+  }
+}

@@ -1,0 +1,48 @@
+package io.raftlog.internal.handles.consume;
+
+import io.raftlog.ConsumeOptions;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.handles.port.LogPort;
+import java.util.Objects;
+
+/** The arguments of one call of {@link io.raftlog.RaftLog#consume}. */
+record ConsumeCall(
+    ConsumerPorts ports,
+    LogPort log,
+    SubscriptionId group,
+    ConsumeOptions options,
+    Handling handling) {
+  ConsumeCall {
+    Objects.requireNonNull(options, "consume options must not be null");
+    if (!group.canHave(options.slices())) {
+      throw new IllegalArgumentException(
+          "the name of a subscription with slices has at most "
+              + SubscriptionId.MAX_GROUP_BYTES
+              + " bytes of UTF-8");
+    }
+    options
+        .deadLetters()
+        .ifPresent(target -> DeadLetters.check(log.logId(), group, options.slices(), target));
+  }
+
+  String logId() {
+    return log.logId();
+  }
+
+  long nowNanos() {
+    return ports.threads().nowNanos();
+  }
+
+  /** Begins a log line. */
+  String label() {
+    return "node=" + ports.self() + " log=" + logId() + " consumer=" + group;
+  }
+
+  /** The pause after a number of failures in a row, at least 1. */
+  long backoffNanos(long failures) {
+    return (long)
+        Math.min(
+            options.backoff().toNanos() * Math.pow(2, failures - 1.0),
+            (double) options.maxBackoff().toNanos());
+  }
+}

@@ -1,0 +1,177 @@
+package io.raftlog.internal.handles.consume;
+
+import io.raftlog.ConsumerStatus;
+import io.raftlog.NodeId;
+import io.raftlog.internal.format.entry.Fields;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/**
+ * What one node tells another about consumers. Each report replaces the one before. A reader
+ * ignores bytes after the fields that it knows.
+ *
+ * @param session differs for each start of the sender
+ * @param stampNanos the sender's steady clock, which orders the reports of a session
+ * @param echo the receiver's last report that the sender has; leases count from its stamp
+ * @param consumers all of the sender's, and those of its clients. If a client has one, the instance
+ *     and the attachment of each follow the grants
+ * @param grants for all of the receiver's consumers on logs that the sender leads
+ */
+record ConsumerHeartbeat(
+    long session, long stampNanos, Echo echo, List<Entry> consumers, List<Grant> grants) {
+  /** Names a report. */
+  record Echo(long session, long stampNanos) {
+    static final Echo NONE = new Echo(0, 0);
+  }
+
+  /**
+   * One consumer.
+   *
+   * @param attachment of a client's consumer, the number of the client's connection, which grows
+   *     when the client moves; 0 for a member's own
+   */
+  record Entry(GroupMember presence, ConsumerStatus status, long attachment) {
+    Entry of(NodeId instance, long newAttachment) {
+      return new Entry(
+          presence,
+          new ConsumerStatus(
+              status.name(),
+              instance,
+              status.state(),
+              status.slices(),
+              status.handled(),
+              status.failures(),
+              status.deadLetters(),
+              status.blockedOffset(),
+              status.problem()),
+          newAttachment);
+    }
+  }
+
+  /** The slices that a consumer may own, by the leader of a term. */
+  record Grant(long consumer, long term, BitSet slices) {}
+
+  ByteBuffer encode() {
+    return ByteBuffer.wrap(
+        Fields.encode(
+            out -> {
+              out.writeLong(session);
+              out.writeLong(stampNanos);
+              out.writeLong(echo.session());
+              out.writeLong(echo.stampNanos());
+              Fields.writeList(consumers, ConsumerHeartbeat::writeEntry, out);
+              Fields.writeList(grants, ConsumerHeartbeat::writeGrant, out);
+              if (consumers.stream().anyMatch(entry -> entry.attachment() != 0)) {
+                for (Entry entry : consumers) {
+                  out.writeUTF(entry.status().node().value());
+                  out.writeLong(entry.attachment());
+                }
+              }
+            }));
+  }
+
+  static ConsumerHeartbeat decode(NodeId from, ByteBuffer bytes) {
+    return Fields.decode(bytes, in -> read(from, in));
+  }
+
+  /** Counts the consumers of an encoded report, without decoding them. */
+  static int consumersOf(ByteBuffer bytes) {
+    return bytes.getInt(bytes.position() + 4 * Long.BYTES);
+  }
+
+  private static ConsumerHeartbeat read(NodeId from, DataInputStream in) throws IOException {
+    long session = in.readLong();
+    long stampNanos = in.readLong();
+    Echo echo = new Echo(in.readLong(), in.readLong());
+    List<Entry> entries = Fields.readList(in, entry -> readEntry(from, entry));
+    List<Grant> grants =
+        Fields.readList(
+            in, grant -> new Grant(grant.readLong(), grant.readLong(), readSlices(grant)));
+    if (in.available() == 0) {
+      return new ConsumerHeartbeat(session, stampNanos, echo, entries, grants);
+    }
+    List<Entry> named = new ArrayList<>();
+    for (Entry entry : entries) {
+      named.add(entry.of(new NodeId(in.readUTF()), in.readLong()));
+    }
+    return new ConsumerHeartbeat(session, stampNanos, echo, named, grants);
+  }
+
+  private static void writeEntry(Entry entry, DataOutputStream out) throws IOException {
+    GroupMember presence = entry.presence();
+    out.writeLong(presence.id());
+    out.writeUTF(presence.logId());
+    out.writeUTF(presence.name());
+    out.writeShort(presence.slices());
+    out.writeLong(presence.leaseNanos());
+    out.writeBoolean(presence.isWilling());
+    writeSlices(presence.held(), out);
+    ConsumerStatus status = entry.status();
+    BitSet owned = new BitSet();
+    status.slices().forEach(owned::set);
+    out.writeUTF(status.state().name());
+    writeSlices(owned, out);
+    out.writeLong(status.handled());
+    out.writeLong(status.failures());
+    out.writeLong(status.deadLetters());
+    out.writeLong(status.blockedOffset().orElse(-1));
+    out.writeUTF(status.problem());
+  }
+
+  private static Entry readEntry(NodeId from, DataInputStream in) throws IOException {
+    GroupMember presence =
+        new GroupMember(
+            in.readLong(),
+            in.readUTF(),
+            in.readUTF(),
+            in.readShort(),
+            in.readLong(),
+            in.readBoolean(),
+            readSlices(in));
+    if (!SubscriptionId.of(presence.name()).canHave(presence.slices())
+        || presence.held().length() > presence.slices()) {
+      throw new IOException("impossible slices of " + presence);
+    }
+    return new Entry(
+        presence,
+        new ConsumerStatus(
+            presence.name(),
+            from,
+            ConsumerStatus.State.valueOf(in.readUTF()),
+            readSlices(in).stream().boxed().toList(),
+            in.readLong(),
+            in.readLong(),
+            in.readLong(),
+            LongStream.of(in.readLong()).filter(offset -> offset >= 0).findAny(),
+            in.readUTF()),
+        0);
+  }
+
+  private static void writeGrant(Grant grant, DataOutputStream out) throws IOException {
+    out.writeLong(grant.consumer());
+    out.writeLong(grant.term());
+    writeSlices(grant.slices(), out);
+  }
+
+  private static void writeSlices(BitSet slices, DataOutputStream out) throws IOException {
+    byte[] bytes = slices.toByteArray();
+    out.writeByte(bytes.length);
+    out.write(bytes);
+  }
+
+  private static BitSet readSlices(DataInputStream in) throws IOException {
+    byte[] bytes = new byte[in.readUnsignedByte()];
+    if (bytes.length > SubscriptionId.MAX_SLICES / Byte.SIZE) {
+      throw new IOException("too many slices");
+    }
+    in.readFully(bytes);
+    return BitSet.valueOf(bytes);
+  }
+}

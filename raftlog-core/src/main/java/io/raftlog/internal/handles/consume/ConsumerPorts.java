@@ -1,0 +1,40 @@
+package io.raftlog.internal.handles.consume;
+
+import io.raftlog.NodeId;
+import io.raftlog.RaftLog;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.internal.handles.port.LogPort;
+import io.raftlog.internal.handles.subscription.DeliveryThreads;
+import io.raftlog.internal.replica.memory.ReadLease;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** What consumers need of their node. Any thread. */
+public interface ConsumerPorts {
+  NodeId self();
+
+  /** A random number above 0. */
+  long nonce();
+
+  /** The clock, the threads for handlers, and the timer, whose tasks run one at a time. */
+  DeliveryThreads threads();
+
+  /** Runs a task that completes a future of the application. */
+  void complete(Runnable task);
+
+  /** Sends an encoded {@link ConsumerHeartbeat}, which may be lost. */
+  void send(NodeId to, ByteBuffer report);
+
+  Optional<LogPort> port(String logId);
+
+  /** A log for dead letters. */
+  Optional<RaftLog> log(String logId);
+
+  /** Returns the reader's own future, which can be cancelled. */
+  default CompletableFuture<ReadResult> read(
+      LogPort log, long offset, ReadOptions options, ReadLease lease) {
+    return log.read(offset, options, lease);
+  }
+}

@@ -1,0 +1,241 @@
+package io.raftlog.internal.handles.consume;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftlog.AppendResult;
+import io.raftlog.Consistency;
+import io.raftlog.DeadLetter;
+import io.raftlog.Header;
+import io.raftlog.LogRecord;
+import io.raftlog.Message;
+import io.raftlog.OffsetTrimmedException;
+import io.raftlog.Producer;
+import io.raftlog.RaftLog;
+import io.raftlog.StartAt;
+import io.raftlog.SubscribeOptions;
+import io.raftlog.Subscription;
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.support.Futures;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves a slice's failed records to another log, each exactly once. Its calls follow each other, on
+ * any thread.
+ *
+ * <p>No append is atomic across two logs, so a letter takes five steps:
+ *
+ * <ol>
+ *   <li>Commit the source up to the record.
+ *   <li>Claim the hold, a subscription of the target. It marks a letter as unsettled, and keeps the
+ *       target's retention from trimming it.
+ *   <li>Append the letter, with the record's offset in a header.
+ *   <li>Commit the source past the record.
+ *   <li>Remove the hold.
+ * </ol>
+ *
+ * <p>The next owner fences the producer. If it finds a hold, and the last letter is the record at
+ * the source's position, the previous owner ended after step 3. The next owner then takes steps 4
+ * and 5.
+ */
+public final class DeadLetters {
+  /** Matches every {@link #writerName}. */
+  private static final Pattern HOLD = Pattern.compile("(?s)dead-letters(?:-[0-9]+)?/([^/]+)/(.+)");
+
+  private static final int MAX_EXCEPTION_CHARS = 1_000;
+
+  /** Commits the source's position. */
+  interface Source {
+    CompletableFuture<?> commit(long position);
+  }
+
+  private final ConsumeCall call;
+  private final String targetId;
+  private final String name;
+  private volatile @Nullable Subscription leftoverHold;
+  private volatile @Nullable Producer producer;
+  private volatile long unsettledOffset = -1;
+
+  DeadLetters(ConsumeCall call, Slice slice, String targetId) {
+    this.call = call;
+    this.targetId = targetId;
+    this.name = writerName(call.logId(), call.group(), slice.index, slice.count);
+  }
+
+  /** Names the producer and the hold. Both are stored in the target. */
+  private static String writerName(String logId, SubscriptionId group, int slice, int slices) {
+    return "dead-letters" + (slices == 1 ? "" : "-" + slice) + "/" + logId + "/" + group;
+  }
+
+  /** Whether a subscription marks a letter as unsettled. */
+  public static boolean isHold(SubscriptionId id) {
+    return HOLD.matcher(id.toString()).matches();
+  }
+
+  /**
+   * Whether a name is that of a producer or hold for dead letters, whose log and group pass a test.
+   */
+  public static boolean isOf(String name, BiPredicate<String, String> source) {
+    Matcher parts = HOLD.matcher(name);
+    return parts.matches() && source.test(parts.group(1), parts.group(2));
+  }
+
+  static void check(String logId, SubscriptionId group, int slices, String targetId) {
+    if (targetId.equals(logId)) {
+      throw new IllegalArgumentException(
+          "log " + logId + " cannot take its own dead letters: the consumer would get them again");
+    }
+    int excess =
+        writerName(logId, group, slices - 1, slices).getBytes(UTF_8).length
+            - EntryLayout.MAX_PRODUCER_ID_BYTES;
+    if (excess > 0) {
+      throw new IllegalArgumentException(
+          "the subscription's name is " + excess + " bytes too long for one with dead letters");
+    }
+  }
+
+  /** The log may have been deleted and created again since the last call. */
+  private CompletableFuture<RaftLog> target() {
+    return call.ports()
+        .log(targetId)
+        .map(CompletableFuture::completedFuture)
+        .orElseGet(
+            () ->
+                CompletableFuture.failedFuture(
+                    new IllegalStateException("this node has no log " + targetId)));
+  }
+
+  /**
+   * Takes over from the previous owner. Claim the source afterwards: only then does its position
+   * include all settled letters.
+   */
+  CompletableFuture<Void> takeOver() {
+    return target().thenCompose(this::takeOver);
+  }
+
+  private CompletableFuture<Void> takeOver(RaftLog target) {
+    // Before the registration: a later owner's hold then fences this one, and is never removed
+    // here.
+    return isHeld(target)
+        .thenCompose(
+            held ->
+                held
+                    ? claimHold(target).thenAccept(hold -> leftoverHold = hold)
+                    : CompletableFuture.<Void>completedFuture(null))
+        .thenCompose(claimed -> target.producer(name))
+        .thenCompose(
+            registered -> {
+              producer = registered;
+              long last = registered.lastOffset();
+              return last < 0
+                  ? none()
+                  : isHeld(target)
+                      .thenCompose(held -> held ? sourceOffsetOf(target, last) : none());
+            })
+        .thenAccept(offset -> unsettledOffset = offset);
+  }
+
+  private static CompletableFuture<Long> none() {
+    return CompletableFuture.completedFuture(-1L);
+  }
+
+  private CompletableFuture<Boolean> isHeld(RaftLog target) {
+    return target
+        .endOffset(Consistency.LINEARIZABLE)
+        .thenApply(
+            end -> target.subscriptions().stream().anyMatch(status -> status.name().equals(name)));
+  }
+
+  private CompletableFuture<Subscription> claimHold(RaftLog target) {
+    return target.subscription(name, StartAt.latest(), SubscribeOptions.DEFAULT);
+  }
+
+  /** A letter that is trimmed is older than the hold, so it was settled. */
+  private static CompletableFuture<Long> sourceOffsetOf(RaftLog target, long letter) {
+    return target
+        .read(letter, 1)
+        .thenApply(
+            result ->
+                DeadLetter.header(result.records().get(0), DeadLetter.OFFSET)
+                    .map(Long::valueOf)
+                    .orElse(-1L))
+        .exceptionallyCompose(
+            thrown ->
+                Futures.cause(thrown) instanceof OffsetTrimmedException
+                    ? none()
+                    : CompletableFuture.failedFuture(thrown));
+  }
+
+  /** Finishes the previous owner's last letter, and returns the source's position after that. */
+  CompletableFuture<Long> settle(long position, Source source) {
+    Subscription hold = leftoverHold;
+    long next = position == unsettledOffset ? position + 1 : position;
+    CompletableFuture<?> passed = next > position ? source.commit(next) : none();
+    return (hold == null ? passed : passed.thenCompose(done -> hold.remove()))
+        .thenApply(done -> next);
+  }
+
+  CompletableFuture<Void> move(LogRecord record, Throwable failure, Source source) {
+    return source
+        .commit(record.offset())
+        .thenCompose(committed -> target())
+        .thenCompose(this::claimHold)
+        .thenCompose(
+            hold ->
+                append(record, failure)
+                    .thenCompose(appended -> source.commit(record.offset() + 1))
+                    .thenCompose(committed -> hold.remove())
+                    .whenComplete((removed, thrown) -> hold.close()));
+  }
+
+  private CompletableFuture<AppendResult> append(LogRecord record, Throwable failure) {
+    Producer writer = Objects.requireNonNull(producer);
+    Message copy = Message.of(record.payloadBytes());
+    ByteBuffer key = record.key();
+    if (key != null) {
+      copy = copy.withKey(bytesOf(key));
+    }
+    for (Header header : record.headers()) {
+      copy = copy.withHeader(header.name(), bytesOf(header.value()));
+    }
+    try {
+      return writer.append(withSource(copy, record, failure));
+    } catch (IllegalArgumentException e) {
+      // The record has no room for more headers, so an empty record after it has them.
+      return writer.appendMessages(
+          List.of(copy, withSource(Message.of(new byte[0]), record, failure)));
+    }
+  }
+
+  private static byte[] bytesOf(ByteBuffer buffer) {
+    byte[] bytes = new byte[buffer.remaining()];
+    buffer.duplicate().get(bytes);
+    return bytes;
+  }
+
+  private Message withSource(Message message, LogRecord record, Throwable failure) {
+    String exception = failure.toString();
+    return message
+        .withHeader(DeadLetter.LOG, call.logId().getBytes(UTF_8))
+        .withHeader(DeadLetter.SUBSCRIPTION, call.group().toString().getBytes(UTF_8))
+        .withHeader(DeadLetter.OFFSET, Long.toString(record.offset()).getBytes(UTF_8))
+        .withHeader(
+            DeadLetter.EXCEPTION,
+            exception
+                .substring(0, Math.min(exception.length(), MAX_EXCEPTION_CHARS))
+                .getBytes(UTF_8));
+  }
+
+  void close() {
+    Optional.ofNullable(producer).ifPresent(Producer::close);
+    Optional.ofNullable(leftoverHold).ifPresent(Subscription::close);
+  }
+}

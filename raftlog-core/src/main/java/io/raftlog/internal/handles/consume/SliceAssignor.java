@@ -1,0 +1,139 @@
+package io.raftlog.internal.handles.consume;
+
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides, on a log's leader, which consumer gets which slice of one subscription. Owned by the
+ * timer's thread.
+ *
+ * <ol>
+ *   <li>A slice stays with its consumer. A new leader takes that from the reports.
+ *   <li>A free slice goes to the consumer that has the fewest.
+ *   <li>A consumer that has two more than another gives one up.
+ *   <li>The next owner is granted a slice only when no other consumer holds it any more.
+ * </ol>
+ */
+final class SliceAssignor {
+  private static final long NO_CONSUMER = 0;
+
+  /** The slices of each consumer. */
+  static final class Shares {
+    private final Map<Long, BitSet> byId = new HashMap<>();
+
+    BitSet of(GroupMember consumer) {
+      return byId.computeIfAbsent(consumer.id(), id -> new BitSet());
+    }
+  }
+
+  /** The consumer that is to have each slice. */
+  private long[] targets = new long[0];
+
+  /**
+   * Returns the slices of each consumer.
+   *
+   * @param live the consumers whose leases have not ended, in a stable order
+   * @param isStored whether the log has the subscription with a number of slices
+   * @param knowsAll false while a consumer that this node has not heard may have a lease
+   */
+  Shares grants(List<GroupMember> live, IntPredicate isStored, boolean knowsAll) {
+    int slices = sliceCount(live, isStored);
+    List<GroupMember> takers =
+        live.stream().filter(each -> each.isWilling() && each.slices() == slices).toList();
+    Shares shares = new Shares();
+    if (targets.length != slices) {
+      targets = new long[slices];
+    }
+    BitSet free = keepOwners(takers, shares);
+    if (knowsAll && !takers.isEmpty()) {
+      Comparator<GroupMember> byShare =
+          Comparator.comparingInt(each -> shares.of(each).cardinality());
+      free.stream().forEach(slice -> give(slice, Collections.min(takers, byShare), shares));
+      balance(takers, byShare, shares);
+    }
+    live.forEach(each -> withholdHeldByOthers(each, live, shares.of(each)));
+    return shares;
+  }
+
+  /** The stored number holds as long as a consumer wants it: a rolling update changes it once. */
+  private static int sliceCount(List<GroupMember> live, IntPredicate isStored) {
+    int[] wanted =
+        live.stream().filter(GroupMember::isWilling).mapToInt(GroupMember::slices).toArray();
+    return IntStream.of(wanted)
+        .filter(isStored)
+        .findFirst()
+        .orElse(IntStream.of(wanted).max().orElse(0));
+  }
+
+  /** Returns the slices that have no consumer. */
+  private BitSet keepOwners(List<GroupMember> takers, Shares shares) {
+    BitSet free = new BitSet();
+    for (int slice = 0; slice < targets.length; slice++) {
+      GroupMember owner = ownerOf(slice, takers);
+      if (owner == null) {
+        targets[slice] = NO_CONSUMER;
+        free.set(slice);
+      } else {
+        give(slice, owner, shares);
+      }
+    }
+    return free;
+  }
+
+  private @Nullable GroupMember ownerOf(int slice, List<GroupMember> takers) {
+    GroupMember holder = null;
+    for (GroupMember each : takers) {
+      if (each.id() == targets[slice]) {
+        return each;
+      }
+      holder = holder == null && each.held().get(slice) ? each : holder;
+    }
+    return holder;
+  }
+
+  /**
+   * Takes only slices that a consumer has confirmed. A grant that is still on its way would give a
+   * slice two owners.
+   */
+  private void balance(List<GroupMember> takers, Comparator<GroupMember> byShare, Shares shares) {
+    while (true) {
+      GroupMember poorest = Collections.min(takers, byShare);
+      GroupMember richest = Collections.max(takers, byShare);
+      BitSet share = shares.of(richest);
+      BitSet confirmed = (BitSet) share.clone();
+      confirmed.and(richest.held());
+      if (confirmed.isEmpty() || share.cardinality() - shares.of(poorest).cardinality() < 2) {
+        return;
+      }
+      int slice = confirmed.length() - 1;
+      share.clear(slice);
+      give(slice, poorest, shares);
+    }
+  }
+
+  private void give(int slice, GroupMember to, Shares shares) {
+    targets[slice] = to.id();
+    shares.of(to).set(slice);
+  }
+
+  private static void withholdHeldByOthers(
+      GroupMember consumer, List<GroupMember> live, BitSet share) {
+    BitSet kept = (BitSet) share.clone();
+    kept.and(consumer.held());
+    for (GroupMember other : live) {
+      if (other.slices() == consumer.slices()) {
+        share.andNot(other.held());
+      } else if (!other.held().isEmpty()) {
+        share.clear();
+      }
+    }
+    share.or(kept);
+  }
+}

@@ -1,0 +1,64 @@
+package io.raftlog.internal.handles.port;
+
+import io.raftlog.LogStatus;
+import io.raftlog.NodeId;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.replica.log.ControlOutcome;
+import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.replica.port.Probe;
+import io.raftlog.internal.replica.tables.PositionTable;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A log as its readers and consumers use it. Any thread; no method blocks.
+ *
+ * <p>The methods without a future answer from what this instance knows. When a future completes,
+ * they know at least what it reports.
+ */
+public interface LogPort {
+  String logId();
+
+  LogStatus status();
+
+  /** The durable subscriptions. The caller must not change them. */
+  PositionTable positions();
+
+  long startOffset();
+
+  /** The end of the committed records, exclusive. */
+  long endOffset();
+
+  /** The end of the internal records from an offset on, as far as it is known without a read. */
+  long afterInternal(long offset);
+
+  /** The end offset of the replica that serves this instance, at the time of the call. */
+  CompletableFuture<Long> currentEnd();
+
+  /**
+   * Reads; see {@link io.raftlog.RaftLog#read}. Cancelling the future ends the wait.
+   *
+   * @param lease counts the records in this instance's budget; null if they are the caller's
+   */
+  CompletableFuture<ReadResult> read(long offset, ReadOptions options, @Nullable ReadLease lease);
+
+  /** Waits as a read with these options does, and returns the log's end without a record. */
+  CompletableFuture<ReadResult> readEnd(ReadOptions options);
+
+  /** See {@link io.raftlog.RaftLog#offsetAt}. */
+  CompletableFuture<Long> offsetAt(long epochMillis);
+
+  /** Appends a control run; it does not get into the log if another one has come first. */
+  CompletableFuture<ControlOutcome> append(ControlRun run);
+
+  long appendTimeoutNanos();
+
+  /** The port to the log's observers; null if there are none. */
+  @Nullable Probe probe();
+
+  /** The nodes that must hear of this instance's consumers on the log. */
+  List<NodeId> peers();
+}

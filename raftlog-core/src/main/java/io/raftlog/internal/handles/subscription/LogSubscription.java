@@ -1,0 +1,381 @@
+package io.raftlog.internal.handles.subscription;
+
+import io.raftlog.Consistency;
+import io.raftlog.Failure;
+import io.raftlog.LogRecord;
+import io.raftlog.OffsetOutOfRangeException;
+import io.raftlog.OffsetTrimmedException;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.SubscribeOptions;
+import io.raftlog.internal.replica.memory.ReadBudget;
+import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.support.RateLimit;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Flow;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delivers a log's records to one subscriber: reads a batch when the subscriber has taken the last
+ * one and wants more. Any thread may call. One thread at a time has the turn. It owns the fields
+ * below "turn" and signals the subscriber, so that signals are serial.
+ *
+ * <p>While there is nothing to do there is no turn and no thread, only a read that waits for the
+ * log to grow.
+ */
+final class LogSubscription implements Flow.Subscription {
+  private static final Logger LOG = LoggerFactory.getLogger(LogSubscription.class);
+
+  /** How long a read waits for the log to grow; then there is another. */
+  private static final Duration LONG_POLL = Duration.ofHours(1);
+
+  private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  /** Pauses double from failure to failure, five times: up to 1.6 seconds. */
+  private static final int MAX_DOUBLINGS = 5;
+
+  /** A subscriber that takes less time for a batch may use the reserve of the node's budget. */
+  private static final long PROMPT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final long UNKNOWN = -1;
+
+  /**
+   * How the subscription has ended: with a failure for the subscriber, or null if the subscriber
+   * has ended it.
+   */
+  private record Ending(@Nullable Throwable told) {}
+
+  private static final Ending CANCELLED = new Ending(null);
+
+  /** A future that the subscription waits for, and what to do with its result. */
+  private record Awaited<T>(CompletableFuture<T> future, Consumer<T> then) {
+    void take() {
+      then.accept(future.join());
+    }
+  }
+
+  private final String name;
+  private final long number;
+  private final RecordSource source;
+  private final SubscribeOptions options;
+  private final Subscriptions subscriptions;
+  private final DeliveryThreads threads;
+  private final AtomicLong demand = new AtomicLong();
+  private final AtomicReference<@Nullable Ending> ending = new AtomicReference<>();
+
+  /**
+   * Number of reasons for a turn that were not handled yet. The thread that adds the first one
+   * starts the turn.
+   */
+  private final AtomicInteger reasons = new AtomicInteger();
+
+  // ---- turn
+
+  /** Null when it is over. */
+  private Flow.@Nullable Subscriber<? super LogRecord> subscriber;
+
+  /** Records that were read; those before index {@link #delivered} were delivered. */
+  private List<LogRecord> buffer = List.of();
+
+  /** Counts the buffer, or the read for the next one, in the node's budget. */
+  private ReadLease lease = new ReadLease(ReadLease.Kind.SLOW);
+
+  /** How the subscriber did with its last batch. */
+  private ReadLease.Kind kind = ReadLease.Kind.SLOW;
+
+  /** When the buffer was filled. */
+  private long filledNanos;
+
+  private int delivered;
+  private long nextOffset = UNKNOWN;
+  private boolean hasRead;
+  private @Nullable Awaited<?> awaited;
+
+  /**
+   * Whether the next read must be linearizable, to check an offset beyond the end of this node's
+   * log.
+   */
+  private boolean linearizable;
+
+  /** How often in a row there was a temporary failure. */
+  private int failures;
+
+  private final RateLimit warnings = RateLimit.forWarnings();
+
+  LogSubscription(
+      String name,
+      RecordSource source,
+      SubscribeOptions options,
+      Subscriptions subscriptions,
+      Flow.Subscriber<? super LogRecord> subscriber) {
+    this.name = name;
+    this.source = source;
+    this.options = options;
+    this.subscriptions = subscriptions;
+    this.threads = subscriptions.threads();
+    this.number = subscriptions.nextNumber();
+    this.subscriber = subscriber;
+  }
+
+  /**
+   * Starts the subscription. It has the first turn itself, so that nothing is signalled before
+   * onSubscribe has returned (§1.3).
+   */
+  void begin() {
+    reasons.set(1);
+    subscriptions.add(number, this);
+    Flow.Subscriber<? super LogRecord> told = subscriber;
+    if (told != null) {
+      fetch();
+      call("onSubscribe", () -> told.onSubscribe(this));
+    }
+    if (reasons.decrementAndGet() > 0) {
+      threads.execute(this::takeTurns);
+    }
+  }
+
+  @Override
+  public void request(long n) {
+    if (n <= 0) {
+      fail(new IllegalArgumentException("§3.9: request must be positive, is " + n));
+      return;
+    }
+    demand.accumulateAndGet(n, (a, b) -> a > Long.MAX_VALUE - b ? Long.MAX_VALUE : a + b);
+    wakeUp();
+  }
+
+  @Override
+  public void cancel() {
+    ending.compareAndSet(null, CANCELLED);
+    if (reasons.getAndIncrement() == 0) {
+      // The subscriber is not being called, and will not be: no other thread is needed to clean up.
+      takeTurns();
+    }
+  }
+
+  /**
+   * Ends the subscription and signals the failure to the subscriber, unless it has ended already.
+   */
+  void fail(Throwable cause) {
+    ending.compareAndSet(null, new Ending(cause));
+    wakeUp();
+  }
+
+  private void wakeUp() {
+    if (reasons.getAndIncrement() == 0) {
+      threads.execute(this::takeTurns);
+    }
+  }
+
+  private void takeTurns() {
+    int seen = reasons.get();
+    while (seen > 0) {
+      turn();
+      seen = reasons.addAndGet(-seen);
+      if (seen > 0 && threads.areShort()) {
+        threads.execute(this::takeTurns);
+        return;
+      }
+    }
+  }
+
+  /** Delivers at most one batch, so that other subscribers get a thread. */
+  private void turn() {
+    Flow.Subscriber<? super LogRecord> told = subscriber;
+    if (told == null) {
+      return;
+    }
+    if (ending.get() == null) {
+      take();
+      deliver(told);
+      fetch();
+    }
+    Ending over = ending.get();
+    if (over != null) {
+      end(told, over);
+    }
+  }
+
+  /** Handles the awaited result, if it has come. */
+  private void take() {
+    Awaited<?> come = awaited;
+    if (come == null || !come.future().isDone()) {
+      return;
+    }
+    awaited = null;
+    try {
+      come.take();
+    } catch (CompletionException e) {
+      failed(e.getCause() == null ? e : e.getCause());
+    } catch (Throwable e) {
+      failed(e);
+    }
+  }
+
+  private void deliver(Flow.Subscriber<? super LogRecord> told) {
+    while (delivered < buffer.size() && ending.get() == null) {
+      long wanted = demand.get();
+      if (wanted == 0) {
+        return;
+      }
+      Throwable over = source.over();
+      if (over != null) {
+        fail(over);
+        return;
+      }
+      if (wanted != Long.MAX_VALUE) {
+        demand.decrementAndGet();
+      }
+      LogRecord record = buffer.get(delivered++);
+      call("onNext", () -> told.onNext(record));
+    }
+  }
+
+  /** Reads the next batch, if the last one is delivered and the subscriber wants more. */
+  private void fetch() {
+    if (awaited != null || delivered < buffer.size() || ending.get() != null) {
+      return;
+    }
+    if (delivered > 0) {
+      boolean isPrompt = threads.nowNanos() - filledNanos < PROMPT_NANOS;
+      kind = isPrompt ? ReadLease.Kind.PROMPT : ReadLease.Kind.SLOW;
+    }
+    buffer = List.of();
+    delivered = 0;
+    lease.release();
+    try {
+      if (nextOffset == UNKNOWN) {
+        await(source.firstOffset(), first -> nextOffset = first);
+      } else if (demand.get() > 0) {
+        lease = new ReadLease(kind, this::waitsForMemory);
+        await(source.read(nextOffset, readOptions(), lease), this::arrived);
+      }
+    } catch (Throwable e) {
+      fail(e);
+    }
+  }
+
+  /** Any thread. */
+  private void waitsForMemory(ReadBudget budget) {
+    Runnable warn =
+        () ->
+            LOG.warn(
+                "{} subscribers wait for memory, because those that block or are slow hold this"
+                    + " node's share for records: waiting={} heldBytes={} shareBytes={}; let"
+                    + " consumers return sooner (a thread dump shows them), run fewer of them on"
+                    + " this node, or raise the heap, of which the share is an eighth",
+                name,
+                budget.waiting(),
+                budget.heldBytes(),
+                budget.capacityBytes());
+    subscriptions.ofMemory().begins(() -> budget.waiting() > 0, warn);
+  }
+
+  private ReadOptions readOptions() {
+    return ReadOptions.DEFAULT
+        .withMaxRecords((int) Math.min(demand.get(), options.bufferRecords()))
+        .withConsistency(linearizable ? Consistency.LINEARIZABLE : Consistency.LOCAL)
+        .withWaitFor(LONG_POLL);
+  }
+
+  private <T> void await(CompletableFuture<T> future, Consumer<T> then) {
+    awaited = new Awaited<>(future, then);
+    var unused = future.whenComplete((value, thrown) -> wakeUp());
+  }
+
+  private void arrived(ReadResult result) {
+    buffer = result.records();
+    filledNanos = threads.nowNanos();
+    nextOffset = result.nextOffset();
+    hasRead |= !buffer.isEmpty();
+    linearizable = false;
+    failures = 0;
+  }
+
+  private void failed(Throwable cause) {
+    if (cause instanceof OffsetTrimmedException trimmed) {
+      skip(trimmed);
+    } else if (cause instanceof OffsetOutOfRangeException && !linearizable) {
+      // The subscriber may have read this far on another node, or on this one before a restart.
+      // Then it is right to ask for the next record. So the offset is beyond the end only when a
+      // leader confirms it.
+      linearizable = true;
+    } else if (Failure.of(cause).retry() == Failure.Retry.LATER) {
+      pause(cause);
+    } else {
+      fail(cause);
+    }
+  }
+
+  private void skip(OffsetTrimmedException trimmed) {
+    if (!hasRead && source.beginsAtEarliest()) {
+      nextOffset = trimmed.startOffset();
+      return;
+    }
+    long from = trimmed.requestedOffset();
+    long to =
+        switch (options.onTrimmed()) {
+          case FAIL -> UNKNOWN;
+          case EARLIEST -> trimmed.startOffset();
+          case LATEST -> Math.max(trimmed.startOffset(), source.endOffset());
+        };
+    if (to == UNKNOWN) {
+      fail(trimmed);
+      return;
+    }
+    LOG.warn("{} subscription={} skips trimmed records: from={} to={}", name, number, from, to);
+    nextOffset = to;
+    call("the gap listener", () -> options.gapListener().skipped(from, to));
+  }
+
+  /** Waits before the next read, after a temporary failure. */
+  private void pause(Throwable cause) {
+    long delay = FIRST_PAUSE_NANOS << Math.min(failures, MAX_DOUBLINGS);
+    if (failures++ == 0 && warnings.isDue(System.nanoTime())) {
+      LOG.warn("{} subscription={} waits, will read again: {}", name, number, cause.getMessage());
+    }
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    await(over, nothing -> {});
+    threads.executeLater(() -> over.complete(null), delay);
+  }
+
+  /** Calls the application, whose exceptions end its subscription and nothing else (§2.13). */
+  private void call(String what, Runnable signal) {
+    try {
+      signal.run();
+    } catch (Throwable e) {
+      ending.compareAndSet(null, CANCELLED);
+      LOG.error("{} subscription={} has ended: exception from {}", name, number, what, e);
+    }
+  }
+
+  /**
+   * Drops all references, including that to the subscriber (§3.13), and signals the failure if
+   * there is one.
+   */
+  private void end(Flow.Subscriber<? super LogRecord> told, Ending over) {
+    subscriber = null;
+    buffer = List.of();
+    lease.release();
+    Awaited<?> vain = awaited;
+    awaited = null;
+    if (vain != null) {
+      vain.future().cancel(false);
+    }
+    subscriptions.remove(number);
+    Throwable cause = over.told();
+    if (cause != null) {
+      call("onError", () -> told.onError(cause));
+    }
+  }
+}

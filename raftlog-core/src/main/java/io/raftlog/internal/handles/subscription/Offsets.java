@@ -1,0 +1,86 @@
+package io.raftlog.internal.handles.subscription;
+
+import io.raftlog.Consistency;
+import io.raftlog.OffsetOutOfRangeException;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.StartAt;
+import io.raftlog.internal.handles.port.LogPort;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+
+/** Finds offsets of one log, and waits until this node knows them. Any thread. */
+public final class Offsets {
+  private static final ReadOptions LINEARIZABLE =
+      ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE);
+
+  private final LogPort log;
+
+  public Offsets(LogPort log) {
+    this.log = log;
+  }
+
+  /** The offset of a start, as far as this node knows the log. */
+  public CompletableFuture<Long> of(StartAt start) {
+    return switch (start.kind()) {
+      case EARLIEST -> log.currentEnd().thenApply(end -> log.startOffset());
+      case LATEST -> log.currentEnd();
+      case OFFSET -> CompletableFuture.completedFuture(start.offset());
+      case TIME -> at(start.time().orElseThrow());
+    };
+  }
+
+  /** See {@link io.raftlog.RaftLog#offsetAt}. */
+  public CompletableFuture<Long> at(Instant time) {
+    return log.offsetAt(firstMilliNotBefore(time));
+  }
+
+  private static long firstMilliNotBefore(Instant time) {
+    if (time.getEpochSecond() >= Long.MAX_VALUE / 1000) {
+      return Long.MAX_VALUE;
+    }
+    if (time.getEpochSecond() < 0) {
+      return 0;
+    }
+    long millis = time.toEpochMilli();
+    return Instant.ofEpochMilli(millis).isBefore(time) ? millis + 1 : millis;
+  }
+
+  /**
+   * Completes when this node knows the log up to an offset. Fails with {@link
+   * OffsetOutOfRangeException} only when a leader confirms that the log ends before it: the caller
+   * may have read further on another node while this one lags.
+   */
+  public CompletableFuture<?> awaitEnd(long offset) {
+    return offset <= log.endOffset()
+        ? CompletableFuture.completedFuture(offset)
+        : readEnd(LINEARIZABLE)
+            .thenAccept(
+                found -> {
+                  if (offset > found.endOffset()) {
+                    throw new OffsetOutOfRangeException(
+                        offset, found.startOffset(), found.endOffset());
+                  }
+                });
+  }
+
+  /**
+   * Completes when this node has applied everything that was committed on any node at the call.
+   * Before a client takes over the id of a producer or subscription, it waits for that. Otherwise
+   * this could happen:
+   *
+   * <ol>
+   *   <li>A node that was down for long registers a producer; the leader fences the present owner.
+   *   <li>The outcome comes from the node's own replica, which needs hours to catch up.
+   *   <li>Until then no client can use the id.
+   * </ol>
+   */
+  public CompletableFuture<?> caughtUp() {
+    return readEnd(LINEARIZABLE.withTimeout(Duration.ofNanos(log.appendTimeoutNanos())));
+  }
+
+  public CompletableFuture<ReadResult> readEnd(ReadOptions readOptions) {
+    return log.readEnd(readOptions);
+  }
+}

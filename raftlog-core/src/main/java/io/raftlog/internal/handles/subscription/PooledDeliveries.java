@@ -1,0 +1,154 @@
+package io.raftlog.internal.handles.subscription;
+
+import io.raftlog.NodeId;
+import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.threads.NodeThreads;
+import io.raftlog.internal.support.threads.NodeTimer;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Calls a node's subscribers, each on a thread of its own. The number of threads is bounded;
+ * further tasks wait in a queue. A subscription has one task here at most, which bounds the queue.
+ * Any thread.
+ */
+public final class PooledDeliveries implements DeliveryThreads {
+  private static final Logger LOG = LoggerFactory.getLogger(PooledDeliveries.class);
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final NodeId node;
+  private final int maxRunning;
+  private final Shortage shortage = new Shortage(this);
+  private final NodeTimer timer;
+  private final ThreadPoolExecutor pool;
+  private final AtomicBoolean lacksThreads = new AtomicBoolean();
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /** Tasks beyond the bound, in order. Changed under the lock. */
+  private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+
+  /** How many threads run tasks, or are being started for one. Guarded by the lock. */
+  private int running;
+
+  public PooledDeliveries(NodeId node, int maxRunning, NodeTimer timer) {
+    this(node, maxRunning, timer, NodeThreads.mayBlock("raftlog-" + node + "-deliveries"));
+  }
+
+  /**
+   * Makes a pool without threads. Its queue is a SynchronousQueue, since a timed poll of a
+   * LinkedTransferQueue may spin for ever on JDK 17 (JDK-8301341).
+   */
+  public PooledDeliveries(NodeId node, int maxRunning, NodeTimer timer, ThreadFactory threads) {
+    this.node = node;
+    this.maxRunning = maxRunning;
+    this.timer = timer;
+    this.pool =
+        new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            NodeThreads.IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            threads,
+            (task, shutDown) -> task.run());
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    if (pool.isShutdown()) {
+      Callbacks.run(task);
+      return;
+    }
+    Runnable first = () -> runFrom(task);
+    if (mayRunNow(task)) {
+      start(first);
+    } else {
+      shortage.begins(this::areShort, this::warnOfShortage);
+    }
+  }
+
+  private void warnOfShortage() {
+    LOG.warn(
+        "node={} subscribers wait for a thread, because those that block or are slow hold all {}:"
+            + " waiting={}; let consumers return sooner (a thread dump shows them), run fewer of"
+            + " them on this node, or use a Flow.Subscriber that hands each record on and requests"
+            + " the next when that is done",
+        node,
+        maxRunning,
+        waiting.size());
+  }
+
+  /** Counts the task as running and returns true, or queues it if too many are running. */
+  private boolean mayRunNow(Runnable task) {
+    lock.lock();
+    try {
+      if (running == maxRunning) {
+        waiting.add(task);
+        return false;
+      }
+      running++;
+      return true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Starts a thread, or tries again later if none can be started. The task counts as running
+   * meanwhile, since other tasks may wait behind it.
+   */
+  private void start(Runnable first) {
+    try {
+      pool.execute(first);
+      lacksThreads.set(false);
+    } catch (OutOfMemoryError e) {
+      timer.execute(() -> start(first), RETRY_NANOS);
+      if (!lacksThreads.getAndSet(true)) {
+        LOG.warn("no thread could be started for a subscriber, will try again", e);
+      }
+    }
+  }
+
+  private void runFrom(Runnable first) {
+    for (Runnable next = first; next != null; next = nextOrLeave()) {
+      Callbacks.run(next);
+    }
+  }
+
+  private @Nullable Runnable nextOrLeave() {
+    lock.lock();
+    try {
+      Runnable next = waiting.poll();
+      if (next == null) {
+        running--;
+      }
+      return next;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void executeLater(Runnable task, long delayNanos) {
+    timer.execute(task, delayNanos);
+  }
+
+  @Override
+  public boolean areShort() {
+    return !waiting.isEmpty();
+  }
+
+  /** Ends each thread as soon as its subscriber returns. Does not wait for that. */
+  public void shutdown() {
+    pool.shutdown();
+  }
+}

@@ -1,0 +1,43 @@
+package io.raftlog.internal.handles.subscription;
+
+import io.raftlog.RaftLogException;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.internal.replica.memory.ReadLease;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Where a publisher's records come from. Any thread; no method blocks. */
+public interface RecordSource {
+  /**
+   * Finds where a subscription begins. Called once when a subscriber subscribes, and again after a
+   * temporary failure.
+   */
+  CompletableFuture<Long> firstOffset();
+
+  /** The offset after the last record that this node knows to be committed. */
+  long endOffset();
+
+  /**
+   * Reads; see {@link io.raftlog.RaftLog#read(long, ReadOptions)}. Cancelling the future ends the
+   * wait.
+   *
+   * @param lease released when the records are delivered, or no longer wanted
+   */
+  CompletableFuture<ReadResult> read(long offset, ReadOptions options, ReadLease lease);
+
+  /**
+   * Why no more records may be delivered, not even those that have been read. Called before each
+   * record.
+   *
+   * @return null when there is no reason
+   */
+  default @Nullable RaftLogException over() {
+    return null;
+  }
+
+  /** Whether the first record is the first retained one, even if the log is trimmed meanwhile. */
+  default boolean beginsAtEarliest() {
+    return false;
+  }
+}

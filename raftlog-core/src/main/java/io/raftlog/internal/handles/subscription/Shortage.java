@@ -1,0 +1,36 @@
+package io.raftlog.internal.handles.subscription;
+
+import io.raftlog.internal.support.RateLimit;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Warns when subscribers still wait for memory or threads a second after one began to, at most once
+ * a minute. Any thread.
+ */
+public final class Shortage {
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final DeliveryThreads threads;
+  private final AtomicBoolean isWatched = new AtomicBoolean();
+  private final RateLimit warnings = new RateLimit(TimeUnit.MINUTES.toNanos(1));
+
+  public Shortage(DeliveryThreads threads) {
+    this.threads = threads;
+  }
+
+  /** Notes that a subscriber begins to wait. */
+  public void begins(BooleanSupplier lasts, Runnable warn) {
+    if (!isWatched.getAndSet(true)) {
+      threads.executeLater(() -> check(lasts, warn), PATIENCE_NANOS);
+    }
+  }
+
+  private void check(BooleanSupplier lasts, Runnable warn) {
+    isWatched.set(false);
+    if (lasts.getAsBoolean() && warnings.isDue(threads.nowNanos())) {
+      warn.run();
+    }
+  }
+}

@@ -1,9 +1,0 @@
-/**
- * A client's side of its connection. Start with {@code MemberLink}, which finds a member. A {@code
- * RemoteLog} turns the calls of one log into requests, its {@code LogChannel} attaches to the log,
- * and its {@code Outbox} repeats requests until they have a reply. The link's lock guards them all.
- */
-@NullMarked
-package io.raftlog.internal.remote.call;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,99 @@
+package io.raftlog.internal.remote.client;
+
+import io.raftlog.AppendOutcomeUnknownException;
+import io.raftlog.CommandSkippedException;
+import io.raftlog.LogFailedException;
+import io.raftlog.RaftLogException;
+import io.raftlog.SequenceReusedException;
+import io.raftlog.internal.remote.proto.Reply;
+import io.raftlog.internal.remote.proto.Request;
+import io.raftlog.internal.remote.wire.Faults;
+import java.util.concurrent.CompletableFuture;
+
+/** One call, from its start until its reply. Guarded by the link's lock. */
+final class Call {
+  enum Kind {
+    /** An append, or a command with a request id. These are sent in order. */
+    APPEND,
+    /** A command without a request id, which is never sent to a second member. */
+    APPEND_ONCE,
+    /** Any other change of the log. */
+    WRITE,
+    READ
+  }
+
+  /** Puts the call into a request. */
+  interface Filler {
+    void fill(Request.Builder request, long passedNanos);
+  }
+
+  final Kind kind;
+  final long bytes;
+  final Filler filler;
+  final long calledNanos = System.nanoTime();
+
+  /** Completes on the thread for callbacks, with a reply that is no fault. */
+  final CompletableFuture<Reply> reply = new CompletableFuture<>();
+
+  Faults.About about = Faults.About.NOTHING;
+
+  /** How long it waits for a member to take it; 0 for the log's append timeout. */
+  long patienceNanos;
+
+  /** Whether it is a running producer's or subscriber's, and so outlasts a refused token. */
+  boolean isOfHandle;
+
+  /** Whether it waits for the log to grow, so that a long silence is normal. */
+  boolean isLongPoll;
+
+  /** Whether its reply needs the member's state machine to apply it. */
+  boolean isCommand;
+
+  long id;
+  boolean isSent;
+
+  /** Whether a member that is lost may have got it into the log. Final when the reply completes. */
+  boolean isDoubtful;
+
+  /** How often it has made the client leave a member. */
+  int moves;
+
+  /** How often in a row a member has put it off, why, and until when. */
+  int delays;
+
+  String delay = "";
+  long resumeNanos = calledNanos;
+
+  Call(Kind kind, long bytes, Filler filler) {
+    this.kind = kind;
+    this.bytes = bytes;
+    this.filler = filler;
+  }
+
+  boolean isInOrder() {
+    return kind == Kind.APPEND || kind == Kind.APPEND_ONCE;
+  }
+
+  /** Counts a request that will get no reply. */
+  void lost() {
+    isDoubtful |= isSent && kind != Kind.READ;
+    isSent = false;
+    delay = "";
+  }
+
+  /** The failure for the caller: never one that says "not appended" while that is in doubt. */
+  RuntimeException verdict(RuntimeException cause) {
+    if (!isDoubtful
+        || cause instanceof SequenceReusedException // the log has something else in its place
+        || cause instanceof CommandSkippedException
+        || cause instanceof AppendOutcomeUnknownException) {
+      return cause;
+    }
+    String message =
+        "the call was sent to a member that was lost, and may have had its effect; then: "
+            + cause.getMessage();
+    return cause instanceof LogFailedException failed
+        ? new LogFailedException(failed.reason(), RaftLogException.Fate.UNKNOWN, message, failed)
+        : new AppendOutcomeUnknownException(message);
+  }
+}

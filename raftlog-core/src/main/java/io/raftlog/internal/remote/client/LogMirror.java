@@ -1,0 +1,156 @@
+package io.raftlog.internal.remote.client;
+
+import io.raftlog.LogOptions;
+import io.raftlog.LogStatus;
+import io.raftlog.NodeClosedException;
+import io.raftlog.NodeId;
+import io.raftlog.RaftLogException;
+import io.raftlog.Retention;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.remote.proto.Position;
+import io.raftlog.internal.remote.proto.State;
+import io.raftlog.internal.remote.proto.View;
+import io.raftlog.internal.replica.StatusListeners;
+import io.raftlog.internal.replica.tables.HiddenRanges;
+import io.raftlog.internal.replica.tables.PositionTable;
+import io.raftlog.internal.replica.tables.Subscribed;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** What a client knows of one log. Changed under the link's lock; any thread may read. */
+final class LogMirror {
+  /** Holds until a member has said better: the largest sizes, and the default times. */
+  private static final State UNKNOWN =
+      State.newBuilder()
+          .setMaxPayloadBytes(16 << 20)
+          .setMaxBatchBytes(16 << 20)
+          .setMaxInFlightBytes(LogOptions.DEFAULT_MAX_IN_FLIGHT_BYTES)
+          .setMaxInFlightAppends(LogOptions.DEFAULT_MAX_IN_FLIGHT_APPENDS)
+          .setAppendTimeoutNanos(LogOptions.DEFAULT_APPEND_TIMEOUT.toNanos())
+          .setElectionTimeoutNanos(LogOptions.DEFAULT_ELECTION_TIMEOUT.toNanos())
+          .setProducerExpiryNanos(LogOptions.DEFAULT_PRODUCER_EXPIRY.toNanos())
+          .build();
+
+  final PositionTable positions = new PositionTable();
+  final HiddenRanges hidden = new HiddenRanges(() -> positions);
+  final StatusListeners listeners = new StatusListeners();
+  volatile State state = UNKNOWN;
+  volatile long startOffset;
+  volatile long endOffset;
+  volatile boolean isAttached;
+
+  /** Runs when internal records may have come; never blocks. */
+  volatile Runnable onInternalRecords = () -> {};
+
+  /** Why the log takes no more calls; null while it does. */
+  volatile @Nullable RaftLogException ended;
+
+  private LogStatus published = status();
+
+  /** Whether a member has ever served the log. */
+  boolean isKnown() {
+    return !state.getFormation().isEmpty();
+  }
+
+  /**
+   * Applies a member's view.
+   *
+   * @param isWhole whether it begins an attachment, and has all subscriptions
+   */
+  void apply(View view, boolean isWhole) {
+    boolean hasGrown = view.getEndOffset() > endOffset;
+    endOffset = Math.max(endOffset, view.getEndOffset());
+    startOffset = Math.max(startOffset, view.getStartOffset());
+    if (isWhole || view.getPositionsCount() > 0) {
+      applyPositions(view, isWhole);
+    }
+    if (view.hasState()) {
+      state = view.getState();
+      isAttached = true;
+      publish();
+    }
+    if (hasGrown && positions.hasMachine()) {
+      onInternalRecords.run();
+    }
+  }
+
+  /** Removals come last, so that a group never seems to be gone while its slices change. */
+  private void applyPositions(View view, boolean isWhole) {
+    Set<SubscriptionId> gone = new HashSet<>(isWhole ? positions.all().keySet() : Set.of());
+    for (Position position : view.getPositionsList()) {
+      ByteBuffer name = position.getName().asReadOnlyByteBuffer();
+      SubscriptionId id =
+          new SubscriptionId(ProducerId.copyOf(name, name.position(), name.remaining()));
+      if (position.getGeneration() == 0) {
+        gone.add(id);
+      } else {
+        gone.remove(id);
+        positions.put(id, new Subscribed(position.getGeneration(), 0, position.getPosition()));
+      }
+    }
+    gone.forEach(positions::drop);
+  }
+
+  /** Applies a commit of this client, whose reply does not repeat the position. */
+  void committed(ControlRun.Position commit) {
+    Subscribed known = positions.get(commit.subscription());
+    if (known != null
+        && known.generation() == commit.generation()
+        && known.position() < commit.position()) {
+      positions.put(
+          commit.subscription(), new Subscribed(known.generation(), 0, commit.position()));
+    }
+  }
+
+  /** Tells the listeners if the status has changed. */
+  void publish() {
+    LogStatus before = published;
+    published = status();
+    listeners.published(before, published);
+  }
+
+  /** The role is never that of the member: each client of a leader would take itself for one. */
+  LogStatus status() {
+    RaftLogException over = ended;
+    State known = state;
+    boolean isServed = isAttached && over == null;
+    LogStatus.Role role = LogStatus.Role.FOLLOWER;
+    if (over != null) {
+      role = over instanceof NodeClosedException ? LogStatus.Role.CLOSED : LogStatus.Role.FAILED;
+    }
+    return new LogStatus(
+        role,
+        known.getTerm(),
+        !known.getFormation().isEmpty(),
+        Optional.of(known.getLeader()).filter(id -> isServed && !id.isEmpty()).map(NodeId::new),
+        isServed,
+        startOffset,
+        endOffset,
+        Optional.ofNullable(role == LogStatus.Role.FAILED ? over : null).map(Throwable::getMessage),
+        isServed && known.getReady(),
+        Duration.ZERO,
+        List.of(),
+        Optional.empty(),
+        known.getFullDisksList().stream().map(NodeId::new).toList(),
+        Optional.of(known.getFormation()).filter(id -> !id.isEmpty()).map(UUID::fromString));
+  }
+
+  Retention retention() {
+    State known = state;
+    return isKnown()
+        ? new Retention(
+            Duration.ofNanos(known.getRetentionAgeNanos()),
+            known.getRetentionMinBytes(),
+            known.getRetentionHeldBytes(),
+            known.getRetentionMaxBytes())
+        : Retention.FOREVER;
+  }
+}

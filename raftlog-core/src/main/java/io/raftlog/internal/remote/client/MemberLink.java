@@ -1,0 +1,449 @@
+package io.raftlog.internal.remote.client;
+
+import com.google.protobuf.ByteString;
+import io.raftlog.NodeId;
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.handles.consume.Consumers;
+import io.raftlog.internal.remote.proto.Fault;
+import io.raftlog.internal.remote.proto.Hello;
+import io.raftlog.internal.remote.proto.Reply;
+import io.raftlog.internal.remote.proto.Request;
+import io.raftlog.internal.remote.wire.Faults;
+import io.raftlog.internal.remote.wire.Messages;
+import io.raftlog.internal.replica.memory.HeapShares;
+import io.raftlog.internal.replica.memory.ReadBudget;
+import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.RateLimit;
+import io.raftlog.internal.support.threads.NodeTimer;
+import io.raftlog.spi.ClientChannel;
+import io.raftlog.spi.ClientDialer;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a client connected to one member at a time. Any thread; one lock guards the state of the
+ * link and of its logs, and no code of the application but its source of tokens runs under it.
+ *
+ * <p>The client leaves a member that closes the connection, does not answer a ping, or cannot serve
+ * one of its logs. All calls without a reply then go to the next member, in order.
+ */
+public final class MemberLink {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberLink.class);
+
+  /** Stands for whichever member serves the client, in the reports of its consumers. */
+  static final NodeId MEMBER = new NodeId("member");
+
+  private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** A connected client that expects nothing wakes less often. */
+  private static final long IDLE_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** The time between two pings while a reply or a grant is expected, and otherwise. */
+  private static final long BUSY_PING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private static final long IDLE_PING_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** How long a member may be silent after a ping. */
+  private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
+  /**
+   * The time for connecting and greeting. It grows with the failures, for slow links and cold JVMs.
+   */
+  private static final long GREETING_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Calls fail after so many refusals in a row. A single member may have outdated rules. */
+  private static final int MAX_REFUSALS = 5;
+
+  /** So many moves in 10 s are for single calls. More would keep the other logs from working. */
+  private static final int MAX_MOVES = 4;
+
+  private static final int MAX_TOKEN_BYTES = 7_000;
+
+  /** The settings of a link. */
+  public record Config(
+      NodeId client, String clusterId, Supplier<String> token, ClientDialer dialer) {}
+
+  final NodeTimer timer;
+  final ReadBudget readBudget;
+
+  /** The bytes of all appends without an outcome, and their limit. */
+  final AtomicLong inFlightBytes = new AtomicLong();
+
+  final long maxInFlightBytes;
+
+  private final Config config;
+  private final Callbacks callbacks;
+  private final Supplier<Consumers> consumers;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Map<Integer, LogChannel> logs = new HashMap<>();
+  private final RateLimit warnings = RateLimit.forWarnings();
+  private final RateLimit moveWindow = RateLimit.forWarnings();
+  private volatile Set<String> logIds = Set.of();
+  private @Nullable Connection connection;
+  private @Nullable RaftLogException closed;
+  private @Nullable RuntimeException refusal;
+  private @Nullable ByteString report;
+  private String problem = "it has not reached a member yet";
+  private long lastId;
+  private int lastLog;
+  private long attachments;
+  private int failures;
+  private int refusals;
+  private int moves;
+  private long reportedNanos = System.nanoTime() - IDLE_PING_NANOS;
+  private long tickNanos = System.nanoTime();
+  private long dialNanos = tickNanos;
+
+  /** One attempt to use a member. */
+  private final class Connection implements ClientChannel.Receiver {
+    final long dialedNanos = System.nanoTime();
+    final ClientChannel channel = config.dialer().dial(this);
+
+    /** Null until the member has answered the greeting. */
+    @Nullable NodeId member;
+
+    long pingedNanos = dialedNanos;
+
+    /** When the first ping was sent after the last sign of life. */
+    long askedNanos;
+
+    volatile boolean isAsked;
+
+    @Override
+    public void onFrame(byte[] frame) {
+      isAsked = false;
+      lock.lock();
+      try {
+        if (equals(connection)) {
+          onReply(this, Messages.parse(frame, Reply.parser()));
+        }
+      } catch (RuntimeException | OutOfMemoryError e) {
+        leave(channel.remote() + " has sent what this client cannot take: " + e);
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    @Override
+    public void onProgress() {
+      isAsked = false;
+    }
+
+    @Override
+    public void onClosed(String reason) {
+      locked(
+          () -> {
+            if (equals(connection)) {
+              leave(reason);
+            }
+          });
+    }
+  }
+
+  public MemberLink(
+      Config config, Callbacks callbacks, NodeTimer timer, Supplier<Consumers> consumers) {
+    this.config = config;
+    this.callbacks = callbacks;
+    this.timer = timer;
+    this.consumers = consumers;
+    HeapShares heap = new HeapShares(List.of(), Runtime.getRuntime().maxMemory());
+    this.readBudget = heap.budget().reads();
+    this.maxInFlightBytes = heap.inFlightBytes();
+  }
+
+  /** Begins to look for a member. */
+  public void start() {
+    config.dialer().start(config.client());
+    later(this::maybeDial, 0);
+    later(this::tick, TICK_NANOS);
+  }
+
+  /** Adds a log. The task runs when the log turns out to be deleted. */
+  public RemoteLog open(String logId, Runnable onDeleted) {
+    return ask(
+        () -> {
+          LogChannel log = new LogChannel(this, ++lastLog, logId, onDeleted);
+          if (closed == null) {
+            logs.put(lastLog, log);
+            log.maybeAttach(System.nanoTime());
+          } else {
+            log.end(closed);
+          }
+          return new RemoteLog(this, log);
+        });
+  }
+
+  private void maybeDial() {
+    if (connection != null || closed != null || System.nanoTime() - dialNanos < 0) {
+      return;
+    }
+    try {
+      String token = config.token().get().replace("\uFEFF", "").strip();
+      if (token.getBytes(StandardCharsets.UTF_8).length > MAX_TOKEN_BYTES) {
+        throw new IllegalArgumentException("the token has more than " + MAX_TOKEN_BYTES + " bytes");
+      }
+      connection = new Connection();
+      send(
+          Request.newBuilder()
+              .setHello(
+                  Hello.newBuilder()
+                      .setProtocol(Messages.PROTOCOL)
+                      .setCluster(config.clusterId())
+                      .setToken(token)
+                      .setClient(config.client().value())
+                      .setAttachment(++attachments)));
+    } catch (RuntimeException e) {
+      leave("cannot begin a connection: " + e);
+    }
+  }
+
+  private void onReply(Connection from, Reply reply) {
+    long now = System.nanoTime();
+    if (reply.hasLogs()) {
+      logIds = Collections.unmodifiableSet(new TreeSet<>(reply.getLogs().getNamesList()));
+      logs.values().stream().filter(log -> logIds.contains(log.logId)).forEach(LogChannel::listed);
+    }
+    if (reply.getLog() != 0) {
+      LogChannel log = logs.get(reply.getLog());
+      if (log != null) {
+        log.onReply(reply, now);
+      }
+    } else if (reply.hasWelcome()) {
+      welcome(from, new NodeId(reply.getWelcome()), now);
+    } else if (reply.hasReport()) {
+      consumers.get().receive(MEMBER, List.of(reply.getReport().asReadOnlyByteBuffer()));
+    } else if (reply.hasFault() && reply.getFault().getConsumer() != 0) {
+      Fault fault = reply.getFault();
+      timer.execute(
+          () ->
+              consumers
+                  .get()
+                  .refuse(fault.getConsumer(), Faults.decode(fault, Faults.About.NOTHING)),
+          0);
+    } else if (reply.hasFault()) {
+      refused(reply.getFault());
+    }
+  }
+
+  private void welcome(Connection from, NodeId member, long nowNanos) {
+    from.member = member;
+    from.pingedNanos = nowNanos;
+    refusal = null;
+    refusals = 0;
+    LOG.info(
+        "client={} connected: member={} address={}",
+        config.client(),
+        member,
+        from.channel.remote());
+    logs.values().forEach(log -> log.connected(nowNanos));
+    if (report != null) {
+      send(Request.newBuilder().setReport(report));
+    }
+  }
+
+  private void refused(Fault fault) {
+    leave(fault.getMessage());
+    if (fault.getKind() != Fault.Kind.UNAVAILABLE && ++refusals >= MAX_REFUSALS) {
+      RuntimeException cause = Faults.decode(fault, Faults.About.NOTHING);
+      refusal = cause;
+      logs.values().forEach(log -> log.refuse(cause));
+    }
+  }
+
+  /** Ends the present connection, and plans the next one. */
+  void leave(String why) {
+    long now = System.nanoTime();
+    Connection last = connection;
+    connection = null;
+    problem = why;
+    if (last != null) {
+      last.channel.close();
+    }
+    if (last != null && last.member != null) {
+      problem = "it has left member " + last.member + ": " + why;
+      failures = now - last.dialedNanos >= LONGEST_PAUSE_NANOS ? 0 : failures;
+      logs.values().forEach(log -> log.detached(problem));
+      LOG.info("client={} leaves member={}: {}", config.client(), last.member, why);
+    }
+    if (failures >= 3) {
+      warn("finds no member that serves it, and keeps trying: " + why);
+    }
+    long longest = Math.min(LONGEST_PAUSE_NANOS, FIRST_PAUSE_NANOS << Math.min(failures, 10));
+    long pauseNanos =
+        failures++ == 0 ? 0 : ThreadLocalRandom.current().nextLong(longest / 2, longest);
+    dialNanos = now + pauseNanos;
+    if (pauseNanos < IDLE_TICK_NANOS) {
+      later(this::maybeDial, pauseNanos);
+    }
+  }
+
+  private void tick() {
+    if (closed != null) {
+      return;
+    }
+    long now = System.nanoTime();
+    boolean isBusy =
+        now - reportedNanos < IDLE_PING_NANOS
+            || logs.values().stream().anyMatch(LogChannel::isBusy);
+    later(this::tick, isBusy || !isOpen() ? TICK_NANOS : IDLE_TICK_NANOS);
+    boolean wasPaused = now - tickNanos >= LONGEST_PAUSE_NANOS;
+    tickNanos = now;
+    maybeDial();
+    Optional<String> unserved = Optional.empty();
+    for (LogChannel log : logs.values()) {
+      unserved = log.tick(now) ? log.problem() : unserved;
+    }
+    Connection present = connection;
+    if (present == null) {
+      return;
+    }
+    if (present.member == null) {
+      if (now - present.dialedNanos >= GREETING_NANOS * (1 + Math.min(failures / 3, 2))) {
+        leave("no answer from " + present.channel.remote());
+      }
+    } else if (present.isAsked && !wasPaused && now - present.askedNanos >= SILENCE_NANOS) {
+      leave("it does not answer");
+    } else if (unserved.isPresent() && !wasPaused) {
+      leave(unserved.get());
+    } else if (now - present.pingedNanos >= (isBusy ? BUSY_PING_NANOS : IDLE_PING_NANOS)) {
+      present.pingedNanos = now;
+      if (!present.isAsked || wasPaused) {
+        present.askedNanos = now;
+        present.isAsked = true;
+      }
+      send(Request.newBuilder().setPing(true));
+    }
+  }
+
+  /** Sends the client's consumers to its member, now and to each later one. */
+  public void report(ByteBuffer encoded) {
+    ByteString bytes = ByteString.copyFrom(encoded);
+    locked(
+        () -> {
+          report = bytes;
+          reportedNanos = System.nanoTime();
+          if (isOpen()) {
+            send(Request.newBuilder().setReport(bytes));
+          }
+        });
+  }
+
+  public Set<String> logIds() {
+    return logIds;
+  }
+
+  public Optional<NodeId> member() {
+    return ask(() -> Optional.ofNullable(connection).map(present -> present.member));
+  }
+
+  /** See {@link io.raftlog.RaftLogClient#problem}. */
+  public Optional<String> problem() {
+    return ask(
+        () ->
+            isOpen()
+                ? logs.values().stream().flatMap(log -> log.problem().stream()).findFirst()
+                : Optional.of(problem));
+  }
+
+  /** Whether a change of a log may still get its outcome from the present member. */
+  public boolean awaitsWrites() {
+    return ask(() -> isOpen() && logs.values().stream().anyMatch(LogChannel::hasWrites));
+  }
+
+  /** Fails all calls, and closes the connection and the dialer. Blocks briefly. */
+  public void close(RaftLogException cause) {
+    locked(
+        () -> {
+          closed = cause;
+          problem = "it is closed";
+          Optional.ofNullable(connection).ifPresent(present -> present.channel.close());
+          connection = null;
+          logs.values().forEach(log -> log.end(cause));
+          logs.clear();
+        });
+    config.dialer().close();
+  }
+
+  // ---- for the logs, under the lock
+
+  boolean isOpen() {
+    return connection != null && connection.member != null;
+  }
+
+  long nextId() {
+    return ++lastId;
+  }
+
+  /** Why the members refuse this client; null if they do not. */
+  @Nullable RuntimeException refusal() {
+    return refusal;
+  }
+
+  void send(Request.Builder request) {
+    if (connection != null) {
+      connection.channel.send(request.build().toByteArray());
+    }
+  }
+
+  /** Counts a move to another member for the sake of one call, unless there were too many. */
+  boolean mayMove() {
+    moves = moveWindow.isDue(System.nanoTime()) ? 0 : moves;
+    return moves++ < MAX_MOVES;
+  }
+
+  void forget(int log) {
+    logs.remove(log);
+  }
+
+  void warn(String what) {
+    if (warnings.isDue(System.nanoTime())) {
+      LOG.warn("client={} {}", config.client(), what);
+    }
+  }
+
+  /** Runs a task that completes futures, without the lock. */
+  void complete(Runnable task) {
+    callbacks.execute(task);
+  }
+
+  /** Runs a task under the lock after a pause. */
+  void later(Runnable task, long delayNanos) {
+    timer.execute(() -> locked(task), delayNanos);
+  }
+
+  void locked(Runnable task) {
+    lock.lock();
+    try {
+      task.run();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  <T extends @Nullable Object> T ask(Supplier<T> question) {
+    lock.lock();
+    try {
+      return question.get();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

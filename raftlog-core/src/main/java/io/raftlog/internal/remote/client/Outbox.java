@@ -1,0 +1,171 @@
+package io.raftlog.internal.remote.client;
+
+import io.raftlog.internal.remote.proto.Later;
+import io.raftlog.internal.remote.wire.Messages;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls of one log that have no reply yet. Guarded by the link's lock.
+ *
+ * <p>Appends leave in order, as far as a window allows. When the member puts one off, it also drops
+ * those behind it. They all wait again, and the window is halved. Each reply widens it.
+ */
+final class Outbox {
+  private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** What an append takes of the window at least, so that small ones are bounded in number. */
+  private static final int SMALLEST_BYTES = 256;
+
+  /** Sends a request. */
+  interface Sender {
+    void send(Call call, boolean resumes);
+  }
+
+  private final Map<Long, Call> sentInOrder = new LinkedHashMap<>();
+  private final ArrayDeque<Call> unsentInOrder = new ArrayDeque<>();
+  private final Map<Long, Call> others = new LinkedHashMap<>();
+  private long windowBytes = Messages.WINDOW_BYTES;
+  private long sentBytes;
+  private boolean resumes;
+
+  /** Takes a call, and sends it if there is a sender and nothing is in its way. */
+  void add(Call call, @Nullable Sender sender) {
+    if (call.isInOrder()) {
+      unsentInOrder.add(call);
+    } else {
+      others.put(call.id, call);
+    }
+    if (sender != null && call.isInOrder()) {
+      sendInOrder(sender, call.calledNanos);
+    } else if (sender != null) {
+      call.isSent = true;
+      sender.send(call, false);
+    }
+  }
+
+  int otherCalls() {
+    return others.size();
+  }
+
+  /**
+   * Sends all that is due. Reads go first: one that finds the log's end was called before an
+   * append.
+   */
+  void sendDue(Sender sender, long nowNanos) {
+    for (Call call : others.values()) {
+      if (!call.isSent && nowNanos - call.resumeNanos >= 0) {
+        call.isSent = true;
+        sender.send(call, false);
+      }
+    }
+    sendInOrder(sender, nowNanos);
+  }
+
+  void sendInOrder(Sender sender, long nowNanos) {
+    for (Call next = unsentInOrder.peek(); next != null; next = unsentInOrder.peek()) {
+      if (sentBytes > windowBytes || (next.delays > 0 && nowNanos - next.resumeNanos < 0)) {
+        return;
+      }
+      unsentInOrder.remove();
+      sentInOrder.put(next.id, next);
+      sentBytes += size(next);
+      next.isSent = true;
+      sender.send(next, resumes);
+      resumes = false;
+    }
+  }
+
+  private static long size(Call call) {
+    return Math.max(call.bytes, SMALLEST_BYTES);
+  }
+
+  /** The call that a reply is for; null if it was cancelled. */
+  @Nullable Call sent(long id) {
+    Call call = sentInOrder.get(id);
+    return call == null ? others.get(id) : call;
+  }
+
+  /** Forgets a call that is sent, or is not one of those in order. Returns whether it was there. */
+  boolean remove(Call call) {
+    if (sentInOrder.remove(call.id) == null) {
+      return others.remove(call.id) != null;
+    }
+    sentBytes -= size(call);
+    windowBytes = Math.min(Messages.WINDOW_BYTES, windowBytes + size(call) / 2);
+    return true;
+  }
+
+  /** Takes a call back that the member has put off, and returns its pause. */
+  long putOff(Call call, Later later, long nowNanos) {
+    long firstNanos = TimeUnit.MILLISECONDS.toNanos(Math.max(1, later.getPauseMillis()));
+    long pauseNanos = Math.min(LONGEST_PAUSE_NANOS, firstNanos << Math.min(call.delays++, 9));
+    call.resumeNanos = nowNanos + pauseNanos;
+    List<Call> dropped = List.of(call);
+    if (call.isInOrder()) {
+      windowBytes = sentBytes / 2;
+      resumes = true;
+      dropped = takeBackFrom(call.id);
+    }
+    for (Call each : dropped) {
+      each.isSent = false;
+      each.delay = later.getReason();
+    }
+    return pauseNanos;
+  }
+
+  private List<Call> takeBackFrom(long id) {
+    List<Call> taken = sentInOrder.values().stream().filter(call -> call.id >= id).toList();
+    for (int i = taken.size() - 1; i >= 0; i--) {
+      Call call = taken.get(i);
+      sentInOrder.remove(call.id);
+      sentBytes -= size(call);
+      unsentInOrder.addFirst(call);
+    }
+    return taken;
+  }
+
+  /** Takes all calls back, because their member is lost. Returns those that cannot be repeated. */
+  List<Call> lost() {
+    takeBackFrom(0).forEach(Call::lost);
+    others.values().forEach(Call::lost);
+    windowBytes = Messages.WINDOW_BYTES;
+    resumes = false;
+    return removeUnsent(call -> call.kind == Call.Kind.APPEND_ONCE && call.isDoubtful);
+  }
+
+  /** Removes and returns some of the calls that no member has at present. */
+  List<Call> removeUnsent(Predicate<Call> which) {
+    List<Call> removed = new ArrayList<>();
+    Predicate<Call> remove = call -> !call.isSent && which.test(call) && removed.add(call);
+    unsentInOrder.removeIf(remove);
+    others.values().removeIf(remove);
+    return removed;
+  }
+
+  /** Some of the appends and commands that the member has. */
+  List<Call> sentInOrder(Predicate<Call> which) {
+    return sentInOrder.values().stream().filter(which).toList();
+  }
+
+  boolean hasWrites() {
+    return !sentInOrder.isEmpty()
+        || !unsentInOrder.isEmpty()
+        || others.values().stream().anyMatch(call -> call.kind != Call.Kind.READ);
+  }
+
+  /** Whether a reply is expected soon. */
+  boolean isBusy() {
+    return !sentInOrder.isEmpty() || others.values().stream().anyMatch(call -> !call.isLongPoll);
+  }
+
+  boolean isEmpty() {
+    return sentInOrder.isEmpty() && unsentInOrder.isEmpty() && others.isEmpty();
+  }
+}

@@ -1,0 +1,199 @@
+package io.raftlog.internal.remote.client;
+
+import com.google.protobuf.ByteString;
+import io.raftlog.Answer;
+import io.raftlog.AppendResult;
+import io.raftlog.BackpressureException;
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.remote.proto.Append;
+import io.raftlog.internal.remote.proto.Appended;
+import io.raftlog.internal.remote.proto.Reply;
+import io.raftlog.internal.remote.proto.State;
+import io.raftlog.internal.remote.proto.Submit;
+import io.raftlog.internal.remote.wire.Faults;
+import io.raftlog.internal.remote.wire.Messages;
+import io.raftlog.internal.replica.port.Probe;
+import io.raftlog.spi.LogUsage;
+import java.nio.ByteBuffer;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the calls for a client's appends and commands on one log, and limits them. Any thread. */
+final class RemoteAppends {
+  private final MemberLink link;
+  private final LogChannel log;
+  private final AtomicLong inFlightBytes = new AtomicLong();
+  private final AtomicInteger inFlightAppends = new AtomicInteger();
+  volatile Runnable onRelease = () -> {};
+  volatile @Nullable Probe probe;
+
+  RemoteAppends(MemberLink link, LogChannel log) {
+    this.link = link;
+    this.log = log;
+  }
+
+  /** Returns why the records are refused; null if a listener will get the outcome. */
+  @Nullable RuntimeException tryAppend(
+      ProducerId producer,
+      long registration,
+      long firstSequence,
+      RecordBodies records,
+      Consumer<AppendResult> onSuccess,
+      BiConsumer<Throwable, Supplier<RecordBodies>> onFailure) {
+    byte[] encoded = records.encode();
+    Append append =
+        Append.newBuilder()
+            .setProducer(producer.toString())
+            .setRegistration(registration)
+            .setFirstSequence(firstSequence)
+            .setRecords(Messages.share(encoded))
+            .build();
+    Call call =
+        new Call(Call.Kind.APPEND, encoded.length, (request, passed) -> request.setAppend(append));
+    call.about = new Faults.About(append.getProducer(), firstSequence, records.count());
+    call.isOfHandle = registration != 0;
+    return tryAdd(
+        call,
+        reply -> onSuccess.accept(result(call, reply.getAppended())),
+        cause ->
+            onFailure.accept(
+                cause, () -> RecordBodies.decode(ByteBuffer.wrap(encoded), 0, encoded.length)));
+  }
+
+  /** A duplicate of a call in doubt is that call's own first attempt. */
+  private static AppendResult result(Call call, Appended appended) {
+    boolean isDuplicate =
+        appended.getDuplicate()
+            && (!call.isDoubtful || appended.getOffset() == AppendResult.OFFSET_UNKNOWN);
+    return new AppendResult(
+        appended.getOffset(),
+        appended.getTimestamp(),
+        isDuplicate ? AppendResult.Outcome.DUPLICATE : AppendResult.Outcome.APPENDED);
+  }
+
+  CompletableFuture<Answer> submit(@Nullable String requestId, byte[] command) {
+    Submit.Builder builder = Submit.newBuilder().setCommand(ByteString.copyFrom(command));
+    if (requestId != null) {
+      // A request id has the rules of a name. Protobuf would replace half of a surrogate pair.
+      builder.setRequestId(ProducerId.of(requestId).toString());
+    }
+    Submit submit = builder.build();
+    log.usesMachine = true;
+    Call call =
+        new Call(
+            requestId == null ? Call.Kind.APPEND_ONCE : Call.Kind.APPEND,
+            command.length,
+            (request, passed) -> request.setSubmit(submit));
+    call.about = new Faults.About(submit.getRequestId(), 0, 0);
+    call.isCommand = true;
+    CompletableFuture<Answer> answer = new CompletableFuture<>();
+    RuntimeException refusal =
+        tryAdd(
+            call,
+            reply ->
+                answer.complete(
+                    new Answer(
+                        reply.getAnswered().getOffset(),
+                        reply.getAnswered().getValue().toByteArray())),
+            answer::completeExceptionally);
+    return refusal == null ? answer : CompletableFuture.failedFuture(refusal);
+  }
+
+  private @Nullable RuntimeException tryAdd(
+      Call call, Consumer<Reply> onSuccess, Consumer<Throwable> onFailure) {
+    // Before the call is added: its outcome must not be handled on the caller's thread.
+    var unused =
+        call.reply.whenComplete(
+            (reply, thrown) -> {
+              count(-1, call);
+              onRelease.run();
+              report(call, reply, thrown);
+              if (thrown == null) {
+                onSuccess.accept(reply);
+              } else {
+                onFailure.accept(thrown);
+              }
+            });
+    RuntimeException refusal =
+        link.<@Nullable RuntimeException>ask(
+            () -> {
+              RuntimeException full = log.mirror.ended == null ? refusal(call) : null;
+              count(1, call);
+              return full == null ? log.add(call) : full;
+            });
+    if (refusal != null) {
+      count(-1, call);
+      report(call, null, refusal);
+    }
+    return refusal;
+  }
+
+  private void count(int calls, Call call) {
+    inFlightAppends.addAndGet(calls);
+    inFlightBytes.addAndGet(calls * call.bytes);
+    link.inFlightBytes.addAndGet(calls * call.bytes);
+  }
+
+  private @Nullable BackpressureException refusal(Call call) {
+    State state = log.mirror.state;
+    int appends = inFlightAppends.get();
+    long bytes = inFlightBytes.get();
+    boolean fits =
+        appends < state.getMaxInFlightAppends()
+            && bytes + call.bytes <= state.getMaxInFlightBytes()
+            && link.inFlightBytes.get() + call.bytes <= link.maxInFlightBytes;
+    if (fits || appends == 0) {
+      return refusalOfRecords();
+    }
+    return new BackpressureException(
+        "log "
+            + log.logId
+            + ": "
+            + appends
+            + " appends of "
+            + bytes
+            + " bytes have no outcome yet on this client; nothing was appended, retry when some have completed");
+  }
+
+  @Nullable BackpressureException refusalOfRecords() {
+    State state = log.mirror.state;
+    return state.getFullDisksCount() == 0 || !log.mirror.isAttached
+        ? null
+        : new BackpressureException(
+            "log "
+                + log.logId
+                + ": the disks of "
+                + state.getFullDisksList()
+                + " are full, and nothing was appended. `raftlog status` says how to make room; then retry");
+  }
+
+  private void report(Call call, @Nullable Reply reply, @Nullable Throwable failure) {
+    Probe observed = probe;
+    if (observed != null && reply != null) {
+      int duplicates = reply.getAppended().getDuplicate() && !call.isDoubtful ? 1 : 0;
+      int appends = 1 - duplicates;
+      observed.appended(
+          appends,
+          (long) appends * Math.max(1, call.about.count()),
+          appends * call.bytes,
+          duplicates);
+      if (observed.shouldTime()) {
+        observed.timed(0, 0, System.nanoTime() - call.calledNanos, 0);
+      }
+    } else if (observed != null && failure instanceof RaftLogException known) {
+      observed.appendFailed(known);
+    }
+  }
+
+  LogUsage usage() {
+    return new LogUsage(OptionalLong.empty(), 0, 0, inFlightAppends.get(), inFlightBytes.get());
+  }
+}

@@ -1,0 +1,318 @@
+package io.raftlog.internal.remote.client;
+
+import io.raftlog.AccessRefusedException;
+import io.raftlog.Answer;
+import io.raftlog.AppendResult;
+import io.raftlog.BackpressureException;
+import io.raftlog.Commands;
+import io.raftlog.LogFailedException;
+import io.raftlog.LogStatus;
+import io.raftlog.NodeClosedException;
+import io.raftlog.NodeId;
+import io.raftlog.RaftLogException;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.Retention;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.handles.LogBackend;
+import io.raftlog.internal.remote.proto.Control;
+import io.raftlog.internal.remote.proto.Reply;
+import io.raftlog.internal.remote.proto.State;
+import io.raftlog.internal.remote.wire.Controls;
+import io.raftlog.internal.replica.StatusListeners;
+import io.raftlog.internal.replica.append.AppendCaller;
+import io.raftlog.internal.replica.log.ControlOutcome;
+import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.replica.port.Probe;
+import io.raftlog.internal.replica.tables.PositionTable;
+import io.raftlog.internal.support.Futures;
+import io.raftlog.spi.LogUsage;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A log and its state machine as a client reaches them, through its member. Any thread. */
+public final class RemoteLog implements LogBackend, Commands {
+  private final MemberLink link;
+  private final LogChannel log;
+  private final LogMirror mirror;
+  private final RemoteAppends appends;
+  private final RemoteReads reads;
+
+  RemoteLog(MemberLink link, LogChannel log) {
+    this.link = link;
+    this.log = log;
+    this.mirror = log.mirror;
+    this.appends = new RemoteAppends(link, log);
+    this.reads = new RemoteReads(link, log);
+  }
+
+  /** Why the log takes no more calls; empty while it does. */
+  public Optional<RaftLogException> ended() {
+    return Optional.ofNullable(mirror.ended);
+  }
+
+  public LogUsage usage() {
+    return appends.usage();
+  }
+
+  public void observe(@Nullable Probe probe) {
+    appends.probe = probe;
+  }
+
+  // ---- changes
+
+  @Override
+  public CompletableFuture<AppendResult> append(
+      ProducerId producer, long firstSequence, RecordBodies records) {
+    CompletableFuture<AppendResult> result = new CompletableFuture<>();
+    RuntimeException refusal =
+        appends.tryAppend(
+            producer,
+            0,
+            firstSequence,
+            records,
+            result::complete,
+            (cause, sent) -> result.completeExceptionally(cause));
+    return refusal == null ? result : CompletableFuture.failedFuture(refusal);
+  }
+
+  @Override
+  public @Nullable RaftLogException tryAppend(
+      ProducerId producer,
+      long registration,
+      long firstSequence,
+      RecordBodies records,
+      AppendCaller caller) {
+    RuntimeException refusal =
+        appends.tryAppend(
+            producer,
+            registration,
+            firstSequence,
+            records,
+            caller::succeeded,
+            (cause, sent) -> caller.failed(forHandle(cause), sent));
+    return refusal == null ? null : forHandle(refusal);
+  }
+
+  /** A member that refuses the rights or the size of a producer's append ends that producer. */
+  private static RaftLogException forHandle(Throwable cause) {
+    if (cause instanceof RaftLogException known) {
+      return known;
+    }
+    String message = "the producer is closed: " + cause.getMessage();
+    return cause instanceof AccessRefusedException || cause instanceof IllegalArgumentException
+        ? new NodeClosedException(NodeClosedException.Reason.HANDLE_CLOSED, message)
+        : new LogFailedException(RaftLogException.Fate.UNKNOWN, message, cause);
+  }
+
+  @Override
+  public CompletableFuture<ControlOutcome> append(ControlRun run) {
+    Control control = Controls.encode(run);
+    Call call =
+        new Call(
+            Call.Kind.WRITE,
+            control.getResults().size(),
+            (request, passed) -> request.setControl(control));
+    return write(call, reply -> outcome(run, call, Controls.decodeOutcome(reply.getControlled())));
+  }
+
+  /** A registration or a claim that has lost is tried again, whatever became of a first attempt. */
+  private ControlOutcome outcome(ControlRun run, Call call, ControlOutcome outcome) {
+    if (outcome.isDone() && run instanceof ControlRun.Position commit) {
+      link.locked(() -> mirror.committed(commit));
+    }
+    boolean isTakeover = run instanceof ControlRun.Registration || run instanceof ControlRun.Claim;
+    if (!outcome.isDone() && call.isDoubtful && !isTakeover) {
+      throw call.verdict(
+          new IllegalStateException(
+              "the subscription was claimed, moved or removed by another call"));
+    }
+    return outcome;
+  }
+
+  @Override
+  public CompletableFuture<Long> trimBefore(long offset) {
+    return write(
+        new Call(Call.Kind.WRITE, 0, (request, passed) -> request.setTrimBefore(offset)),
+        Reply::getOffset);
+  }
+
+  private <T> CompletableFuture<T> write(Call call, Function<Reply, T> value) {
+    CompletableFuture<T> result = Futures.unwrapped(call.reply.thenApply(value));
+    RuntimeException refusal = link.<@Nullable RuntimeException>ask(() -> log.add(call));
+    return refusal == null ? result : CompletableFuture.failedFuture(refusal);
+  }
+
+  @Override
+  public CompletableFuture<Answer> submit(byte[] command) {
+    return appends.submit(null, checked(command));
+  }
+
+  @Override
+  public CompletableFuture<Answer> submit(String requestId, byte[] command) {
+    return appends.submit(
+        Objects.requireNonNull(requestId, "request id must not be null"), checked(command));
+  }
+
+  private byte[] checked(byte[] command) {
+    if (command.length > mirror.state.getMaxPayloadBytes()) {
+      throw new IllegalArgumentException(
+          "the command has "
+              + command.length
+              + " bytes, maxPayloadBytes is "
+              + mirror.state.getMaxPayloadBytes());
+    }
+    return command;
+  }
+
+  @Override
+  public CompletableFuture<Void> changeRetention(Retention retention) {
+    throw new UnsupportedOperationException(
+        "a client cannot change the retention; use `raftlog retention`, or a member");
+  }
+
+  @Override
+  public CompletableFuture<NodeId> transferLeadership(List<String> candidates) {
+    return CompletableFuture.failedFuture(
+        new IllegalStateException("a client never leads, so it has nothing to transfer"));
+  }
+
+  // ---- reads
+
+  @Override
+  public CompletableFuture<ReadResult> read(
+      long offset, ReadOptions options, @Nullable ReadLease lease) {
+    return reads.read(offset, options, lease);
+  }
+
+  @Override
+  public CompletableFuture<ReadResult> readEnd(ReadOptions options) {
+    return reads.readEnd(options);
+  }
+
+  @Override
+  public CompletableFuture<Long> currentEnd() {
+    return reads.readEnd(ReadOptions.DEFAULT).thenApply(ReadResult::endOffset);
+  }
+
+  @Override
+  public CompletableFuture<Long> offsetAt(long epochMillis) {
+    return reads.offsetAt(epochMillis);
+  }
+
+  @Override
+  public CompletableFuture<byte[]> ask(String name, byte[] arguments, ReadOptions options) {
+    return reads.ask(name, arguments, options);
+  }
+
+  // ---- what the client knows
+
+  @Override
+  public String logId() {
+    return log.logId;
+  }
+
+  @Override
+  public LogStatus status() {
+    return mirror.status();
+  }
+
+  @Override
+  public StatusListeners statusListeners() {
+    return mirror.listeners;
+  }
+
+  @Override
+  public PositionTable positions() {
+    return mirror.positions;
+  }
+
+  @Override
+  public long startOffset() {
+    return mirror.startOffset;
+  }
+
+  @Override
+  public long endOffset() {
+    return mirror.endOffset;
+  }
+
+  @Override
+  public long afterInternal(long offset) {
+    return mirror.hidden.endOf(offset);
+  }
+
+  @Override
+  public Retention retention() {
+    return mirror.retention();
+  }
+
+  @Override
+  public Sizes sizes() {
+    State state = mirror.state;
+    return new Sizes(state.getMaxPayloadBytes(), state.getMaxBatchBytes());
+  }
+
+  @Override
+  public long maxInFlightBytes() {
+    return mirror.state.getMaxInFlightBytes();
+  }
+
+  @Override
+  public long maxWaitingBytes() {
+    return Math.min(maxInFlightBytes(), link.maxInFlightBytes);
+  }
+
+  @Override
+  public long appendTimeoutNanos() {
+    return mirror.state.getAppendTimeoutNanos();
+  }
+
+  @Override
+  public long producerExpiryNanos() {
+    return mirror.state.getProducerExpiryNanos();
+  }
+
+  @Override
+  public List<NodeId> peers() {
+    return List.of(MemberLink.MEMBER);
+  }
+
+  @Override
+  public @Nullable BackpressureException refusalOfResults() {
+    return appends.refusalOfRecords();
+  }
+
+  @Override
+  public @Nullable Probe probe() {
+    return appends.probe;
+  }
+
+  @Override
+  public void onRelease(Runnable task) {
+    appends.onRelease = task;
+  }
+
+  @Override
+  public void onInternalRecords(Runnable task) {
+    mirror.onInternalRecords = task;
+  }
+
+  @Override
+  public void onProducerTurnover(Runnable task) {
+    // A client does not see the table of producers, so it renews by time alone.
+  }
+
+  @Override
+  public void withRegistrations(Consumer<BiPredicate<ProducerId, Long>> task) {
+    task.accept((producer, registration) -> true);
+  }
+}

@@ -1,0 +1,164 @@
+package io.raftlog.internal.remote.client;
+
+import com.google.protobuf.ByteString;
+import io.raftlog.LogRecord;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.internal.remote.proto.Ask;
+import io.raftlog.internal.remote.proto.Read;
+import io.raftlog.internal.remote.proto.Reply;
+import io.raftlog.internal.remote.wire.Messages;
+import io.raftlog.internal.replica.memory.ReadBudget;
+import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.replica.read.LogReader;
+import io.raftlog.internal.support.Futures;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the calls for a client's reads and queries on one log. Any thread. */
+final class RemoteReads {
+  /** What a record takes in memory beside its bytes: the record and its buffer. */
+  private static final int RECORD_BYTES = 128;
+
+  private final MemberLink link;
+  private final LogChannel log;
+
+  RemoteReads(MemberLink link, LogChannel log) {
+    this.link = link;
+    this.log = log;
+  }
+
+  CompletableFuture<ReadResult> read(long offset, ReadOptions options, @Nullable ReadLease lease) {
+    CompletableFuture<ReadResult> result = new CompletableFuture<>();
+    read(offset, options, lease, result);
+    return result;
+  }
+
+  /** Records for which the budget has no room are dropped, and read again when it has. */
+  private void read(
+      long offset,
+      ReadOptions options,
+      @Nullable ReadLease lease,
+      CompletableFuture<ReadResult> result) {
+    Call.Filler filler =
+        (request, passedNanos) ->
+            request.setRead(
+                Read.newBuilder()
+                    .setOffset(offset)
+                    .setMaxRecords(options.maxRecords())
+                    .setMaxBytes(
+                        (int)
+                            Math.min(
+                                Messages.MAX_READ_BYTES,
+                                lease == null ? Long.MAX_VALUE : link.readBudget.copyBytes(lease)))
+                    .setConditions(Messages.conditions(options, passedNanos)));
+    call(
+        newCall(filler, 0, options, lease != null && log.mirror.isKnown()),
+        result,
+        reply -> {
+          ReadResult found = Messages.result(reply.getRecords());
+          List<LogRecord> records = found.records();
+          noteInternal(offset, records.isEmpty() ? found.nextOffset() : records.get(0).offset());
+          long bytes =
+              reply.getRecords().getSerializedSize() + (long) RECORD_BYTES * records.size();
+          if (lease == null
+              || records.isEmpty()
+              || link.readBudget.tryHold(lease, ReadBudget.Cost.of(bytes))) {
+            result.complete(found);
+          } else {
+            link.readBudget.await(
+                lease, bytes, () -> link.complete(() -> read(offset, options, lease, result)));
+          }
+        });
+  }
+
+  private void noteInternal(long fromOffset, long toOffset) {
+    if (toOffset > log.mirror.hidden.endOf(fromOffset)) {
+      log.mirror.hidden.add(fromOffset, toOffset);
+      log.mirror.onInternalRecords.run();
+    }
+  }
+
+  CompletableFuture<ReadResult> readEnd(ReadOptions options) {
+    return call(
+        (request, passedNanos) ->
+            request.setRead(
+                Read.newBuilder().setConditions(Messages.conditions(options, passedNanos))),
+        0,
+        options,
+        reply -> Messages.result(reply.getRecords()));
+  }
+
+  CompletableFuture<Long> offsetAt(long epochMillis) {
+    return call(
+        (request, passedNanos) -> request.setOffsetAt(epochMillis),
+        0,
+        ReadOptions.DEFAULT,
+        Reply::getOffset);
+  }
+
+  /**
+   * The next member has the log up to the end that this client has seen, but its machine may lag.
+   */
+  CompletableFuture<byte[]> ask(String name, byte[] arguments, ReadOptions options) {
+    Ask ask = Ask.newBuilder().setName(name).setArguments(ByteString.copyFrom(arguments)).build();
+    log.usesMachine = true;
+    ReadOptions sinceSeen = options.withAtLeast(Math.max(options.atLeast(), log.mirror.endOffset));
+    return call(
+        (request, passedNanos) ->
+            request.setAsk(
+                ask.toBuilder().setConditions(Messages.conditions(sinceSeen, passedNanos))),
+        ask.getSerializedSize(),
+        options.withWaitFor(Duration.ZERO),
+        reply -> reply.getAnswered().getValue().toByteArray());
+  }
+
+  private <T> CompletableFuture<T> call(
+      Call.Filler filler, long bytes, ReadOptions options, Function<Reply, T> value) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    call(
+        newCall(filler, bytes, options, false),
+        result,
+        reply -> result.complete(value.apply(reply)));
+    return result;
+  }
+
+  private static Call newCall(
+      Call.Filler filler, long bytes, ReadOptions options, boolean isOfSubscriber) {
+    Call call = new Call(Call.Kind.READ, bytes, filler);
+    call.patienceNanos =
+        Math.max(LogReader.nanos(options.timeout()), LogReader.nanos(options.waitFor()));
+    call.isLongPoll = !options.waitFor().isZero();
+    call.isOfHandle = isOfSubscriber;
+    return call;
+  }
+
+  /** A result that the caller completes withdraws the call. */
+  private void call(Call call, CompletableFuture<?> result, Consumer<Reply> then) {
+    var unused =
+        call.reply
+            .thenAccept(then)
+            .whenComplete(
+                (done, thrown) ->
+                    Optional.ofNullable(thrown)
+                        .map(Futures::cause)
+                        .ifPresent(result::completeExceptionally));
+    RuntimeException refusal = link.<@Nullable RuntimeException>ask(() -> log.add(call));
+    if (refusal != null) {
+      result.completeExceptionally(refusal);
+      return;
+    }
+    var unusedToo =
+        result.whenComplete(
+            (value, thrown) -> {
+              if (!call.reply.isDone()) {
+                link.locked(() -> log.cancel(call));
+              }
+            });
+  }
+}

@@ -1,0 +1,245 @@
+package io.raftlog.internal.remote.server;
+
+import io.raftlog.AccessRefusedException;
+import io.raftlog.ClientRights;
+import io.raftlog.LogStatus;
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.remote.proto.Later;
+import io.raftlog.internal.remote.proto.Position;
+import io.raftlog.internal.remote.proto.Reply;
+import io.raftlog.internal.remote.proto.Request;
+import io.raftlog.internal.remote.proto.State;
+import io.raftlog.internal.remote.proto.View;
+import io.raftlog.internal.remote.wire.Faults;
+import io.raftlog.internal.remote.wire.Messages;
+import io.raftlog.internal.replica.tables.Subscribed;
+import io.raftlog.internal.support.Futures;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One log on one connection: passes its requests on, and keeps the client's view of the log up to
+ * date with each reply. Owned by the endpoint's thread.
+ */
+final class Attachment {
+  /** What the view of a reply has beside the offsets. */
+  enum Detail {
+    NONE,
+    /** The subscriptions, if one has another owner. */
+    OWNERS,
+    /** The state and the subscriptions, if they have changed. */
+    ALL
+  }
+
+  /** The first pause of a request that has found no room. */
+  static final int PAUSE_MILLIS = 10;
+
+  final Session session;
+  final ServedLog log;
+
+  private final int number;
+  private final boolean seesPositions;
+  private final ServedWrites writes;
+  private final ServedReads reads;
+  private ServedLog.Positions sentPositions = ServedLog.Positions.NONE;
+  private State sentState = State.getDefaultInstance();
+  private long sentStart;
+  private long sentEnd;
+  private boolean isEnded;
+
+  Attachment(Session session, int number, ServedLog log) {
+    this.session = session;
+    this.number = number;
+    this.log = log;
+    this.seesPositions = session.permissions().rights().allows(ClientRights.Action.READ, log.id());
+    this.writes = new ServedWrites(this);
+    this.reads = new ServedReads(this);
+  }
+
+  void begin(long attachId) {
+    log.attachments.add(this);
+    reply(attachId, Reply.newBuilder(), Detail.ALL);
+  }
+
+  void handle(Request request) {
+    long id = request.getId();
+    try {
+      switch (request.getKindCase()) {
+        case APPEND, SUBMIT -> writes.inOrder(request);
+        case CONTROL -> writes.control(id, request.getControl());
+        case TRIM_BEFORE -> writes.trim(id, request.getTrimBefore());
+        case READ -> reads.read(id, request.getRead());
+        case CANCEL -> reads.cancel(request.getCancel());
+        case OFFSET_AT -> reads.offsetAt(id, request.getOffsetAt());
+        case ASK -> reads.ask(id, request.getAsk());
+        default ->
+            throw new MalformedEntryException("no request of a log: " + request.getKindCase());
+      }
+    } catch (IllegalArgumentException | AccessRefusedException | UnsupportedOperationException e) {
+      reply(id, Reply.newBuilder().setFault(Faults.encode(e).setMayHaveEffect(false)), Detail.NONE);
+    }
+  }
+
+  /**
+   * Counts a call in a share until it has ended, and then passes on its result or sends its
+   * failure.
+   */
+  <T> void await(
+      long id, CompletableFuture<T> call, Budget.Share share, long amount, Consumer<T> then) {
+    share.add(amount);
+    BiConsumer<T, @Nullable Throwable> ended =
+        (value, thrown) -> {
+          share.add(-amount);
+          guarded(
+              () -> {
+                if (thrown == null) {
+                  then.accept(value);
+                } else {
+                  fail(id, Futures.cause(thrown));
+                }
+              });
+        };
+    var unused =
+        call.isDone()
+            ? call.whenComplete(ended)
+            : call.whenCompleteAsync(ended, session.endpoint.thread);
+  }
+
+  void guarded(Runnable task) {
+    if (!isEnded) {
+      session.guarded(task);
+    }
+  }
+
+  void fail(long id, Throwable cause) {
+    if (!(cause instanceof CancellationException)) {
+      reply(id, Reply.newBuilder().setFault(Faults.encode(cause)), Detail.ALL);
+    }
+  }
+
+  void later(long id, int pauseMillis, String reason) {
+    Later.Builder later = Later.newBuilder().setPauseMillis(pauseMillis).setReason(reason);
+    reply(id, Reply.newBuilder().setLater(later), Detail.NONE);
+  }
+
+  /** Asks for a repetition because the clients have used up a budget. */
+  void laterForRoom(long id, String what) {
+    later(
+        id,
+        PAUSE_MILLIS,
+        "log "
+            + log.id()
+            + ": member "
+            + session.endpoint.host.id()
+            + " has no room for more "
+            + what
+            + " of this client");
+  }
+
+  void reply(long id, Reply.Builder reply, Detail detail) {
+    View.Builder view = view(detail);
+    if (view != null) {
+      send(reply.setId(id), view);
+    }
+  }
+
+  /** Does the same as {@link #sendNews}, with little work if nothing has changed. */
+  @SuppressWarnings("ReferenceEquality") // the log keeps its copy until the table changes
+  void onPing(long nowNanos) {
+    if (sentEnd != log.backend.endOffset()
+        || sentStart != log.backend.startOffset()
+        || (seesPositions && sentPositions != log.positions())
+        || !sentState.equals(log.recentState(nowNanos))) {
+      sendNews();
+    }
+  }
+
+  /** Sends the view if it has changed. */
+  void sendNews() {
+    View.Builder view = view(Detail.ALL);
+    if (view != null
+        && (view.hasState()
+            || view.getPositionsCount() > 0
+            || view.getStartOffset() != sentStart
+            || view.getEndOffset() != sentEnd)) {
+      send(Reply.newBuilder(), view);
+    }
+  }
+
+  private void send(Reply.Builder reply, View.Builder view) {
+    sentStart = view.getStartOffset();
+    sentEnd = view.getEndOffset();
+    session.send(reply.setLog(number).setView(view));
+  }
+
+  /** Returns null if the attachment has ended. It ends here if the replica has stopped. */
+  private View.@Nullable Builder view(Detail detail) {
+    if (isEnded) {
+      return null;
+    }
+    View.Builder view = View.newBuilder();
+    if (detail == Detail.ALL) {
+      LogStatus status = log.backend.status();
+      if (!status.isAlive()) {
+        end();
+        session.send(
+            Reply.newBuilder()
+                .setLog(number)
+                .setDetached(status.failure().orElse("the member is closed")));
+        return null;
+      }
+      State state = log.state(status);
+      if (!state.equals(sentState)) {
+        view.setState(state);
+        sentState = state;
+      }
+    }
+    if (seesPositions
+        && (detail == Detail.ALL
+            || (detail == Detail.OWNERS && !sentPositions.hasOwnersOf(log.backend.positions())))) {
+      addPositions(view, log.positions());
+    }
+    // Last, so that the end is never before a position.
+    return view.setStartOffset(log.backend.startOffset()).setEndOffset(log.backend.endOffset());
+  }
+
+  @SuppressWarnings("ReferenceEquality") // the log keeps its copy until the table changes
+  private void addPositions(View.Builder view, ServedLog.Positions present) {
+    if (present == sentPositions) {
+      return;
+    }
+    Map<SubscriptionId, Subscribed> before = sentPositions.all();
+    present
+        .all()
+        .forEach(
+            (id, known) -> {
+              if (!known.equals(before.get(id))) {
+                view.addPositions(
+                    position(id).setGeneration(known.generation()).setPosition(known.position()));
+              }
+            });
+    before.keySet().stream()
+        .filter(id -> !present.all().containsKey(id))
+        .forEach(id -> view.addPositions(position(id)));
+    sentPositions = present;
+  }
+
+  private static Position.Builder position(SubscriptionId id) {
+    ByteBuffer name = ByteBuffer.allocate(id.name().length());
+    id.name().put(name);
+    return Position.newBuilder().setName(Messages.share(name.array()));
+  }
+
+  void end() {
+    isEnded = true;
+    log.attachments.remove(this);
+    session.detached(number);
+    reads.cancelAll();
+  }
+}

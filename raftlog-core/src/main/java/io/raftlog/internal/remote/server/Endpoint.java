@@ -1,0 +1,196 @@
+package io.raftlog.internal.remote.server;
+
+import io.raftlog.ClientAccess;
+import io.raftlog.ClientEndpoint;
+import io.raftlog.ClientRights;
+import io.raftlog.internal.handles.ReplicaBackend;
+import io.raftlog.internal.support.Futures;
+import io.raftlog.internal.support.RateLimit;
+import io.raftlog.internal.support.threads.NodeThreads;
+import io.raftlog.spi.ClientAcceptor;
+import io.raftlog.spi.ClientChannel;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves the clients of a member, and limits what they take together. Any thread may call the
+ * public methods; the acceptor's thread owns the state.
+ */
+public final class Endpoint implements ClientEndpoint {
+  private static final Logger LOG = LoggerFactory.getLogger(Endpoint.class);
+
+  /** Most connections with a valid token. One principal may have half of them. */
+  static final int MAX_CONNECTIONS = 2_048;
+
+  /** Most connections that have not shown a token yet. Beyond that the oldest one is closed. */
+  static final int MAX_STRANGERS = 1_024;
+
+  /** Most reads of clients that wait for the disk: the host's own reads queue behind them. */
+  private static final int MAX_DISK_READS = 96;
+
+  /** Replies that clients have not taken may have this part of the heap, and 16 MiB at least. */
+  private static final int UNSENT_PARTS = 16;
+
+  private static final long MIN_UNSENT_BYTES = 16L << 20;
+  private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  final Host host;
+  final Executor thread;
+  final Budget diskReads = new Budget(() -> MAX_DISK_READS);
+  final Budget unsent;
+  final AtomicLong queryResultBytes = new AtomicLong();
+
+  private final ClientAcceptor acceptor;
+  private final ClientAccess access;
+  private final ThreadPoolExecutor checks;
+  private final Set<Session> strangers = new LinkedHashSet<>();
+  private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
+  private final Map<String, Integer> connectionsByPrincipal = new HashMap<>();
+  private final Map<ReplicaBackend, ServedLog> logs = new ConcurrentHashMap<>();
+  private final RateLimit failedChecks = RateLimit.forWarnings();
+  private final RateLimit drops = RateLimit.forWarnings();
+  private final AtomicBoolean isClosed = new AtomicBoolean();
+  private volatile String address = "";
+  private volatile Runnable endSweeps = () -> {};
+
+  /** The node's logs at the last sweep; another instance when they have changed. */
+  private Set<String> logIds;
+
+  public Endpoint(Host host, ClientAcceptor acceptor, ClientAccess access) {
+    this.host = host;
+    this.acceptor = acceptor;
+    this.thread = acceptor;
+    this.access = access;
+    this.checks = NodeThreads.accessChecks(host.id(), MAX_CONNECTIONS + MAX_STRANGERS);
+    this.logIds = host.logIds();
+    long unsentBytes = Math.max(MIN_UNSENT_BYTES, Runtime.getRuntime().maxMemory() / UNSENT_PARTS);
+    this.unsent = new Budget(() -> unsentBytes);
+  }
+
+  /** Begins to listen. Blocks. */
+  public void start(boolean membersAreOpen) {
+    address = acceptor.start(host.id(), membersAreOpen, this::accept);
+    endSweeps = host.timer().repeat(() -> thread.execute(this::sweep), SWEEP_NANOS);
+    LOG.info("node={} serves clients: address={}", host.id(), address);
+  }
+
+  private Session accept(ClientChannel channel) {
+    if (strangers.size() >= MAX_STRANGERS) {
+      strangers.iterator().next().drop("too many connections have not shown a token");
+    }
+    Session session = new Session(this, channel);
+    strangers.add(session);
+    return session;
+  }
+
+  /** Asks the application, and passes the result on, on the endpoint's thread. */
+  void authenticate(String token, BiConsumer<Optional<ClientRights>, @Nullable Throwable> then) {
+    CompletableFuture<Optional<ClientRights>> found;
+    try {
+      found =
+          CompletableFuture.supplyAsync(
+              () -> Objects.requireNonNull(access.authenticate(token)), checks);
+    } catch (RuntimeException e) {
+      found = CompletableFuture.failedFuture(e);
+    }
+    var unused =
+        found.whenCompleteAsync(
+            (rights, thrown) -> {
+              if (thrown != null && failedChecks.isDue(System.nanoTime())) {
+                LOG.warn("node={} cannot check a client's token", host.id(), Futures.cause(thrown));
+              }
+              then.accept(thrown == null ? rights : Optional.empty(), thrown);
+            },
+            thread);
+  }
+
+  /** Counts a connection that has shown a valid token. Returns false if there are too many. */
+  boolean tryAdmit(Session session) {
+    int own = connectionsByPrincipal.getOrDefault(session.principal(), 0);
+    if (sessions.size() >= MAX_CONNECTIONS || own >= MAX_CONNECTIONS / 2) {
+      return false;
+    }
+    strangers.remove(session);
+    sessions.add(session);
+    connectionsByPrincipal.put(session.principal(), own + 1);
+    return true;
+  }
+
+  void remove(Session session) {
+    strangers.remove(session);
+    if (sessions.remove(session)) {
+      connectionsByPrincipal.compute(
+          session.principal(), (name, own) -> own == null || own == 1 ? null : own - 1);
+    }
+  }
+
+  /**
+   * Logs why a connection is closed. A flood of them gives one line in 10 s, and the rest is DEBUG.
+   */
+  void logDrop(String who, String why) {
+    if (drops.isDue(System.nanoTime())) {
+      LOG.warn("node={} closes a client's connection: {}: {}", host.id(), who, why);
+    } else {
+      LOG.debug("node={} closes a client's connection: {}: {}", host.id(), who, why);
+    }
+  }
+
+  Optional<ServedLog> log(String logId) {
+    return host.log(logId)
+        .map(log -> logs.computeIfAbsent(log.backend(), same -> new ServedLog(log, thread)));
+  }
+
+  Set<String> logIds() {
+    return logIds;
+  }
+
+  private void sweep() {
+    long now = System.nanoTime();
+    Set<String> present = host.logIds();
+    logIds = present.equals(logIds) ? logIds : present;
+    logs.keySet().removeIf(log -> !log.status().isAlive());
+    List.copyOf(strangers).forEach(session -> session.sweep(now));
+    sessions.forEach(session -> session.sweep(now));
+  }
+
+  @Override
+  public String address() {
+    return address;
+  }
+
+  @Override
+  public int connections() {
+    return isClosed() ? 0 : sessions.size();
+  }
+
+  public boolean isClosed() {
+    return isClosed.get();
+  }
+
+  @Override
+  public void close() {
+    if (isClosed.compareAndSet(false, true)) {
+      endSweeps.run();
+      acceptor.close();
+      checks.shutdownNow();
+      logs.values().forEach(ServedLog::close);
+      logs.clear();
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package io.raftlog.internal.remote.server;
+
+import io.raftlog.Answer;
+import io.raftlog.Commands;
+import io.raftlog.NodeId;
+import io.raftlog.ReadOptions;
+import io.raftlog.internal.handles.ReplicaBackend;
+import io.raftlog.internal.handles.consume.Consumers;
+import io.raftlog.internal.support.threads.NodeTimer;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** What an endpoint needs of its node. Any thread. */
+public interface Host {
+  /** One of the node's logs. */
+  record Log(ReplicaBackend backend, Machine machine) {}
+
+  /** The state machine that runs on a log; see {@link Commands}. */
+  interface Machine {
+    /** Whether the log has a machine that is missing, stopped or far behind on this node. */
+    boolean isStalled();
+
+    CompletableFuture<Answer> submit(byte[] command);
+
+    /**
+     * As {@link Commands#submit(String, byte[])}, within a principal's share of the room for ids.
+     * Throws {@link io.raftlog.BackpressureException} if that share is full.
+     */
+    CompletableFuture<Answer> submitForClient(String principal, String requestId, byte[] command);
+
+    /** As {@link Commands#ask}. The gate runs the query, on the machine's thread, or throws. */
+    CompletableFuture<byte[]> ask(
+        String name,
+        byte[] arguments,
+        ReadOptions options,
+        Function<Supplier<byte[]>, byte[]> gate);
+  }
+
+  NodeId id();
+
+  String clusterId();
+
+  /** Whether the node still belongs to its cluster, and follows its logs. */
+  boolean isMember();
+
+  Set<String> logIds();
+
+  Optional<Log> log(String logId);
+
+  /** Completes when the node has opened all logs that were created until now. */
+  CompletableFuture<?> catchUp();
+
+  Consumers consumers();
+
+  NodeTimer timer();
+}

@@ -1,0 +1,64 @@
+package io.raftlog.internal.remote.server;
+
+import io.raftlog.AccessRefusedException;
+import io.raftlog.ClientRights;
+import io.raftlog.ClientRights.Action;
+import io.raftlog.internal.handles.consume.DeadLetters;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** Says which of a principal's rights each call needs. Immutable. */
+record Permissions(ClientRights rights) {
+  boolean maySee(String logId) {
+    return Stream.of(Action.values()).anyMatch(action -> rights.allows(action, logId));
+  }
+
+  boolean mayAppend(String logId, String name) {
+    return rights.allows(Action.APPEND, logId, name) || isOwnLetterName(logId, name);
+  }
+
+  boolean maySubscribe(String logId, String name) {
+    return rights.allows(Action.READ, logId)
+        && (rights.allows(Action.SUBSCRIBE, logId, name) || isOwnLetterName(logId, name));
+  }
+
+  /** The names that a consumer uses in its dead letter log follow from its subscription. */
+  private boolean isOwnLetterName(String logId, String name) {
+    return rights.allows(Action.APPEND, logId)
+        && DeadLetters.isOf(
+            name, (source, group) -> rights.allows(Action.SUBSCRIBE, source, group));
+  }
+
+  void check(Action action, String logId) {
+    if (!rights.allows(action, logId)) {
+      throw refusal(action, logId, "");
+    }
+  }
+
+  void check(Action action, String logId, String name) {
+    if (action == Action.SUBSCRIBE) {
+      check(Action.READ, logId);
+    }
+    boolean isAllowed =
+        switch (action) {
+          case APPEND -> mayAppend(logId, name);
+          case SUBSCRIBE -> maySubscribe(logId, name);
+          default -> rights.allows(action, logId, name);
+        };
+    if (!isAllowed) {
+      throw refusal(action, logId, " " + name);
+    }
+  }
+
+  private AccessRefusedException refusal(Action action, String logId, String name) {
+    return new AccessRefusedException(
+        "principal \""
+            + rights.principal()
+            + "\" lacks the rule \"allow "
+            + action.name().toLowerCase(Locale.ROOT)
+            + " "
+            + logId
+            + name
+            + "\"; nothing was done");
+  }
+}

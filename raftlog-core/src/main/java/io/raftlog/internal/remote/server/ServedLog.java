@@ -1,0 +1,157 @@
+package io.raftlog.internal.remote.server;
+
+import io.raftlog.Consistency;
+import io.raftlog.LogStatus;
+import io.raftlog.NodeId;
+import io.raftlog.ReadOptions;
+import io.raftlog.Retention;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.handles.ReplicaBackend;
+import io.raftlog.internal.remote.proto.State;
+import io.raftlog.internal.replica.port.ReplicaConfig;
+import io.raftlog.internal.replica.tables.PositionTable;
+import io.raftlog.internal.replica.tables.Subscribed;
+import io.raftlog.internal.support.RateLimit;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** What all clients of one log share on a member. Owned by the endpoint's thread. */
+final class ServedLog {
+  /** The subscriptions at one moment. Attachments share it, to find what has changed for each. */
+  record Positions(
+      PositionTable table, long changes, long ownerChanges, Map<SubscriptionId, Subscribed> all) {
+    static final Positions NONE = new Positions(new PositionTable(), 0, 0, Map.of());
+
+    /** Whether a table, which a checkpoint may have replaced, still has the same owners. */
+    boolean hasOwnersOf(PositionTable present) {
+      return table.equals(present) && ownerChanges == present.ownerChanges();
+    }
+  }
+
+  final ReplicaBackend backend;
+  final Host.Machine machine;
+  final NameQuotas names;
+  final Set<Attachment> attachments = new LinkedHashSet<>();
+
+  /** The bytes of calls without an outcome: half of what the node has for the log. */
+  final Budget inFlight;
+
+  /** The reads that wait for the log: half of those that may. */
+  final Budget waitingReads;
+
+  private final ReplicaConfig config;
+  private final Runnable onStatus;
+  private final RateLimit stateRefreshes = new RateLimit(TimeUnit.MILLISECONDS.toNanos(100));
+  private State recentState = State.getDefaultInstance();
+  private Positions positions = Positions.NONE;
+
+  /** The barrier under way, and the one that attachments share which came after its start. */
+  private CompletableFuture<?> barrier = CompletableFuture.completedFuture(this);
+
+  private @Nullable CompletableFuture<?> nextBarrier;
+  private final Executor thread;
+
+  ServedLog(Host.Log log, Executor thread) {
+    this.backend = log.backend();
+    this.machine = log.machine();
+    this.config = backend.replica().config();
+    this.thread = thread;
+    this.names = new NameQuotas(backend, thread);
+    this.inFlight = new Budget(() -> backend.maxWaitingBytes() / 2);
+    this.waitingReads = new Budget(() -> config.maxWaitingReads() / 2);
+    this.onStatus =
+        () -> thread.execute(() -> List.copyOf(attachments).forEach(Attachment::sendNews));
+    backend.statusListeners().add(onStatus);
+  }
+
+  String id() {
+    return backend.logId();
+  }
+
+  /** Completes when this member has all that was committed on any member before the call. */
+  CompletableFuture<?> barrier() {
+    if (nextBarrier == null) {
+      nextBarrier =
+          barrier
+              .handle((end, thrown) -> this)
+              .thenComposeAsync(
+                  previous -> {
+                    nextBarrier = null;
+                    Duration timeout =
+                        Duration.ofNanos(config.core().electionTimeoutNanos()).multipliedBy(4);
+                    barrier =
+                        backend.readEnd(
+                            ReadOptions.DEFAULT
+                                .withConsistency(Consistency.LINEARIZABLE)
+                                .withTimeout(timeout));
+                    return barrier;
+                  },
+                  thread);
+    }
+    return nextBarrier;
+  }
+
+  /** What a call takes of {@link #inFlight}. The least amount also bounds the number of calls. */
+  long cost(long bytes) {
+    return Math.max(bytes, backend.maxWaitingBytes() / config.maxInFlightAppends());
+  }
+
+  Positions positions() {
+    PositionTable table = backend.positions();
+    // The counters first: a change during the copy then makes the copy out of date.
+    long changes = table.changes();
+    long ownerChanges = table.ownerChanges();
+    if (!positions.hasOwnersOf(table) || positions.changes() != changes) {
+      positions = new Positions(table, changes, ownerChanges, table.all());
+    }
+    return positions;
+  }
+
+  /** The state as of a moment ago, which all clients that ping meanwhile share. */
+  State recentState(long nowNanos) {
+    if (stateRefreshes.isDue(nowNanos)) {
+      recentState = state(backend.status());
+    }
+    return recentState;
+  }
+
+  State state(LogStatus status) {
+    Retention retention = backend.retention();
+    return State.newBuilder()
+        .setFormation(status.formationId().map(UUID::toString).orElse(""))
+        .setCreated(!config.logId().equals(config.storageId()))
+        .setTerm(status.term())
+        .setLeader(status.leader().map(NodeId::value).orElse(""))
+        .setReady(
+            status.leader().isPresent()
+                && status.caughtUp()
+                && status.storageDelay().compareTo(LogStatus.MAX_STORAGE_DELAY) < 0)
+        .setMachineStalled(machine.isStalled())
+        .addAllFullDisks(status.fullDisks().stream().map(NodeId::value).toList())
+        .setMaxPayloadBytes(backend.sizes().maxPayloadBytes())
+        .setMaxBatchBytes(backend.sizes().maxBatchBytes())
+        .setMaxInFlightBytes(config.maxInFlightBytes())
+        .setMaxInFlightAppends(config.maxInFlightAppends())
+        .setAppendTimeoutNanos(config.appendTimeoutNanos())
+        .setElectionTimeoutNanos(config.core().electionTimeoutNanos())
+        .setProducerExpiryNanos(backend.producerExpiryNanos())
+        .setRetentionAgeNanos(retention.age().toNanos())
+        .setRetentionMinBytes(retention.minBytes())
+        .setRetentionHeldBytes(retention.heldBytes())
+        .setRetentionMaxBytes(retention.maxBytes())
+        .build();
+  }
+
+  /** Any thread. */
+  void close() {
+    backend.statusListeners().remove(onStatus);
+  }
+}

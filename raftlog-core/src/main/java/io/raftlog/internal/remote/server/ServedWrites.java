@@ -1,0 +1,227 @@
+package io.raftlog.internal.remote.server;
+
+import com.google.protobuf.ByteString;
+import io.raftlog.Answer;
+import io.raftlog.AppendResult;
+import io.raftlog.BackpressureException;
+import io.raftlog.ClientRights.Action;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.machine.MachineLog;
+import io.raftlog.internal.remote.proto.Answered;
+import io.raftlog.internal.remote.proto.Append;
+import io.raftlog.internal.remote.proto.Appended;
+import io.raftlog.internal.remote.proto.Control;
+import io.raftlog.internal.remote.proto.Reply;
+import io.raftlog.internal.remote.proto.Request;
+import io.raftlog.internal.remote.proto.Submit;
+import io.raftlog.internal.remote.wire.Controls;
+import io.raftlog.internal.remote.wire.Messages;
+import io.raftlog.internal.replica.log.ControlOutcome;
+import io.raftlog.internal.support.Futures;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Checks the requests of one attachment that change the log, and makes their calls. Owned by the
+ * endpoint's thread.
+ *
+ * <p>Appends and commands keep their order. After one of them was put off, those that follow are
+ * dropped, until the client resumes with the first.
+ */
+final class ServedWrites {
+  /** The pause while the producers are counted. */
+  private static final int NAME_PAUSE_MILLIS = 2;
+
+  /** A trim counts as so many appends, since fewer trims may wait. */
+  private static final int TRIM_WEIGHT = 8;
+
+  private final Attachment attachment;
+  private final ServedLog log;
+  private final Permissions permissions;
+  private final Budget.Share appends;
+
+  /** A share of their own lets commits and trims pass a connection's appends. */
+  private final Budget.Share controls;
+
+  private boolean isPutOff;
+
+  ServedWrites(Attachment attachment) {
+    this.attachment = attachment;
+    this.log = attachment.log;
+    this.permissions = attachment.session.permissions();
+    this.appends = log.inFlight.newShare();
+    this.controls = log.inFlight.newShare();
+  }
+
+  void inOrder(Request request) {
+    isPutOff &= !request.getResumes();
+    if (isPutOff) {
+      return;
+    }
+    if (appends.taken() > 2L * Messages.WINDOW_BYTES
+        || !appends.hasRoom()
+        || (request.hasSubmit() && !attachment.session.hasRoomFor(0))) {
+      isPutOff = true;
+      attachment.laterForRoom(request.getId(), "appends");
+    } else if (request.hasAppend()) {
+      append(request.getId(), request.getAppend());
+    } else {
+      submit(request.getId(), request.getSubmit());
+    }
+  }
+
+  private void append(long id, Append append) {
+    ProducerId producer = ProducerId.of(append.getProducer());
+    RecordBodies records = records(append.getProducer(), append.getRecords());
+    log.backend.sizes().check(producer, append.getFirstSequence(), records);
+    if (append.getRegistration() < 0) {
+      throw new IllegalArgumentException("a registration must not be negative");
+    }
+    if (append.getRegistration() == 0
+        && append.getFirstSequence() == 0
+        && !admitsName(id, producer)) {
+      isPutOff = true;
+      return;
+    }
+    callInOrder(
+        id,
+        log.backend
+            .replica()
+            .appends()
+            .append(producer, append.getRegistration(), append.getFirstSequence(), records),
+        append.getRecords().size(),
+        result ->
+            Reply.newBuilder()
+                .setAppended(
+                    Appended.newBuilder()
+                        .setOffset(result.offset())
+                        .setTimestamp(result.timestamp())
+                        .setDuplicate(result.outcome() == AppendResult.Outcome.DUPLICATE)));
+  }
+
+  /**
+   * Checks the rights for records, and their bytes. On a machine's log each record is a command.
+   */
+  private RecordBodies records(String producer, ByteString encoded) {
+    permissions.check(Action.APPEND, log.id(), producer);
+    if (log.backend.positions().hasMachine()) {
+      permissions.check(Action.SUBMIT, log.id());
+    }
+    return RecordBodies.parse(
+        encoded.asReadOnlyByteBuffer(), header -> !header.equals(MachineLog.REQUEST_HEADER));
+  }
+
+  private boolean admitsName(long id, ProducerId producer) {
+    boolean isAdmitted = log.names.tryAdmit(permissions, producer);
+    if (!isAdmitted) {
+      attachment.later(
+          id, NAME_PAUSE_MILLIS, "log " + log.id() + ": too many new producers are under way");
+    }
+    return isAdmitted;
+  }
+
+  private void submit(long id, Submit submit) {
+    permissions.check(Action.SUBMIT, log.id());
+    byte[] command = submit.getCommand().toByteArray();
+    CompletableFuture<Answer> call;
+    try {
+      call =
+          submit.hasRequestId()
+              ? log.machine.submitForClient(
+                  permissions.rights().principal(), submit.getRequestId(), command)
+              : log.machine.submit(command);
+    } catch (BackpressureException shareIsFull) {
+      attachment.fail(id, shareIsFull); // not put off: ids take minutes to expire
+      return;
+    }
+    callInOrder(
+        id,
+        call,
+        command.length,
+        answer ->
+            Reply.newBuilder()
+                .setAnswered(
+                    Answered.newBuilder()
+                        .setOffset(answer.offset())
+                        .setValue(Messages.share(answer.value()))));
+  }
+
+  private <T> void callInOrder(
+      long id, CompletableFuture<T> call, int bytes, Function<T, Reply.Builder> reply) {
+    if (Futures.failureOf(call) instanceof BackpressureException full) {
+      isPutOff = true;
+      attachment.sendNews(); // a client that knows of a full disk refuses appends itself
+      attachment.later(id, Attachment.PAUSE_MILLIS, String.valueOf(full.getMessage()));
+    } else {
+      attachment.await(
+          id,
+          call,
+          appends,
+          log.cost(bytes),
+          value -> attachment.reply(id, reply.apply(value), Attachment.Detail.NONE));
+    }
+  }
+
+  void control(long id, Control control) {
+    ControlRun run = Controls.decode(control, log.backend.endOffset());
+    boolean isRegistration = run instanceof ControlRun.Registration;
+    permissions.check(
+        isRegistration ? Action.APPEND : Action.SUBSCRIBE, log.id(), control.getName());
+    if (!controls.hasRoom()) {
+      attachment.laterForRoom(id, "calls");
+      return;
+    }
+    if (isRegistration && !admitsName(id, run.subject().name())) {
+      return;
+    }
+    if (run instanceof ControlRun.Position commit && !control.getResults().isEmpty()) {
+      RecordBodies results = records(control.getName(), control.getResults());
+      log.backend.sizes().check(commit.subscription().name(), 0, results);
+      run = commit.with(List.of(results));
+    }
+    Runnable ended = admitSlices(run);
+    CompletableFuture<ControlOutcome> call = log.backend.append(run);
+    var unused =
+        call.whenCompleteAsync(
+            (outcome, thrown) -> ended.run(), attachment.session.endpoint.thread);
+    Attachment.Detail detail =
+        run instanceof ControlRun.Position ? Attachment.Detail.OWNERS : Attachment.Detail.ALL;
+    attachment.await(
+        id,
+        call,
+        controls,
+        log.cost(run.encodedBytes()),
+        outcome ->
+            attachment.reply(
+                id, Reply.newBuilder().setControlled(Controls.encodeOutcome(outcome)), detail));
+  }
+
+  private Runnable admitSlices(ControlRun run) {
+    if (run instanceof ControlRun.Claim claim && claim.replaces() == 0) {
+      return log.names.admit(permissions, claim.subscription(), 1);
+    }
+    return run instanceof ControlRun.Seek seek
+        ? log.names.admit(permissions, seek.group(), seek.slices())
+        : () -> {};
+  }
+
+  void trim(long id, long offset) {
+    permissions.check(Action.TRIM, log.id());
+    if (offset < 0) {
+      throw new IllegalArgumentException("offset must not be negative, is " + offset);
+    }
+    if (!controls.hasRoom()) {
+      attachment.laterForRoom(id, "calls");
+      return;
+    }
+    attachment.await(
+        id,
+        log.backend.trimBefore(offset),
+        controls,
+        log.cost(0) * TRIM_WEIGHT,
+        start -> attachment.reply(id, Reply.newBuilder().setOffset(start), Attachment.Detail.NONE));
+  }
+}

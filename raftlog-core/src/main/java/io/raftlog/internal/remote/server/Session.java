@@ -1,0 +1,412 @@
+package io.raftlog.internal.remote.server;
+
+import com.google.protobuf.ByteString;
+import io.raftlog.ClientRights;
+import io.raftlog.NodeId;
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.handles.consume.ClientSession;
+import io.raftlog.internal.remote.proto.Fault;
+import io.raftlog.internal.remote.proto.Hello;
+import io.raftlog.internal.remote.proto.LogNames;
+import io.raftlog.internal.remote.proto.Reply;
+import io.raftlog.internal.remote.proto.Request;
+import io.raftlog.internal.remote.wire.Faults;
+import io.raftlog.internal.remote.wire.Messages;
+import io.raftlog.internal.support.Futures;
+import io.raftlog.internal.support.RateLimit;
+import io.raftlog.spi.ClientChannel;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One connection of a client: its greeting, its logs, and its end. Owned by the endpoint's thread.
+ */
+final class Session implements ClientChannel.Receiver, ClientSession {
+  private static final long HELLO_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** A client that sends or takes nothing for so long is dead: an idle one pings every 2 s. */
+  private static final long DEAD_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** How long a client may take no reply while others need the memory. */
+  private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** The least time between two answers to pings that look at all logs, and two signs of life. */
+  private static final long NEWS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** Most logs of a connection: all that can be created, and as many of the builders. */
+  private static final int MAX_LOGS = 8_192;
+
+  /** Fits a report of all consumers that a client may have. */
+  private static final int SMALLEST_FRAME_LIMIT = 2 << 20;
+
+  /** A client that asks for more while it has not taken so many bytes is closed. */
+  private static final long MAX_UNSENT_BYTES = 32L << 20;
+
+  /** Replies up to this size are sent also when the memory for replies is used up. */
+  private static final int SMALL_BYTES = 16 << 10;
+
+  private enum Stage {
+    NEW,
+    CHECKING,
+    OPEN,
+    CLOSED
+  }
+
+  final Endpoint endpoint;
+  final Budget.Share diskReads;
+  final QueryGate queryGate;
+
+  private final ClientChannel channel;
+  private final Budget.Share unsent;
+  private final Map<Integer, Attachment> attachments = new HashMap<>();
+  private final Set<Integer> attaching = new HashSet<>();
+  private final Consumer<ByteBuffer> reports;
+  private final RateLimit news = new RateLimit(NEWS_NANOS);
+  private final RateLimit signsOfLife = new RateLimit(NEWS_NANOS);
+  private final RateLimit rechecks;
+  private final long openedNanos = System.nanoTime();
+  private Stage stage = Stage.NEW;
+  private boolean isRechecking;
+  private long heardNanos = openedNanos;
+  private long writtenNanos = openedNanos;
+  private int frameLimit = SMALLEST_FRAME_LIMIT;
+  private Set<String> sentLogIds = Set.of();
+
+  // Set before the session opens; the consumers' thread reads them.
+  private volatile Hello hello = Hello.getDefaultInstance();
+  private volatile NodeId client = new NodeId("unknown");
+  private volatile Permissions permissions = new Permissions(ClientRights.of("unknown"));
+
+  Session(Endpoint endpoint, ClientChannel channel) {
+    this.endpoint = endpoint;
+    this.channel = channel;
+    this.unsent = endpoint.unsent.newShare();
+    this.diskReads = endpoint.diskReads.newShare();
+    this.queryGate = new QueryGate(endpoint.queryResultBytes);
+    this.reports = endpoint.host.consumers().visit(this);
+    this.rechecks = new RateLimit(RECHECK_NANOS, openedNanos);
+  }
+
+  @Override
+  public void onFrame(byte[] frame) {
+    heardNanos = System.nanoTime();
+    guarded(() -> handle(Messages.parse(frame, Request.parser())));
+  }
+
+  /** Runs a task unless the session has ended. Whatever it throws ends only this session. */
+  void guarded(Runnable task) {
+    try {
+      if (stage != Stage.CLOSED) {
+        task.run();
+      }
+    } catch (RuntimeException | OutOfMemoryError e) {
+      drop(e instanceof MalformedEntryException ? String.valueOf(e.getMessage()) : e.toString());
+    }
+  }
+
+  /** Handles the result of a future on the endpoint's thread, unless the session has ended. */
+  private <T> void await(CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> then) {
+    var unused =
+        future.whenCompleteAsync(
+            (value, thrown) ->
+                guarded(() -> then.accept(value, thrown == null ? null : Futures.cause(thrown))),
+            endpoint.thread);
+  }
+
+  private void handle(Request request) {
+    if (stage != Stage.OPEN || request.hasHello()) {
+      if (stage != Stage.NEW || !request.hasHello()) {
+        throw new MalformedEntryException(
+            "a connection must begin with one Hello, and wait for its reply");
+      }
+      greet(request.getHello());
+      return;
+    }
+    if (unsent.taken() > MAX_UNSENT_BYTES) {
+      drop("it does not take its replies");
+      return;
+    }
+    switch (request.getKindCase()) {
+      case PING -> pong();
+      case ATTACH -> attach(request);
+      case REPORT -> reports.accept(request.getReport().asReadOnlyByteBuffer());
+      case KIND_NOT_SET ->
+          fail(
+              request,
+              Faults.of(
+                  Fault.Kind.UNSUPPORTED,
+                  "member " + endpoint.host.id() + " does not know this call; update it"));
+      default -> {
+        // Without an attachment, the request has crossed the news of its end.
+        Attachment attachment = attachments.get(request.getLog());
+        if (attachment != null) {
+          attachment.handle(request);
+        }
+      }
+    }
+  }
+
+  private void greet(Hello greeting) {
+    if (greeting.getAttachment() < 1 || !greeting.getClient().matches("[A-Za-z0-9._-]{1,64}")) {
+      throw new MalformedEntryException(
+          "a Hello needs the client's id and the number of the connection");
+    }
+    stage = Stage.CHECKING;
+    hello = greeting;
+    client = new NodeId(greeting.getClient());
+    if (greeting.getProtocol() != Messages.PROTOCOL) {
+      refuse(
+          Fault.Kind.UNSUPPORTED,
+          "does not speak protocol " + greeting.getProtocol() + "; update the members first");
+    } else if (!greeting.getCluster().equals(endpoint.host.clusterId())) {
+      refuse(
+          Fault.Kind.ACCESS_REFUSED,
+          "belongs to another cluster; check the cluster's name and the addresses");
+    } else {
+      endpoint.authenticate(
+          greeting.getToken(), (rights, thrown) -> guarded(() -> open(rights, thrown)));
+    }
+  }
+
+  private void open(Optional<ClientRights> rights, @Nullable Throwable thrown) {
+    rights.ifPresent(found -> permissions = new Permissions(found));
+    if (thrown != null) {
+      refuse(Fault.Kind.UNAVAILABLE, "cannot check tokens now; see its log");
+    } else if (rights.isEmpty()) {
+      refuse(
+          Fault.Kind.ACCESS_REFUSED,
+          "does not know the token; check it against the member's rules of access");
+    } else if (!endpoint.host.isMember()) {
+      refuse(Fault.Kind.UNAVAILABLE, "has left its cluster");
+    } else if (!endpoint.tryAdmit(this)) {
+      refuse(
+          Fault.Kind.UNAVAILABLE,
+          "has as many connections as it may: "
+              + Endpoint.MAX_CONNECTIONS
+              + ", or half of that of one principal");
+    } else {
+      stage = Stage.OPEN;
+      channel.limitFrames(frameLimit);
+      sentLogIds = endpoint.host.logIds();
+      send(Reply.newBuilder().setWelcome(endpoint.host.id().value()).setLogs(visible(sentLogIds)));
+    }
+  }
+
+  private void refuse(Fault.Kind kind, String why) {
+    String message = "member " + endpoint.host.id() + " " + why;
+    send(Reply.newBuilder().setFault(Faults.of(kind, message)));
+    drop(message);
+  }
+
+  private LogNames visible(Set<String> logIds) {
+    return LogNames.newBuilder()
+        .addAllNames(logIds.stream().filter(permissions::maySee).toList())
+        .build();
+  }
+
+  @SuppressWarnings("ReferenceEquality") // the endpoint keeps its set until the logs change
+  private void pong() {
+    Reply.Builder pong = Reply.newBuilder();
+    if (news.isDue(heardNanos)) {
+      List.copyOf(attachments.values()).forEach(attachment -> attachment.onPing(heardNanos));
+      Set<String> logIds = endpoint.logIds();
+      if (logIds != sentLogIds) {
+        sentLogIds = logIds;
+        pong.setLogs(visible(endpoint.host.logIds()));
+      }
+    }
+    send(pong);
+  }
+
+  /** The barrier: this member serves a log only when it has all that the client may have seen. */
+  private void attach(Request request) {
+    String logId = request.getAttach();
+    if (logId.length() > NodeId.MAX_LENGTH
+        || attachments.size() + attaching.size() >= MAX_LOGS
+        || attachments.containsKey(request.getLog())
+        || attaching.contains(request.getLog())) {
+      throw new MalformedEntryException(
+          "an Attach has a used number or too long a name, or there are too many");
+    }
+    if (!permissions.maySee(logId)) {
+      fail(
+          request,
+          Faults.of(
+              Fault.Kind.ACCESS_REFUSED,
+              "principal \"" + principal() + "\" has no right on log " + logId));
+      return;
+    }
+    attaching.add(request.getLog());
+    if (endpoint.log(logId).isPresent()) {
+      awaitLog(request, null);
+    } else {
+      await(endpoint.host.catchUp(), (done, thrown) -> awaitLog(request, thrown));
+    }
+  }
+
+  private void awaitLog(Request request, @Nullable Throwable unsure) {
+    ServedLog log = endpoint.log(request.getAttach()).orElse(null);
+    if (log == null) {
+      attaching.remove(request.getLog());
+      boolean isSure = unsure == null && endpoint.host.isMember();
+      String message =
+          "member " + endpoint.host.id() + " has no log \"" + request.getAttach() + "\"";
+      fail(request, Faults.of(isSure ? Fault.Kind.NO_SUCH_LOG : Fault.Kind.UNAVAILABLE, message));
+      return;
+    }
+    await(
+        log.barrier(),
+        (end, thrown) -> {
+          attaching.remove(request.getLog());
+          if (thrown != null) {
+            fail(request, Faults.encode(thrown));
+            return;
+          }
+          frameLimit =
+              Math.max(
+                  frameLimit,
+                  log.backend.sizes().maxBatchBytes() + Messages.REQUEST_OVERHEAD_BYTES);
+          channel.limitFrames(frameLimit);
+          Attachment attachment = new Attachment(this, request.getLog(), log);
+          attachments.put(request.getLog(), attachment);
+          attachment.begin(request.getId());
+        });
+  }
+
+  void detached(int log) {
+    attachments.remove(log);
+  }
+
+  private void fail(Request request, Fault.Builder fault) {
+    if (request.getId() != 0) {
+      send(Reply.newBuilder().setId(request.getId()).setLog(request.getLog()).setFault(fault));
+    }
+  }
+
+  Permissions permissions() {
+    return permissions;
+  }
+
+  /** Whether a reply of this size may be sent now. */
+  boolean hasRoomFor(long bytes) {
+    return (unsent.taken() < Messages.MAX_READ_BYTES && unsent.hasRoom())
+        || unsent.taken() + bytes <= SMALL_BYTES;
+  }
+
+  void send(Reply.Builder reply) {
+    if (stage != Stage.CLOSED) {
+      byte[] frame = reply.build().toByteArray();
+      if (unsent.taken() == 0) {
+        writtenNanos = System.nanoTime();
+      }
+      unsent.add(frame.length + ClientChannel.FRAME_OVERHEAD_BYTES);
+      channel.send(frame);
+    }
+  }
+
+  @Override
+  public void onWritten(long bytes) {
+    if (stage != Stage.CLOSED) {
+      unsent.add(-bytes);
+      writtenNanos = System.nanoTime();
+    }
+  }
+
+  @Override
+  public void onProgress() {
+    heardNanos = System.nanoTime();
+    if (stage == Stage.OPEN && unsent.taken() == 0 && signsOfLife.isDue(heardNanos)) {
+      send(Reply.newBuilder());
+    }
+  }
+
+  /** Closes the connection if it is dead, and checks its token from time to time. */
+  void sweep(long nowNanos) {
+    if (stage != Stage.OPEN) {
+      if (nowNanos - openedNanos >= HELLO_NANOS) {
+        drop("its greeting has not ended within 5 s");
+      }
+    } else if (nowNanos - heardNanos >= DEAD_NANOS) {
+      drop("it has been silent for 30 s");
+    } else if (unsent.taken() > SMALL_BYTES
+        && nowNanos - writtenNanos >= (endpoint.unsent.isUsedUp() ? STUCK_NANOS : DEAD_NANOS)) {
+      drop("it does not take its replies");
+    } else if (!isRechecking && rechecks.isDue(nowNanos)) {
+      isRechecking = true;
+      endpoint.authenticate(
+          hello.getToken(),
+          (rights, thrown) -> {
+            isRechecking = false;
+            if (thrown == null && !rights.equals(Optional.of(permissions.rights()))) {
+              drop("its rights have changed");
+            }
+          });
+    }
+  }
+
+  void drop(String why) {
+    if (stage != Stage.CLOSED) {
+      endpoint.logDrop("client=" + client + " remote=" + channel.remote(), why);
+      end();
+      channel.close();
+    }
+  }
+
+  @Override
+  public void onClosed(String reason) {
+    end();
+  }
+
+  private void end() {
+    stage = Stage.CLOSED;
+    unsent.add(-unsent.taken());
+    List.copyOf(attachments.values()).forEach(Attachment::end);
+    endpoint.remove(this);
+  }
+
+  // ---- for the consumers, on their thread
+
+  @Override
+  public NodeId client() {
+    return client;
+  }
+
+  @Override
+  public String principal() {
+    return permissions.rights().principal();
+  }
+
+  @Override
+  public long attachment() {
+    return hello.getAttachment();
+  }
+
+  @Override
+  public boolean mayConsume(String logId, String name) {
+    return permissions.maySubscribe(logId, name);
+  }
+
+  @Override
+  public void grant(ByteBuffer report) {
+    endpoint.thread.execute(() -> send(Reply.newBuilder().setReport(ByteString.copyFrom(report))));
+  }
+
+  @Override
+  public void refuse(long consumer, boolean lacksRights, String why) {
+    Fault.Builder fault =
+        Faults.of(lacksRights ? Fault.Kind.ACCESS_REFUSED : Fault.Kind.OTHER, why);
+    endpoint.thread.execute(() -> send(Reply.newBuilder().setFault(fault.setConsumer(consumer))));
+  }
+}

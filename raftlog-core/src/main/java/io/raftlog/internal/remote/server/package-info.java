@@ -1,0 +1,11 @@
+/**
+ * A member's endpoint for clients. Start with {@code Endpoint}. It has a {@code Session} for each
+ * connection, and that has an {@code Attachment} for each log. One thread owns them all.
+ *
+ * <p>The member trusts nothing that a client sends, and holds nothing that a client needs after the
+ * member's death. It queues no request: one that finds no room is answered with {@code Later}.
+ */
+@NullMarked
+package io.raftlog.internal.remote.server;
+
+import org.jspecify.annotations.NullMarked;

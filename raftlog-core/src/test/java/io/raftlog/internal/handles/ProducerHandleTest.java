@@ -1,0 +1,328 @@
+package io.raftlog.internal.handles;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.AppendOutcomeUnknownException;
+import io.raftlog.AppendResult;
+import io.raftlog.AppendResult.Outcome;
+import io.raftlog.BackpressureException;
+import io.raftlog.RaftLogException;
+import io.raftlog.SequenceGapException;
+import io.raftlog.UnknownProducerException;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.replica.append.AppendCaller;
+import io.raftlog.internal.replica.log.ControlOutcome;
+import io.raftlog.internal.replica.tables.PositionTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** What a producer makes of the outcomes of its appends. */
+class ProducerHandleTest {
+  private static final byte[] PAYLOAD = {1};
+
+  private final FakeLog log = new FakeLog();
+  private final ProducerHandle producer =
+      ProducerHandle.register(log, ProducerId.of("p")).getNow(null);
+
+  @Test
+  void shouldSendAgainInOrderWhatHasNoOutcome() {
+    CompletableFuture<AppendResult> first = producer.append(PAYLOAD);
+    CompletableFuture<AppendResult> second = producer.append(PAYLOAD);
+
+    log.failUnknown(0);
+    log.refuse(1, 0);
+
+    assertThat(log.sequences()).containsExactly(0L, 1L, 0L, 1L);
+    log.succeed(2);
+    log.succeed(3);
+    assertThat(first).isCompletedWithValueMatching(result -> result.offset() == 0);
+    assertThat(second).isCompletedWithValueMatching(result -> result.offset() == 1);
+  }
+
+  @Test
+  void shouldNotReportItsOwnRepetitionAsADuplicate() {
+    CompletableFuture<AppendResult> append = producer.append(PAYLOAD);
+
+    log.failUnknown(0);
+    log.succeed(1, Outcome.DUPLICATE);
+
+    assertThat(append).isCompletedWithValue(new AppendResult(0, 7, Outcome.APPENDED));
+  }
+
+  /**
+   * Regression: it was over, since a leader did not know yet that what came before was committed.
+   */
+  @Test
+  void shouldSendAgainWhatWasBehindAnotherThoughMuchLessWasExpected() {
+    CompletableFuture<AppendResult> proven = producer.append(PAYLOAD);
+    log.succeed(0);
+    CompletableFuture<AppendResult> missing = producer.append(PAYLOAD);
+    CompletableFuture<AppendResult> refused = producer.append(PAYLOAD);
+
+    log.failUnknown(1);
+    log.refuse(2, 0);
+
+    assertThat(proven).isCompleted();
+    assertThat(log.sequences()).containsExactly(0L, 1L, 2L, 1L, 2L);
+    log.succeed(3);
+    log.succeed(4);
+    assertThat(missing).isCompleted();
+    assertThat(refused).isCompletedWithValueMatching(result -> result.offset() == 2);
+  }
+
+  @Test
+  void shouldSendAgainWhatWasRefusedForWhatIsThereByNow() {
+    CompletableFuture<AppendResult> first = producer.append(PAYLOAD);
+    CompletableFuture<AppendResult> refused = producer.append(PAYLOAD);
+
+    log.succeed(0);
+    log.refuse(1, 0);
+
+    assertThat(first).isCompleted();
+    assertThat(log.sequences()).containsExactly(0L, 1L, 1L);
+    log.succeed(2);
+    assertThat(refused).isCompletedWithValueMatching(result -> result.offset() == 1);
+  }
+
+  /** Rather than for ever: what is in the log cannot be missing. */
+  @Test
+  void shouldEndWhenWhatWasProvenBeforeIsDenied() {
+    CompletableFuture<AppendResult> proven = producer.append(PAYLOAD);
+    log.succeed(0);
+    CompletableFuture<AppendResult> denied = producer.append(PAYLOAD);
+
+    log.refuse(1, 0);
+
+    assertThat(proven).isCompleted();
+    assertThat(denied)
+        .failsWithin(0, SECONDS)
+        .withThrowableThat()
+        .havingCause()
+        .isInstanceOf(SequenceGapException.class);
+    assertThat(producer.append(PAYLOAD)).isCompletedExceptionally();
+    assertThat(log.sequences()).containsExactly(0L, 1L);
+  }
+
+  /** With many logs, what each producer could hold would add up to more than the heap. */
+  @Test
+  void shouldHoldLittleWhileTheLogHasNoRoom() {
+    // given
+    CompletableFuture<AppendResult> first = producer.append(PAYLOAD);
+    log.isFull = true;
+    log.failUnknown(0);
+    // when
+    int held = 0;
+    while (!producer.append(PAYLOAD).isCompletedExceptionally()) {
+      held++;
+      assertThat(held).isLessThan(1000);
+    }
+    // then
+    assertThat(held).isPositive();
+    assertThat(first).isNotDone();
+    // when
+    log.isFull = false;
+    producer.sendWaiting();
+    // then: nothing is left out
+    assertThat(log.sequences()).hasSize(held + 2).endsWith((long) held);
+    assertThat(producer.append(PAYLOAD)).isNotDone();
+  }
+
+  @Test
+  void shouldCopyAPayloadThatHasToWait() {
+    var unused = producer.append(PAYLOAD);
+    log.isFull = true;
+    log.failUnknown(0);
+    byte[] reused = PAYLOAD.clone();
+
+    unused = producer.append(reused);
+    reused[0]++;
+    log.isFull = false;
+    producer.sendWaiting();
+
+    assertThat(log.sent.get(2).records().crcs()).isEqualTo(log.sent.get(0).records().crcs());
+  }
+
+  @Test
+  void shouldRenewOnlyWhenIdleBetweenTwoChecks() {
+    producer.renewIfIdle();
+    var unused = producer.append(PAYLOAD);
+    producer.renewIfIdle();
+    producer.renewIfIdle();
+    assertThat(log.renewals).isEmpty();
+
+    log.succeed(0);
+    beIdle();
+
+    assertThat(log.renewals).hasSize(1);
+  }
+
+  @Test
+  void shouldHoldAppendsUntilTheRenewalHasAnOutcome() {
+    beIdle();
+    var unused = producer.append(PAYLOAD);
+
+    log.renewed.completeExceptionally(new AppendOutcomeUnknownException("as the test wants it"));
+    assertThat(log.sent).isEmpty();
+    assertThat(log.renewals).containsExactly(log.renewals.get(0), log.renewals.get(0));
+    log.renew(9, 0);
+    unused = producer.append(PAYLOAD);
+
+    assertThat(log.sent).extracting(FakeLog.Sent::registration).containsExactly(9L, 9L);
+  }
+
+  @Test
+  void shouldHandOverWhatWaitedForARenewalWhenItWasClosed() {
+    beIdle();
+    CompletableFuture<AppendResult> last = producer.append(PAYLOAD);
+
+    producer.close();
+    assertThat(producer.append(PAYLOAD)).isCompletedExceptionally();
+    log.renew(9, 0);
+    log.succeed(0);
+
+    assertThat(last).isCompleted();
+  }
+
+  @Test
+  void shouldNotTakeOverFromTheProducerThatFencedItsRenewal() {
+    beIdle();
+    var unused = producer.append(PAYLOAD);
+
+    log.renewed.complete(new ControlOutcome(PositionTable.Answer.FENCED, 9, 0, -1));
+
+    assertThat(log.renewals).hasSize(1);
+    assertThat(log.sent).extracting(FakeLog.Sent::registration).containsExactly(7L);
+  }
+
+  @Test
+  void shouldEndWhenItWasForgottenBeforeItsRenewal() {
+    var unused = producer.append(PAYLOAD);
+    log.succeed(0);
+    beIdle();
+    CompletableFuture<AppendResult> late = producer.append(PAYLOAD);
+
+    log.renew(9, 0);
+
+    assertThat(late)
+        .failsWithin(0, SECONDS)
+        .withThrowableThat()
+        .havingCause()
+        .isInstanceOf(UnknownProducerException.class);
+    assertThat(log.sent).hasSize(1);
+  }
+
+  private void beIdle() {
+    producer.renewIfIdle();
+    producer.renewIfIdle();
+  }
+
+  /** Takes everything, and has the outcomes that the test wants. */
+  private static final class FakeLog implements ProducerLog {
+    private record Sent(
+        long registration, long sequence, RecordBodies records, AppendCaller caller) {
+      void fail(RaftLogException cause) {
+        caller.failed(cause, () -> records);
+      }
+    }
+
+    private final CapacityWaiters room = new CapacityWaiters();
+    private final List<Sent> sent = new ArrayList<>();
+    private final List<ControlRun> renewals = new ArrayList<>();
+    private CompletableFuture<ControlOutcome> renewed = new CompletableFuture<>();
+    private boolean isFull;
+
+    void renew(long registration, long next) {
+      renewed.complete(new ControlOutcome(PositionTable.Answer.DONE, registration, next, -1));
+    }
+
+    List<Long> sequences() {
+      return sent.stream().map(Sent::sequence).toList();
+    }
+
+    void succeed(int i) {
+      succeed(i, Outcome.APPENDED);
+    }
+
+    void succeed(int i, Outcome outcome) {
+      long sequence = sent.get(i).sequence();
+      AppendResult result = new AppendResult(sequence, 7, outcome);
+      sent.get(i).caller().succeeded(result);
+    }
+
+    void failUnknown(int i) {
+      sent.get(i).fail(new AppendOutcomeUnknownException("as the test wants it"));
+    }
+
+    void refuse(int i, long expected) {
+      sent.get(i).fail(new SequenceGapException("p", sent.get(i).sequence(), 1, expected));
+    }
+
+    @Override
+    public CapacityWaiters room() {
+      return room;
+    }
+
+    @Override
+    public CompletableFuture<ControlOutcome> append(ControlRun run) {
+      if (((ControlRun.Registration) run).replaces() != 0) {
+        renewals.add(run);
+        renewed = new CompletableFuture<>();
+        return renewed;
+      }
+      return CompletableFuture.completedFuture(
+          new ControlOutcome(PositionTable.Answer.DONE, 7, 0, -1));
+    }
+
+    @Override
+    public @Nullable RaftLogException tryAppend(
+        ProducerId producer,
+        long registration,
+        long firstSequence,
+        RecordBodies records,
+        AppendCaller caller) {
+      if (isFull) {
+        return new BackpressureException("as the test wants it");
+      }
+      sent.add(new Sent(registration, firstSequence, records.copy(), caller));
+      return null;
+    }
+
+    @Override
+    public void checkLimits(ProducerId producer, long firstSequence, RecordBodies records) {}
+
+    @Override
+    public long maxInFlightBytes() {
+      return Long.MAX_VALUE;
+    }
+
+    @Override
+    public long maxWaitingBytes() {
+      return 1000;
+    }
+
+    @Override
+    public void complete(Runnable task) {
+      task.run();
+    }
+
+    @Override
+    public void completeAll(List<Runnable> tasks) {
+      tasks.forEach(Runnable::run);
+    }
+
+    @Override
+    public void sendLater(Object sender, Runnable send) {
+      if (sender instanceof ControlRun) {
+        send.run();
+      } else {
+        assertThat(isFull).isTrue();
+      }
+    }
+  }
+}

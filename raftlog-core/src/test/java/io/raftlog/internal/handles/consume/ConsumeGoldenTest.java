@@ -1,0 +1,77 @@
+package io.raftlog.internal.handles.consume;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.ConsumerStatus;
+import io.raftlog.NodeId;
+import io.raftlog.internal.format.entry.GoldenBytes;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+/** What consumers send, and what their stored positions depend on. */
+class ConsumeGoldenTest {
+  @Test
+  void shouldWriteAndReadTheGoldenBytesOfAReport() {
+    NodeId from = new NodeId("n1");
+    BitSet held = BitSet.valueOf(new long[] {0x205});
+    ConsumerHeartbeat report =
+        new ConsumerHeartbeat(
+            1,
+            2,
+            new ConsumerHeartbeat.Echo(3, 4),
+            List.of(
+                new ConsumerHeartbeat.Entry(
+                    new GroupMember(5, "orders", "mails", 16, 6, true, held),
+                    new ConsumerStatus(
+                        "mails",
+                        from,
+                        ConsumerStatus.State.BLOCKED,
+                        List.of(0, 9),
+                        7,
+                        8,
+                        9,
+                        OptionalLong.of(10),
+                        "why"),
+                    0)),
+            List.of(new ConsumerHeartbeat.Grant(11, 12, held)));
+
+    GoldenBytes.assertGolden(
+        "note/consumers",
+        report.encode(),
+        "A new field goes to the end, where released nodes ignore it.");
+    assertThat(ConsumerHeartbeat.decode(from, ByteBuffer.wrap(GoldenBytes.read("note/consumers"))))
+        .isEqualTo(report);
+  }
+
+  @Test
+  void shouldNameAClientAfterTheFieldsThatEarlierVersionsRead() {
+    NodeId from = new NodeId("n1");
+    byte[] golden = GoldenBytes.read("note/consumers");
+    ConsumerHeartbeat own = ConsumerHeartbeat.decode(from, ByteBuffer.wrap(golden));
+    List<ConsumerHeartbeat.Entry> guests = List.of(own.consumers().get(0).of(new NodeId("c7"), 3));
+    ConsumerHeartbeat report = new ConsumerHeartbeat(1, 2, own.echo(), guests, own.grants());
+    byte[] behind = {0, 2, 'c', '7', 0, 0, 0, 0, 0, 0, 0, 3};
+
+    ByteBuffer expected =
+        ByteBuffer.allocate(golden.length + behind.length).put(golden).put(behind).flip();
+
+    assertThat(report.encode()).isEqualTo(expected);
+    assertThat(ConsumerHeartbeat.decode(from, expected)).isEqualTo(report);
+  }
+
+  @Test
+  void shouldKeepTheSliceOfAKeyAndTheNameOfASlice() {
+    // The check value of CRC-32C is 0xE3069283, which is mixed to 0xF0071C4A.
+    assertThat(Slice.of(ByteBuffer.wrap("123456789".getBytes(UTF_8)), 0, 250)).isEqualTo(84);
+    assertThat(Slice.of(null, 35, 16)).isEqualTo(3);
+    SubscriptionId group = SubscriptionId.of("a/b");
+    assertThat(group.slice(3, 16).name()).isEqualTo(ProducerId.internal("16/3/a/b"));
+    assertThat(group.slice(3, 16).group()).isEqualTo(group);
+  }
+}

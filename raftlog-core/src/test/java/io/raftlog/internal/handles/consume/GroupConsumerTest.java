@@ -1,0 +1,43 @@
+package io.raftlog.internal.handles.consume;
+
+import static org.awaitility.Awaitility.await;
+
+import io.raftlog.ConsumeOptions;
+import io.raftlog.ConsumerStatus;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
+import io.raftlog.memory.MemoryNetwork;
+import io.raftlog.memory.MemoryStorage;
+import java.time.Duration;
+import java.util.BitSet;
+import org.junit.jupiter.api.Test;
+
+/** Which grants a consumer follows. */
+class GroupConsumerTest {
+  /** Reports name a log by its name, so the leader of a deleted log answers them too. */
+  @Test
+  void shouldFollowItsLeaderAfterAGrantFromADeletedLogWithAHigherTerm() {
+    try (RaftLogNode node =
+        RaftLogNode.builder("n1")
+            .cluster("test")
+            .member("n1", "in-memory")
+            .transport(new MemoryNetwork().transport())
+            .storage(new MemoryStorage())
+            .log("orders")
+            .start()) {
+      // given
+      RaftLog log = node.log("orders");
+      ConsumeOptions options = ConsumeOptions.DEFAULT.withLease(Duration.ofMillis(500));
+      GroupConsumer consumer = (GroupConsumer) log.consume("g", options, record -> {});
+      await().until(() -> consumer.status().state() == ConsumerStatus.State.ACTIVE);
+
+      // when
+      consumer.grant(
+          new ConsumerHeartbeat.Grant(consumer.id(), 99, new BitSet()), System.nanoTime());
+      log.append("p", 0, new byte[1]).join();
+
+      // then
+      await().until(() -> consumer.status().handled() > 0);
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package io.raftlog.internal.handles.consume;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class SliceAssignorTest {
+  private final SliceAssignor plan = new SliceAssignor();
+
+  private static GroupMember consumer(long id, int slices, int... held) {
+    BitSet bits = new BitSet();
+    IntStream.of(held).forEach(bits::set);
+    return new GroupMember(id, "log", "g", slices, 1, true, bits);
+  }
+
+  /** The log has the subscription with four slices. */
+  private String grants(boolean knowsAll, GroupMember... live) {
+    SliceAssignor.Shares shares = plan.grants(List.of(live), slices -> slices == 4, knowsAll);
+    return Stream.of(live).map(each -> shares.of(each).toString()).collect(Collectors.joining(" "));
+  }
+
+  @Test
+  void shouldMoveASliceOnlyAfterItWasConfirmedAndLetGo() {
+    assertThat(grants(true, consumer(1, 4))).isEqualTo("{0, 1, 2, 3}");
+    assertThat(grants(true, consumer(1, 4), consumer(2, 4))).isEqualTo("{0, 1, 2, 3} {}");
+    assertThat(grants(true, consumer(1, 4, 0, 1, 2, 3), consumer(2, 4))).isEqualTo("{0, 1} {}");
+    assertThat(grants(true, consumer(1, 4, 0, 1, 3), consumer(2, 4))).isEqualTo("{0, 1} {2}");
+    assertThat(grants(true, consumer(1, 4, 0, 1), consumer(2, 4, 2))).isEqualTo("{0, 1} {2, 3}");
+  }
+
+  @Test
+  void shouldOnlyConfirmOwnersWhileALeaseMayBeUnknown() {
+    assertThat(grants(false, consumer(1, 4, 1), consumer(2, 4))).isEqualTo("{1} {}");
+    assertThat(grants(true, consumer(1, 4, 1), consumer(2, 4))).isEqualTo("{1, 2} {0, 3}");
+  }
+
+  @Test
+  void shouldGiveNothingBackToAnOwnerWhoseLeaseHadEnded() {
+    assertThat(grants(true, consumer(2, 1))).isEqualTo("{0}");
+    assertThat(grants(true, consumer(1, 1, 0), consumer(2, 1, 0))).isEqualTo("{} {0}");
+  }
+
+  @Test
+  void shouldKeepTheStoredNumberOfSlicesUntilItsLastConsumerIsGone() {
+    assertThat(grants(true, consumer(1, 8), consumer(2, 4))).isEqualTo("{} {0, 1, 2, 3}");
+    GroupMember leaving = new GroupMember(2, "log", "g", 4, 1, false, consumer(2, 4, 3).held());
+    assertThat(grants(true, consumer(1, 2), leaving)).isEqualTo("{} {}");
+    assertThat(grants(true, consumer(1, 2))).isEqualTo("{0, 1}");
+  }
+}
