@@ -40,10 +40,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the Java blocks of the pages in docs/use and docs/operate as they stand there: each page in
- * a JShell, after the first block of docs/use/api.md. The blocks of some pages are also code of
- * this module, between {@code // snippet NAME} and {@code // end}, where tests check what they do.
- * Only white space and imports may differ.
+ * Runs the Java blocks of each page in docs/use and docs/operate in a JShell, in order. A page that
+ * declares {@code RaftLogNode node} runs on its own, and needs its own imports. Any other page runs
+ * after {@link #RUNNING_NODE}.
+ *
+ * <p>Code in this module between {@code // snippet NAME} and {@code // end} has tests of its
+ * behavior, and must appear in a block. Only white space and imports may differ.
  */
 class DocumentedCodeTest {
   private static final Path DOCS = Path.of("..", "..", "docs");
@@ -51,9 +53,20 @@ class DocumentedCodeTest {
   private static final Path STATE = DOCS.resolve("use/state-machines.md");
   private static final Path PRODUCING = DOCS.resolve("use/producing.md");
 
-  /** The pages whose blocks are snippets. */
-  private static final List<Path> WITH_SNIPPETS =
-      List.of(PRODUCING, DOCS.resolve("use/consuming.md"), DOCS.resolve("operate/security.md"));
+  /** The application that a page assumes if it starts no node of its own. */
+  private static final String RUNNING_NODE =
+      """
+      import io.raftlog.*;
+      import io.raftlog.memory.*;
+      import java.time.*;
+      import static java.nio.charset.StandardCharsets.UTF_8;
+
+      RaftLogNode node = RaftLogNode.builder("n1").cluster("tour").member("n1", "in-memory")
+          .transport(new MemoryNetwork().transport()).storage(new MemoryStorage())
+          .log("orders").log("counter").log("sum").start();
+      RaftLog log = node.log("orders");
+      byte[] payload = "order 1".getBytes(UTF_8);
+      """;
 
   /** {@link ReadmeProgramTest} runs the first. The others need Spring and JUnit around them. */
   private static final List<Path> NOT_FOR_A_SHELL =
@@ -95,13 +108,17 @@ class DocumentedCodeTest {
           StateOptions.class);
 
   @Test
-  void shouldShowTheSnippetsAndNothingElse() throws IOException {
+  void shouldShowEverySnippet() throws IOException {
     List<String> shown = new ArrayList<>();
-    for (Path page : WITH_SNIPPETS) {
+    for (Path page : otherPages()) {
       blocks(page)
           .forEach(block -> shown.add(withoutSpace(block.replaceAll("(?m)^import .*", ""))));
     }
-    assertThat(shown).isNotEmpty().containsExactlyInAnyOrderElementsOf(snippets().values());
+    assertThat(snippets())
+        .isNotEmpty()
+        .allSatisfy(
+            (name, code) ->
+                assertThat(shown).as("snippet %s", name).anyMatch(block -> block.contains(code)));
   }
 
   @Test
@@ -133,11 +150,19 @@ class DocumentedCodeTest {
   @MethodSource("otherPages")
   void shouldRunThePage(Path page) throws IOException {
     try (JavaShell shell = new JavaShell()) {
-      shell.paste(blocks(TOUR).get(0));
+      provideNodeIfMissing(shell, page);
       blocks(page).forEach(shell::paste);
       shell.paste("node.close();"); // settles every future
       assertThat(shell.failedFutures())
           .isEqualTo(page.equals(PRODUCING) ? List.of("late") : List.of());
+    }
+  }
+
+  private static void provideNodeIfMissing(JavaShell shell, Path page) throws IOException {
+    if (blocks(page).stream()
+        .flatMap(String::lines)
+        .noneMatch(line -> line.startsWith("RaftLogNode node ="))) {
+      shell.paste(RUNNING_NODE);
     }
   }
 
@@ -152,7 +177,7 @@ class DocumentedCodeTest {
         if (!seen.equals("[stock 10, true, 7, Optional[7], no such hold]")) throw new Error(seen);
         """;
     try (JavaShell shell = new JavaShell()) {
-      shell.paste(blocks(TOUR).get(0));
+      provideNodeIfMissing(shell, STATE);
       shell.paste(blocks.get(0));
       // In braces the statements are compiled together, which is quicker.
       shell.paste("{" + String.join("", blocks.subList(1, blocks.size())) + claims + "}");
