@@ -12,6 +12,7 @@ import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.handles.port.LogPort;
 import io.raftlog.internal.replica.StatusListeners;
 import io.raftlog.internal.replica.append.AppendCaller;
+import io.raftlog.internal.support.AppendGate;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
@@ -19,7 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** What {@link NodeLog} needs of a member's replica, or of a client's connection. Any thread. */
-public interface LogBackend extends LogPort {
+public interface LogBackend extends LogPort, AppendGate.Limits {
   /** The most bytes of one record and of one list. */
   record Sizes(int maxPayloadBytes, int maxBatchBytes) {
     /** Throws if records exceed a limit, so that they can never be appended. */
@@ -52,8 +53,10 @@ public interface LogBackend extends LogPort {
 
   long maxInFlightBytes();
 
-  /** Most bytes that a producer may hold while the log has no room for them. */
-  long maxWaitingBytes();
+  @Override
+  default boolean hasFullDisk() {
+    return !status().fullDisks().isEmpty();
+  }
 
   /** Appends records without a registration. */
   CompletableFuture<AppendResult> append(

@@ -28,6 +28,7 @@ import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.handles.consume.Consumers;
 import io.raftlog.internal.handles.consume.Handling;
+import io.raftlog.internal.handles.consume.Seeks;
 import io.raftlog.internal.handles.subscription.LogPublisher;
 import io.raftlog.internal.handles.subscription.Offsets;
 import io.raftlog.internal.handles.subscription.RecordSource;
@@ -35,11 +36,11 @@ import io.raftlog.internal.handles.subscription.Subscriptions;
 import io.raftlog.internal.replica.append.AppendCaller;
 import io.raftlog.internal.replica.log.ControlOutcome;
 import io.raftlog.internal.replica.memory.ReadLease;
-import io.raftlog.internal.replica.port.Probe;
 import io.raftlog.internal.replica.tables.Subscribed;
+import io.raftlog.internal.support.AppendGate;
 import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.Futures;
-import io.raftlog.internal.support.threads.NodeTimer;
+import io.raftlog.internal.support.TaskTimer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -63,9 +65,11 @@ public final class NodeLog implements RaftLog, ProducerLog {
   private final LogBackend log;
   private final Subscriptions subscriptions;
   private final Callbacks callbacks;
-  private final NodeTimer timer;
+  private final TaskTimer timer;
   private final CapacityWaiters room;
   private final Consumers consumers;
+  private final AppendGate gate;
+  private final GatedAppends appends;
   private final Offsets offsets;
   private final PositionMover positions;
   private final OpenProducers producers;
@@ -81,7 +85,7 @@ public final class NodeLog implements RaftLog, ProducerLog {
       LogBackend log,
       Subscriptions subscriptions,
       Callbacks callbacks,
-      NodeTimer timer,
+      TaskTimer timer,
       CapacityWaiters room,
       Consumers consumers) {
     this.node = node;
@@ -92,6 +96,8 @@ public final class NodeLog implements RaftLog, ProducerLog {
     this.timer = timer;
     this.room = room;
     this.consumers = consumers;
+    this.gate = new AppendGate(log, timer, callbacks);
+    this.appends = new GatedAppends(log, gate);
     this.offsets = new Offsets(log);
     this.positions = new PositionMover(log, this::sendLater);
     this.producers = new OpenProducers(log, timer);
@@ -101,6 +107,15 @@ public final class NodeLog implements RaftLog, ProducerLog {
 
   public LogBackend backend() {
     return log;
+  }
+
+  public AppendGate gate() {
+    return gate;
+  }
+
+  @Override
+  public long nonce() {
+    return consumers.nonce();
   }
 
   @Override
@@ -153,7 +168,7 @@ public final class NodeLog implements RaftLog, ProducerLog {
 
   @Override
   public CompletableFuture<ControlOutcome> append(ControlRun run) {
-    return log.append(run);
+    return gate.pass(run.encodedBytes(), () -> log.append(run));
   }
 
   @Override
@@ -164,22 +179,19 @@ public final class NodeLog implements RaftLog, ProducerLog {
       RecordBodies records,
       AppendCaller caller) {
     checkLimits(producer, firstSequence, records);
-    return log.tryAppend(producer, registration, firstSequence, records, caller);
+    return appends.tryAppend(producer, registration, firstSequence, records, caller);
   }
 
   private CompletableFuture<AppendResult> appendUnregistered(
       String id, long firstSequence, RecordBodies records) {
     ProducerId producer = producerId(id);
     checkLimits(producer, firstSequence, records);
-    return log.append(producer, firstSequence, records);
+    return appends.append(producer, firstSequence, records);
   }
 
   @Override
   public void refused(RaftLogException cause) {
-    Probe probe = log.probe();
-    if (probe != null) {
-      probe.appendFailed(cause);
-    }
+    appends.countFailure(cause);
   }
 
   @Override
@@ -225,6 +237,7 @@ public final class NodeLog implements RaftLog, ProducerLog {
    */
   public void closed() {
     producers.close();
+    gate.close();
     waitingForRoom.keySet().forEach(this::sendNow);
   }
 
@@ -295,7 +308,8 @@ public final class NodeLog implements RaftLog, ProducerLog {
   @Override
   public ConsumerFeed consume(
       String name, ConsumeOptions consumeOptions, ConsumeHandler<? super LogRecord> handler) {
-    return consumers.add(log, subscriptionId(name), consumeOptions, Handling.ofRecords(handler));
+    return consumers.add(
+        log, gate, subscriptionId(name), consumeOptions, Handling.ofRecords(handler));
   }
 
   @Override
@@ -303,6 +317,7 @@ public final class NodeLog implements RaftLog, ProducerLog {
       String name, ConsumeOptions consumeOptions, ConsumeHandler<? super List<LogRecord>> handler) {
     return consumers.add(
         log,
+        gate,
         subscriptionId(name),
         consumeOptions,
         new Handling(consumeOptions.maxBatch(), handler));
@@ -320,17 +335,26 @@ public final class NodeLog implements RaftLog, ProducerLog {
   @Override
   public CompletableFuture<Long> seek(String name, StartAt to) {
     Objects.requireNonNull(to, "the target must not be null");
-    return Futures.unwrapped(consumers.seeks(log).move(subscriptionId(name), to));
+    return change(name, (seeks, group) -> seeks.move(group, to));
   }
 
   @Override
   public CompletableFuture<Void> skip(String name, long offset) {
-    return Futures.unwrapped(consumers.seeks(log).skip(subscriptionId(name), offset));
+    return change(name, (seeks, group) -> seeks.skip(group, offset));
   }
 
   @Override
   public CompletableFuture<Void> removeSubscription(String name) {
-    return Futures.unwrapped(consumers.seeks(log).remove(subscriptionId(name)));
+    return change(name, Seeks::remove);
+  }
+
+  /** Changes a subscription, after an earlier {@code consume} on this instance has created it. */
+  private <T> CompletableFuture<T> change(
+      String name, BiFunction<Seeks, SubscriptionId, CompletableFuture<T>> call) {
+    SubscriptionId group = subscriptionId(name);
+    return Futures.unwrapped(
+        gate.pass(0, () -> CompletableFuture.completedFuture(consumers.seeks(log)))
+            .thenCompose(seeks -> call.apply(seeks, group)));
   }
 
   /** Whether the subscription has several slices, as far as this node knows. */
@@ -393,7 +417,11 @@ public final class NodeLog implements RaftLog, ProducerLog {
 
     @Override
     public CompletableFuture<Long> firstOffset() {
-      return offsets.of(start);
+      CompletableFuture<Long> offset = offsets.of(start);
+      if (start.kind() == StartAt.Kind.LATEST) {
+        gate.holdUntil(offset); // a client has to ask its member for the end
+      }
+      return offset;
     }
 
     @Override

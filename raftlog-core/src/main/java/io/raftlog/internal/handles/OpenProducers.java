@@ -2,7 +2,7 @@ package io.raftlog.internal.handles;
 
 import io.raftlog.Producer;
 import io.raftlog.internal.format.entry.ProducerId;
-import io.raftlog.internal.support.threads.NodeTimer;
+import io.raftlog.internal.support.TaskTimer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -20,7 +20,7 @@ final class OpenProducers {
   private static final int CHECKS_PER_EXPIRY = 4;
 
   private final LogBackend log;
-  private final NodeTimer timer;
+  private final TaskTimer timer;
   private final ReentrantLock lock = new ReentrantLock();
 
   /** Weak, so that a handle which the application drops without closing it expires. */
@@ -29,7 +29,7 @@ final class OpenProducers {
   /** Ends the checks; null before the first producer. */
   private @Nullable Runnable endChecks;
 
-  OpenProducers(LogBackend log, NodeTimer timer) {
+  OpenProducers(LogBackend log, TaskTimer timer) {
     this.log = log;
     this.timer = timer;
   }

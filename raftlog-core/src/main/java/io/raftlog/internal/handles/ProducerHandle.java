@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
@@ -135,11 +134,7 @@ final class ProducerHandle implements Producer {
 
   /** Registers a producer, and replaces the registration in force. */
   static CompletableFuture<ProducerHandle> register(ProducerLog log, ProducerId producer) {
-    return register(log, producer, 0, newNonce());
-  }
-
-  private static long newNonce() {
-    return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    return register(log, producer, 0, log.nonce());
   }
 
   /**
@@ -173,7 +168,7 @@ final class ProducerHandle implements Producer {
       if (!isIdle || renewal != null || ended != null || closed != null) {
         return;
       }
-      run = new ControlRun.Registration(producer, registration, newNonce());
+      run = new ControlRun.Registration(producer, registration, log.nonce());
       renewal = run;
       waiting++;
     } finally {

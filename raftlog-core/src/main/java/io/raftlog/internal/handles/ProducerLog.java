@@ -30,6 +30,9 @@ interface ProducerLog {
   /** Tells the observers of an append that the producer itself has refused. */
   default void refused(RaftLogException cause) {}
 
+  /** Returns a random number above 0, which identifies a registration or a claim. */
+  long nonce();
+
   long maxInFlightBytes();
 
   /** Most bytes that a producer may hold while the log has no room for them. */

@@ -3,22 +3,30 @@ package io.raftlog.internal.handles;
 import io.raftlog.AppendResult;
 import io.raftlog.BackpressureException;
 import io.raftlog.LogOptions;
+import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLogException;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
 import io.raftlog.Retention;
+import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.RecordBodies;
-import io.raftlog.internal.handles.port.ReplicaPort;
 import io.raftlog.internal.handles.subscription.Offsets;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.StatusListeners;
 import io.raftlog.internal.replica.append.AppendCaller;
+import io.raftlog.internal.replica.log.ControlOutcome;
 import io.raftlog.internal.replica.memory.HeapShares;
+import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.replica.port.FeatureLevels;
+import io.raftlog.internal.replica.port.Probe;
+import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.Futures;
-import io.raftlog.internal.support.threads.NodeTimer;
+import io.raftlog.internal.support.TaskTimer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
@@ -26,17 +34,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A member's replica as a {@link LogBackend}. Any thread. */
-public final class ReplicaBackend extends ReplicaPort implements LogBackend {
+public final class ReplicaBackend implements LogBackend {
   private final Replica replica;
   private final LogOptions options;
   private final Sizes sizes;
   private final HeapShares heap;
-  private final NodeTimer timer;
+  private final TaskTimer timer;
   private final Callbacks callbacks;
 
   public ReplicaBackend(
-      Replica replica, LogOptions options, HeapShares heap, NodeTimer timer, Callbacks callbacks) {
-    super(replica, System::nanoTime);
+      Replica replica, LogOptions options, HeapShares heap, TaskTimer timer, Callbacks callbacks) {
+
     this.replica = replica;
     this.options = options;
     this.sizes = new Sizes(options.maxPayloadBytes(), options.maxBatchBytes());
@@ -50,6 +58,90 @@ public final class ReplicaBackend extends ReplicaPort implements LogBackend {
   }
 
   @Override
+  public String logId() {
+    return replica.config().logId();
+  }
+
+  @Override
+  public LogStatus status() {
+    return replica.status();
+  }
+
+  @Override
+  public PositionTable positions() {
+    return replica.positions();
+  }
+
+  @Override
+  public long startOffset() {
+    return replica.reader().startOffset();
+  }
+
+  @Override
+  public long endOffset() {
+    return replica.reader().endOffset();
+  }
+
+  @Override
+  public long afterInternal(long offset) {
+    return replica.reader().afterInternal(offset);
+  }
+
+  @Override
+  public CompletableFuture<Long> currentEnd() {
+    return CompletableFuture.completedFuture(endOffset());
+  }
+
+  @Override
+  public CompletableFuture<ReadResult> read(
+      long offset, ReadOptions options, @Nullable ReadLease lease) {
+    return replica.reader().read(offset, options, timer.nowNanos(), lease);
+  }
+
+  @Override
+  public CompletableFuture<ReadResult> readEnd(ReadOptions options) {
+    return replica.reader().readEnd(options, timer.nowNanos());
+  }
+
+  @Override
+  public CompletableFuture<Long> offsetAt(long epochMillis) {
+    return replica.reader().offsetAt(epochMillis);
+  }
+
+  @Override
+  public CompletableFuture<ControlOutcome> append(ControlRun run) {
+    List<NodeId> older =
+        run instanceof ControlRun.Seek && !positions().hasSeeks()
+            ? replica.members().peersBelow(FeatureLevels.SEEKS)
+            : List.of();
+    if (older.isEmpty()) {
+      return replica.appends().append(run);
+    }
+    return CompletableFuture.failedFuture(
+        new BackpressureException(
+            "log "
+                + logId()
+                + ": the first seek, skip or subscription with slices waits until all members are known to run a version that has them. Nothing was changed; start or update "
+                + older
+                + ", then retry"));
+  }
+
+  @Override
+  public long appendTimeoutNanos() {
+    return replica.config().appendTimeoutNanos();
+  }
+
+  @Override
+  public @Nullable Probe probe() {
+    return replica.appends().probe();
+  }
+
+  @Override
+  public List<NodeId> peers() {
+    return replica.members().peers();
+  }
+
+  @Override
   public Sizes sizes() {
     return sizes;
   }
@@ -57,6 +149,11 @@ public final class ReplicaBackend extends ReplicaPort implements LogBackend {
   @Override
   public long maxInFlightBytes() {
     return options.maxInFlightBytes();
+  }
+
+  @Override
+  public int maxInFlightAppends() {
+    return options.maxInFlightAppends();
   }
 
   @Override
@@ -143,7 +240,7 @@ public final class ReplicaBackend extends ReplicaPort implements LogBackend {
               + logId()
               + "`, and trim before the offset that it prints");
     }
-    return replica.trims().trimBefore(offset, System.nanoTime());
+    return replica.trims().trimBefore(offset, timer.nowNanos());
   }
 
   @Override
@@ -151,7 +248,7 @@ public final class ReplicaBackend extends ReplicaPort implements LogBackend {
     return Futures.unwrapped(
         new Offsets(this)
             .caughtUp()
-            .thenCompose(end -> replica.trims().changeRetention(retention, System.nanoTime()))
+            .thenCompose(end -> replica.trims().changeRetention(retention, timer.nowNanos()))
             .thenAccept(start -> {}));
   }
 

@@ -32,7 +32,6 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -102,8 +101,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
    */
   static CompletableFuture<Subscription> claim(
       NodeLog log, SubscriptionId id, RecordSource start, SubscribeOptions options) {
-    long nonce = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-    return claim(log, id, nonce, generation(log, id), start, options);
+    return claim(log, id, log.nonce(), generation(log, id), start, options);
   }
 
   /** The generation that this node knows of, 0 for none. */

@@ -21,6 +21,13 @@ public final class Futures {
   /** The same, completed by a task of an executor. */
   public static <T> CompletableFuture<T> unwrapped(CompletableFuture<T> stage, Executor executor) {
     CompletableFuture<T> future = new CompletableFuture<>();
+    forward(stage, future, executor);
+    return future;
+  }
+
+  /** Completes a future with a stage's result, or with the cause of its failure. */
+  public static <T> void forward(
+      CompletableFuture<T> stage, CompletableFuture<T> future, Executor executor) {
     var unused =
         stage.whenCompleteAsync(
             (value, thrown) -> {
@@ -31,7 +38,6 @@ public final class Futures {
               }
             },
             executor);
-    return future;
   }
 
   /** Whether a call was refused at once because too much is in flight. */

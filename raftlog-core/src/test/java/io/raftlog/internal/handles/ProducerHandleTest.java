@@ -232,6 +232,7 @@ class ProducerHandleTest {
     }
 
     private final CapacityWaiters room = new CapacityWaiters();
+    private long nonces;
     private final List<Sent> sent = new ArrayList<>();
     private final List<ControlRun> renewals = new ArrayList<>();
     private CompletableFuture<ControlOutcome> renewed = new CompletableFuture<>();
@@ -295,6 +296,11 @@ class ProducerHandleTest {
 
     @Override
     public void checkLimits(ProducerId producer, long firstSequence, RecordBodies records) {}
+
+    @Override
+    public long nonce() {
+      return ++nonces;
+    }
 
     @Override
     public long maxInFlightBytes() {

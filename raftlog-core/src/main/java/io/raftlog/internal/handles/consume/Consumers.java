@@ -10,6 +10,7 @@ import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.handles.port.LogPort;
 import io.raftlog.internal.handles.subscription.DeliveryThreads;
 import io.raftlog.internal.replica.port.ReplicaConfig;
+import io.raftlog.internal.support.AppendGate;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -109,9 +110,14 @@ public final class Consumers {
 
   /** See {@link io.raftlog.RaftLog#consume}. */
   public ConsumerFeed add(
-      LogPort log, SubscriptionId group, ConsumeOptions options, Handling handling) {
+      LogPort log,
+      AppendGate gate,
+      SubscriptionId group,
+      ConsumeOptions options,
+      Handling handling) {
     GroupConsumer consumer =
-        new GroupConsumer(new ConsumeCall(ports, log, group, options, handling), this::wakeUp);
+        new GroupConsumer(
+            new ConsumeCall(ports, log, group, options, handling), gate, this::wakeUp);
     if (count.incrementAndGet() > MAX_CONSUMERS) {
       count.decrementAndGet();
       throw new IllegalStateException(
@@ -126,9 +132,15 @@ public final class Consumers {
     if (cause != null) {
       consumer.fail(cause);
     }
+    consumer.subscribe();
     consumer.tick(log.status());
     wakeUp();
     return consumer;
+  }
+
+  /** Returns a random number above 0. */
+  public long nonce() {
+    return ports.nonce();
   }
 
   public Seeks seeks(LogPort log) {

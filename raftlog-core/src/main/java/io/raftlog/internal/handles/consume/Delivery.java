@@ -43,11 +43,13 @@ final class Delivery {
               records.size(), from + (offset < singlyUntil ? 1 : call.handling().maxRecords()));
       List<LogRecord> batch =
           to - from == 1 ? List.of(records.get(from)) : List.copyOf(records.subList(from, to));
+      slice.inHandler = batch;
       try {
         call.handling().handler().handle(batch);
       } catch (Throwable e) {
         return new Failed(batch, e, isWorthRetrying(e));
       } finally {
+        slice.inHandler = List.of();
         call.ports()
             .threads()
             .clearInterrupt(); // a flag that the handler has left would fail its next call

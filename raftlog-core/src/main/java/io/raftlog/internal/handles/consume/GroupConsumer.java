@@ -3,10 +3,12 @@ package io.raftlog.internal.handles.consume;
 import io.raftlog.AccessRefusedException;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.ConsumerStatus;
+import io.raftlog.LogRecord;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeClosedException;
 import io.raftlog.OffsetOutOfRangeException;
 import io.raftlog.ProducerFencedException;
+import io.raftlog.RaftLogException;
 import io.raftlog.ReadOptions;
 import io.raftlog.SubscriptionFencedException;
 import io.raftlog.TooManySubscriptionsException;
@@ -14,6 +16,7 @@ import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.handles.port.LogPort;
 import io.raftlog.internal.replica.port.LogDroppedException;
 import io.raftlog.internal.replica.tables.PositionTable;
+import io.raftlog.internal.support.AppendGate;
 import io.raftlog.internal.support.Futures;
 import io.raftlog.internal.support.RateLimit;
 import io.raftlog.internal.support.SerialTasks;
@@ -22,6 +25,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +48,9 @@ final class GroupConsumer implements ConsumerFeed {
 
   /** A call of the handler that takes longer shows as a problem. */
   private static final long HUNG_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** The time that {@link Seeks#skipTrimmed} gets between its claim and its commit. */
+  private static final long SKIP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final long CLAIM_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
@@ -73,8 +80,15 @@ final class GroupConsumer implements ConsumerFeed {
    */
   private boolean hasClaimed;
 
-  /** The creation of the subscription, which all slices wait for. */
-  private CompletableFuture<?> arranging = DONE;
+  private final GroupCreation creation;
+
+  /** The last attempt to create the subscription. */
+  private CompletableFuture<?> creating = DONE;
+
+  /** Holds this instance's appends until the subscription exists. */
+  private final AppendGate gate;
+
+  private final CompletableFuture<Void> subscribed = new CompletableFuture<>();
 
   /** See {@link #divide}. */
   private boolean hasTakenOldSlices;
@@ -84,7 +98,9 @@ final class GroupConsumer implements ConsumerFeed {
   /** Why no slice can be claimed; empty if nothing is known. */
   private String problem = "";
 
-  GroupConsumer(ConsumeCall call, Runnable onChange) {
+  GroupConsumer(ConsumeCall call, AppendGate gate, Runnable onChange) {
+    this.gate = gate;
+    this.creation = new GroupCreation(call);
     this.call = call;
     this.id = call.ports().nonce();
     this.onChange = onChange;
@@ -96,6 +112,66 @@ final class GroupConsumer implements ConsumerFeed {
     this.presence = currentPresence();
     this.status = currentStatus();
     var unused = ended.whenComplete((closed, thrown) -> beginStop());
+  }
+
+  /** Starts to create the subscription. Later appends of this instance wait for the result. */
+  void subscribe() {
+    gate.holdUntil(subscribed);
+    serial.execute(() -> {});
+  }
+
+  private void create() {
+    creating =
+        creation
+            .attempt()
+            .handleAsync(
+                (done, thrown) -> {
+                  if (thrown == null) {
+                    problem = "";
+                    subscribed.complete(null);
+                  } else {
+                    creationFailed(Futures.cause(thrown));
+                  }
+                  return null;
+                },
+                serial);
+  }
+
+  private void creationFailed(Throwable cause) {
+    LogStatus log = call.log().status();
+    if (log.isAlive() && !log.caughtUp() && !(cause instanceof RaftLogException)) {
+      // A client's log does not exist yet, or its token was rejected. Appends fail for that too.
+      gate.failWaiting(cause);
+      nextClaimNanos = call.nowNanos() + CLAIM_PAUSE_NANOS;
+      warn(cause.toString());
+    } else {
+      failed(cause);
+    }
+  }
+
+  /** Retries the first creation, or gives it up when the consumer has ended. */
+  private void pursueSubscription() {
+    if (subscribed.isDone() || !creating.isDone()) {
+      return;
+    }
+    if (ended.isDone()) {
+      subscribed.completeExceptionally(
+          Objects.requireNonNullElseGet(
+              Futures.failureOf(ended),
+              () ->
+                  new NodeClosedException(
+                      NodeClosedException.Reason.HANDLE_CLOSED,
+                      "consumer \"%s\" was closed before its subscription was confirmed"
+                          .formatted(call.group()))));
+    } else if (!isEnding && call.nowNanos() - nextClaimNanos >= 0) {
+      create();
+    }
+  }
+
+  @Override
+  public CompletableFuture<Void> subscribed() {
+    return Futures.unwrapped(
+        subscribed, subscribed.isDone() ? Runnable::run : call.ports()::complete);
   }
 
   long id() {
@@ -181,6 +257,7 @@ final class GroupConsumer implements ConsumerFeed {
     if (!logStatus.caughtUp()
         || !logStatus.isAlive()
         || !isWilling
+        || !subscribed.isDone()
         || !problem.isEmpty()
         || !hasDeadLetterLog()) {
       return false;
@@ -235,11 +312,12 @@ final class GroupConsumer implements ConsumerFeed {
   }
 
   private void step() {
+    pursueSubscription();
     if (status.state() == ConsumerStatus.State.STOPPED) {
       return;
     }
     BitSet granted = granted();
-    if (granted.isEmpty() && isWilling) {
+    if (granted.isEmpty() && isWilling && subscribed.isDone()) {
       problem = ""; // it was about a slice that this consumer no longer gets
     }
     hasTakenOldSlices &= granted.get(0);
@@ -247,6 +325,9 @@ final class GroupConsumer implements ConsumerFeed {
       if (!granted.get(slice.grantedAs())
           || (slice.generation != 0 && slice.isFenced(call.log()))) {
         slice.isRetired = true;
+        if (slice.generation != 0 && isTrimmed(slice)) {
+          nextClaimNanos = call.nowNanos() + SKIP_NANOS;
+        }
       }
     }
     // Otherwise a skip or a seek could not free a slice whose handler never returns.
@@ -263,13 +344,20 @@ final class GroupConsumer implements ConsumerFeed {
     publish();
   }
 
+  private boolean isTrimmed(Slice slice) {
+    long committed = call.log().positions().positionOf(slice.id);
+    return committed >= 0 && committed < call.log().startOffset();
+  }
+
   private BitSet granted() {
     return call.nowNanos() - leaseEndNanos() < 0 ? grant.slices() : new BitSet();
   }
 
   /** A grant of an earlier leader lets slices stay, but the present one may have other plans. */
   private boolean mayClaim() {
-    return call.nowNanos() - nextClaimNanos >= 0 && call.log().status().term() <= grant.term();
+    return call.nowNanos() - nextClaimNanos >= 0
+        && creating.isDone()
+        && call.log().status().term() <= grant.term();
   }
 
   private void claim(int[] missing) {
@@ -279,13 +367,10 @@ final class GroupConsumer implements ConsumerFeed {
     if (slices.values().stream().anyMatch(slice -> slice.count != count)) {
       return;
     }
-    if (stored.isEmpty() || stored.size() == count) {
-      if (stored.isEmpty() && arranging.isDone()) {
-        arranging =
-            new Seeks(call.log(), call.ports()).create(call.group(), count, call.options().start());
-      }
-      CompletableFuture<?> exists = stored.isEmpty() ? arranging : DONE;
-      IntStream.of(missing).forEach(index -> claim(index, count, Slice.ENDLESS, exists));
+    if (stored.isEmpty()) {
+      create();
+    } else if (stored.size() == count) {
+      IntStream.of(missing).forEach(index -> claim(index, count, Slice.ENDLESS, DONE));
     } else if (missing[0] == 0 && slices.isEmpty()) {
       divide(stored.size(), stored.stream().mapToLong(positions::positionOf).summaryStatistics());
     }
@@ -398,11 +483,7 @@ final class GroupConsumer implements ConsumerFeed {
                 Comparator.comparing(this::goesOnByItself)
                     .thenComparingLong(slice -> slice.position));
     String why =
-        blocked
-            .map(
-                slice ->
-                    isHung(slice) ? "the handler has not returned for a minute" : slice.problem)
-            .orElse(problem);
+        blocked.map(slice -> isHung(slice) ? describeHang(slice) : slice.problem).orElse(problem);
     ConsumerStatus.State state =
         owned.isEmpty() ? ConsumerStatus.State.STANDBY : ConsumerStatus.State.ACTIVE;
     if (isEnding && slices.isEmpty()) {
@@ -419,8 +500,20 @@ final class GroupConsumer implements ConsumerFeed {
         0,
         0,
         0,
-        blocked.stream().mapToLong(slice -> slice.position).findAny(),
+        blocked.stream()
+            .filter(slice -> !isHung(slice) || slice.inHandler.size() <= 1)
+            .mapToLong(slice -> slice.position)
+            .findAny(),
         why.substring(0, Math.min(why.length(), MAX_PROBLEM_CHARS)));
+  }
+
+  /** Any record of a batch may cause a hang, so the status must not suggest one to skip. */
+  private static String describeHang(Slice slice) {
+    List<LogRecord> batch = slice.inHandler;
+    return batch.size() <= 1
+        ? "the handler has not returned for a minute"
+        : "batch of offsets %s to %s: the handler has not returned for a minute. Take a thread dump, or restart with a batch size of 1 to find the record"
+            .formatted(batch.get(0).offset(), batch.get(batch.size() - 1).offset());
   }
 
   private boolean goesOnByItself(Slice slice) {

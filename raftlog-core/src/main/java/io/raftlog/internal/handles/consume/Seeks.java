@@ -1,5 +1,6 @@
 package io.raftlog.internal.handles.consume;
 
+import io.raftlog.BackpressureException;
 import io.raftlog.OffsetOutOfRangeException;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.ReadOptions;
@@ -13,6 +14,8 @@ import io.raftlog.internal.handles.subscription.Offsets;
 import io.raftlog.internal.replica.log.ControlOutcome;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.replica.tables.Subscribed;
+import io.raftlog.internal.support.Futures;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -41,7 +44,46 @@ public final class Seeks {
   /** See {@link io.raftlog.RaftLog#skip}. */
   public CompletableFuture<Void> skip(SubscriptionId group, long offset) {
     return existing(group)
-        .thenCompose(slices -> ownersOf(group, slices, offset))
+        .thenCompose(
+            slices ->
+                offset < log.startOffset() && lowestPosition(group) <= offset
+                    ? skipTrimmed(group, log.startOffset())
+                    : skipOne(group, slices, offset));
+  }
+
+  /** Moves the slices whose next record was trimmed to the log's start, and no other slice. */
+  CompletableFuture<Void> skipTrimmed(SubscriptionId group, long startOffset) {
+    CompletableFuture<?>[] moves =
+        slicesOf(group).stream()
+            .sorted(Comparator.comparingInt(SubscriptionId::sliceIndex))
+            .filter(slice -> log.positions().positionOf(slice) < startOffset)
+            .map(slice -> tryAdvance(slice, startOffset))
+            .toArray(CompletableFuture<?>[]::new);
+    return moves.length == 0
+        ? done()
+        : CompletableFuture.allOf(moves)
+            .thenCompose(tried -> offsets.caughtUp())
+            .thenCompose(end -> skipTrimmed(group, startOffset));
+  }
+
+  /** Claims a slice and commits an offset. Has no effect if its owner claims it back in between. */
+  private CompletableFuture<Void> tryAdvance(SubscriptionId slice, long offset) {
+    Subscribed known = log.positions().get(slice);
+    if (known == null) {
+      return done();
+    }
+    return log.append(new ControlRun.Claim(slice, known.generation(), nonces.getAsLong(), 0))
+        .thenCompose(
+            claim ->
+                claim.isDone()
+                    ? log.append(new ControlRun.Position(slice, claim.inForce(), offset))
+                        .thenAccept(moved -> {})
+                    : done());
+  }
+
+  private CompletableFuture<Void> skipOne(
+      SubscriptionId group, List<SubscriptionId> all, long offset) {
+    return ownersOf(group, all, offset)
         .thenCompose(
             slices -> {
               if (slices.stream().noneMatch(id -> log.positions().positionOf(id) == offset)) {
@@ -95,48 +137,43 @@ public final class Seeks {
         .thenCompose(offset -> seek(group, Mode.SLICE, slices, Math.min(offset, log.endOffset())));
   }
 
-  /** Creates a group at a start, unless it exists. */
-  CompletableFuture<Void> create(SubscriptionId group, int slices, StartAt start) {
-    return offsets
-        .caughtUp()
-        .thenCompose(
-            end -> slicesOf(group).isEmpty() ? createMissing(group, slices, start) : done());
+  /** Creates a group at an offset, unless it exists. This instance must have caught up. */
+  CompletableFuture<Void> create(SubscriptionId group, int slices, long offset) {
+    if (slices == 1) {
+      return createPlain(group, offset);
+    }
+    long lastSeek = lastSeek(); // first, so that a creation after the next check fences this one
+    if (!slicesOf(group).isEmpty()) {
+      return done();
+    }
+    return trySeek(lastSeek, group, Mode.SLICE, slices, offset)
+        .thenCompose(isDone -> isDone ? done() : create(group, slices, offset))
+        // Slices need all members to be updated. A plain subscription keeps the records until then.
+        .exceptionallyCompose(
+            thrown ->
+                Futures.cause(thrown) instanceof BackpressureException
+                    ? createPlain(group, offset)
+                    : CompletableFuture.failedFuture(thrown));
   }
 
-  private CompletableFuture<Void> createMissing(SubscriptionId group, int slices, StartAt start) {
-    return offsets
-        .of(start)
-        .thenCompose(offset -> offsets.awaitEnd(offset).thenApply(known -> offset))
-        .thenCompose(
-            offset ->
-                slices == 1
-                    ? createPlain(group, start, offset)
-                    : seek(group, Mode.SLICE, slices, offset)
-                        .thenCompose(done -> settle(group, start, offset))
-                        .thenAccept(position -> {}));
-  }
-
-  /** Uses only runs that every version has. If another creation comes first, that one holds. */
-  private CompletableFuture<Void> createPlain(SubscriptionId group, StartAt start, long offset) {
+  /**
+   * Works at every feature level. If another instance creates the group first, its offset applies.
+   */
+  private CompletableFuture<Void> createPlain(SubscriptionId group, long offset) {
     return log.append(new ControlRun.Claim(group, 0, nonces.getAsLong(), offset))
-        .thenCompose(
-            outcome -> {
-              checkFits(group, outcome);
-              return outcome.isDone() && isOvertaken(start, offset)
-                  ? log.append(new ControlRun.Position(group, outcome.inForce(), log.startOffset()))
-                      .thenAccept(moved -> {})
-                  : done();
-            });
+        .thenAccept(outcome -> checkFits(group, outcome));
   }
 
   /** Follows a trim that has overtaken a move to the earliest record. */
   private CompletableFuture<Long> settle(SubscriptionId group, StartAt to, long offset) {
-    long lowest = log.positions().groupPositions().getOrDefault(group.toString(), Long.MAX_VALUE);
-    return isOvertaken(to, lowest) ? move(group, to) : CompletableFuture.completedFuture(offset);
+    boolean isOvertaken =
+        to.kind() == StartAt.Kind.EARLIEST && lowestPosition(group) < log.startOffset();
+    return isOvertaken ? move(group, to) : CompletableFuture.completedFuture(offset);
   }
 
-  private boolean isOvertaken(StartAt start, long offset) {
-    return start.kind() == StartAt.Kind.EARLIEST && offset < log.startOffset();
+  /** The lowest committed offset of a group, or {@code Long.MAX_VALUE} if it does not exist. */
+  long lowestPosition(SubscriptionId group) {
+    return log.positions().groupPositions().getOrDefault(group.toString(), Long.MAX_VALUE);
   }
 
   private CompletableFuture<List<SubscriptionId>> existing(SubscriptionId group) {
@@ -172,14 +209,23 @@ public final class Seeks {
 
   /** Tries again when another seek of the log has come first. */
   private CompletableFuture<Void> seek(SubscriptionId group, Mode mode, int slices, long position) {
+    return trySeek(lastSeek(), group, mode, slices, position)
+        .thenCompose(isDone -> isDone ? done() : seek(group, mode, slices, position));
+  }
+
+  private long lastSeek() {
     Subscribed last = log.positions().get(SubscriptionId.SEEKS);
-    long replaces = last == null ? 0 : last.generation();
+    return last == null ? 0 : last.generation();
+  }
+
+  private CompletableFuture<Boolean> trySeek(
+      long replaces, SubscriptionId group, Mode mode, int slices, long position) {
     return log.append(
             new ControlRun.Seek(replaces, nonces.getAsLong(), group, mode, slices, position))
-        .thenCompose(
+        .thenApply(
             outcome -> {
               checkFits(group, outcome);
-              return outcome.isDone() ? done() : seek(group, mode, slices, position);
+              return outcome.isDone();
             });
   }
 

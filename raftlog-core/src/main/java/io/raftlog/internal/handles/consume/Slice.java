@@ -61,6 +61,9 @@ final class Slice {
 
   volatile boolean isCommitting;
 
+  /** The records of the handler call in progress. */
+  volatile List<LogRecord> inHandler = List.of();
+
   /** No further record is handled. */
   volatile boolean isRetired;
 

@@ -341,7 +341,7 @@ final class LogSubscription implements Flow.Subscription {
   /** Waits before the next read, after a temporary failure. */
   private void pause(Throwable cause) {
     long delay = FIRST_PAUSE_NANOS << Math.min(failures, MAX_DOUBLINGS);
-    if (failures++ == 0 && warnings.isDue(System.nanoTime())) {
+    if (failures++ == 0 && warnings.isDue(threads.nowNanos())) {
       LOG.warn("{} subscription={} waits, will read again: {}", name, number, cause.getMessage());
     }
     CompletableFuture<Void> over = new CompletableFuture<>();

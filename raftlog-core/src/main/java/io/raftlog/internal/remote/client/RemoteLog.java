@@ -267,6 +267,11 @@ public final class RemoteLog implements LogBackend, Commands {
   }
 
   @Override
+  public int maxInFlightAppends() {
+    return mirror.state.getMaxInFlightAppends();
+  }
+
+  @Override
   public long maxWaitingBytes() {
     return Math.min(maxInFlightBytes(), link.maxInFlightBytes);
   }

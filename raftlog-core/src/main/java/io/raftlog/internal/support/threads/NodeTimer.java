@@ -2,6 +2,7 @@ package io.raftlog.internal.support.threads;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.support.NonBlockingThread;
+import io.raftlog.internal.support.TaskTimer;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -12,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * java.util.concurrent.CompletableFuture#delayedExecutor} never ends, and holds the class loader of
  * the application that used it first. Any thread.
  */
-public final class NodeTimer {
+public final class NodeTimer implements TaskTimer {
   private final ScheduledThreadPoolExecutor thread;
 
   /** Starts the thread at once: it is needed most when no other thread can be started. */
@@ -23,11 +24,17 @@ public final class NodeTimer {
     thread.prestartCoreThread();
   }
 
+  @Override
+  public long nowNanos() {
+    return System.nanoTime();
+  }
+
   /**
    * Runs a task once. After {@link #shutdown} it runs at once, on the calling thread.
    *
    * @param task never blocks
    */
+  @Override
   public void execute(Runnable task, long delayNanos) {
     try {
       var unused = thread.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
@@ -42,6 +49,7 @@ public final class NodeTimer {
    * @param task never blocks, never throws
    * @return ends the repetition earlier
    */
+  @Override
   public Runnable repeat(Runnable task, long intervalNanos) {
     try {
       Future<?> repeated =

@@ -84,8 +84,8 @@ public final class ConsumerMutants {
                   "a seek that another has overtaken counts as done",
                   "the operator's call has no effect",
                   "handles/consume/Seeks.java",
-                  "outcome.isDone() ? done() : seek(group, mode, slices, position);",
-                  "done();"),
+                  "isDone ? done() : seek(group, mode, slices, position)",
+                  "done()"),
               Mutant.of(
                       "new slices begin at the highest position",
                       "the records of the slower slices are lost",

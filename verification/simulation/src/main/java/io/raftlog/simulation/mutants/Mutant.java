@@ -75,6 +75,11 @@ public record Mutant(String name, String bug, boolean slow, String run, List<Edi
     return new Mutant(name, bug, slow, "OperationsTrial", edits);
   }
 
+  /** Returns this mutant for {@code QueueTrial}, which creates groups on logs that are trimmed. */
+  Mutant andRunsQueues() {
+    return new Mutant(name, bug, slow, "QueueTrial", edits);
+  }
+
   @Override
   public String toString() {
     return name;

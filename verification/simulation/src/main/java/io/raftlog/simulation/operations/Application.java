@@ -4,8 +4,6 @@ import io.raftlog.AppendResult;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.RaftLogException;
-import io.raftlog.internal.format.entry.ProducerId;
-import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.simulation.checkers.Append;
 import io.raftlog.simulation.checkers.History;
@@ -124,8 +122,7 @@ final class Application {
     Append append = history.invoke(process.session(), key, messages.size());
     world.counters.add("client.appends");
     CompletableFuture<AppendResult> future =
-        log.appends()
-            .append(ProducerId.of(key.producer()), 0, 0, RecordBodies.ofMessages(messages));
+        process.logs.api(log).appendMessages(key.producer(), 0, messages);
     var unused =
         future.whenComplete(
             (result, thrown) -> {

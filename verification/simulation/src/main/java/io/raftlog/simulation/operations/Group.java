@@ -4,11 +4,10 @@ import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.LogRecord;
 import io.raftlog.NodeClosedException;
+import io.raftlog.RaftLog;
 import io.raftlog.StartAt;
 import io.raftlog.internal.format.entry.ControlRun.Seek.Mode;
 import io.raftlog.internal.format.entry.SubscriptionId;
-import io.raftlog.internal.handles.consume.Handling;
-import io.raftlog.internal.handles.consume.Seeks;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.tables.Subscribed;
 import io.raftlog.internal.support.Futures;
@@ -119,11 +118,16 @@ final class Group {
             .withThreads((int) random.between(1, count))
             .withLease(Duration.ofNanos(leaseNanos))
             .withBackoff(Duration.ofMillis(random.logUniform(10, 300)), Duration.ofSeconds(1));
-    Handling handling =
-        new Handling(random.pick(List.of(1, 1, 3, 100)), records -> handle(process, log, records));
+    int maxBatch = random.pick(List.of(1, 1, 3, 100));
     note("consume", process, count + " slices");
     ConsumerFeed feed =
-        process.consumers.add(process.consumerPorts.port(log), id, options, handling);
+        process
+            .logs
+            .api(log)
+            .consumeBatches(
+                id.toString(),
+                options.withMaxBatch(maxBatch),
+                records -> handle(process, log, records));
     instances.add(new Instance(process, count, feed));
     var unused =
         feed.ended()
@@ -165,13 +169,13 @@ final class Group {
 
   /** A seek may follow at once, and so meet the claims that the first one has caused. */
   private void seek(NodeProcess process, Replica log) {
-    Seeks calls = process.consumers.seeks(process.consumerPorts.port(log));
+    RaftLog calls = process.logs.api(log);
     if (random.chance(0.15)) {
-      order(process, Mode.REMOVE, calls.remove(id).thenApply(done -> 0L));
+      order(process, Mode.REMOVE, calls.removeSubscription(id.toString()).thenApply(done -> 0L));
     } else {
       StartAt offset = StartAt.offset(random.between(0, log.reader().endOffset()));
       StartAt to = random.pick(List.of(offset, offset, StartAt.earliest(), StartAt.latest()));
-      order(process, Mode.MOVE, calls.move(id, to));
+      order(process, Mode.MOVE, calls.seek(id.toString(), to));
     }
     if (!site.isHealed && random.chance(0.5)) {
       process.consumerPorts.executeLater(
@@ -189,11 +193,7 @@ final class Group {
                 order(
                     process,
                     Mode.SKIP,
-                    process
-                        .consumers
-                        .seeks(process.consumerPorts.port(log))
-                        .skip(id, offset)
-                        .thenApply(done -> offset)));
+                    process.logs.api(log).skip(id.toString(), offset).thenApply(done -> offset)));
   }
 
   private void order(NodeProcess process, Mode mode, CompletableFuture<Long> future) {

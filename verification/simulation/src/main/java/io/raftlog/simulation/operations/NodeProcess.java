@@ -5,6 +5,7 @@ import io.raftlog.LogStatus;
 import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.NodeStartException;
+import io.raftlog.RaftLog;
 import io.raftlog.internal.cluster.ClusterAgent;
 import io.raftlog.internal.cluster.ClusterContext;
 import io.raftlog.internal.format.entry.Member;
@@ -75,7 +76,7 @@ final class NodeProcess implements SimulatedProcess {
     Map<NodeId, String> members = new TreeMap<>();
     server.members.forEach(id -> members.put(id, Server.address(id)));
     NavigableMap<String, LogOptions> builderLogs = new TreeMap<>();
-    server.logs.forEach(name -> builderLogs.put(name, Site.OPTIONS));
+    server.logs.forEach(name -> builderLogs.put(name, Site.optionsOf(name)));
     this.context =
         new ClusterContext(
             self, members, builderLogs, transport, logs, logs.callbacks, this::nowNanos);
@@ -130,6 +131,10 @@ final class NodeProcess implements SimulatedProcess {
   /** The agent, from the end of the start to the beginning of the close. */
   Optional<ClusterAgent> agent() {
     return Optional.ofNullable(agent).filter(any -> isAlive && !isClosing);
+  }
+
+  RaftLog log(String logId) {
+    return logs.log(logId).orElseThrow();
   }
 
   boolean isReady() {

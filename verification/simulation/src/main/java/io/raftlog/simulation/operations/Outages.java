@@ -7,6 +7,8 @@ import java.util.List;
 
 /** Crashes, closes and pauses nodes, and cuts links, until the site is healed. */
 final class Outages {
+  static final long LONGEST_NANOS = 5 * Site.SECOND;
+
   private final World world;
   private final Site site;
   private final SeededRandom random;
@@ -25,7 +27,7 @@ final class Outages {
         () -> {
           List<Server> on = site.where(Server::isOn);
           if (!site.isHealed && !on.isEmpty()) {
-            strike(random.pick(on), on, random.logUniform(20 * Site.MILLI, 5 * Site.SECOND));
+            strike(random.pick(on), on, random.logUniform(20 * Site.MILLI, LONGEST_NANOS));
           }
           start();
         });

@@ -6,11 +6,10 @@ import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.internal.handles.consume.ConsumerPorts;
 import io.raftlog.internal.handles.port.LogPort;
-import io.raftlog.internal.handles.port.ReplicaPort;
 import io.raftlog.internal.handles.subscription.DeliveryThreads;
 import io.raftlog.internal.node.FrameRouter;
-import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.support.TaskTimer;
 import io.raftlog.simulation.cluster.Coroutine;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.World;
@@ -19,10 +18,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** What the consumers of one process get from it: threads, small reads, and the network. */
-final class ProcessConsumers implements ConsumerPorts, DeliveryThreads {
+final class ProcessConsumers implements ConsumerPorts, DeliveryThreads, TaskTimer {
   /** The share of deliveries whose handler may take time. Each needs a real thread. */
   private static final double SLOW_SHARE = 0.15;
 
@@ -73,11 +73,7 @@ final class ProcessConsumers implements ConsumerPorts, DeliveryThreads {
 
   @Override
   public Optional<LogPort> port(String logId) {
-    return process.logs.replica(logId).map(this::port);
-  }
-
-  LogPort port(Replica replica) {
-    return new ReplicaPort(replica, this::nowNanos);
+    return process.logs.replica(logId).map(replica -> process.logs.api(replica).backend());
   }
 
   @Override
@@ -106,6 +102,29 @@ final class ProcessConsumers implements ConsumerPorts, DeliveryThreads {
           }
         },
         random.nextLong(latencyNanos));
+  }
+
+  @Override
+  public void execute(Runnable task, long delayNanos) {
+    executeLater(task, delayNanos);
+  }
+
+  @Override
+  public Runnable repeat(Runnable task, long intervalNanos) {
+    AtomicBoolean isCancelled = new AtomicBoolean();
+    repeat(task, intervalNanos, isCancelled);
+    return () -> isCancelled.set(true);
+  }
+
+  private void repeat(Runnable task, long intervalNanos, AtomicBoolean isCancelled) {
+    executeLater(
+        () -> {
+          if (!isCancelled.get()) {
+            task.run();
+            repeat(task, intervalNanos, isCancelled);
+          }
+        },
+        intervalNanos);
   }
 
   private void resume(Coroutine delivery) {

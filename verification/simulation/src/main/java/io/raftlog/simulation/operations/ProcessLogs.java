@@ -11,6 +11,10 @@ import io.raftlog.internal.core.state.CoreConfig;
 import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.format.wire.WireCodec;
+import io.raftlog.internal.handles.CapacityWaiters;
+import io.raftlog.internal.handles.NodeLog;
+import io.raftlog.internal.handles.ReplicaBackend;
+import io.raftlog.internal.handles.subscription.Subscriptions;
 import io.raftlog.internal.machine.MachineLog;
 import io.raftlog.internal.machine.ReplicatedMachine;
 import io.raftlog.internal.machine.RequestHeap;
@@ -19,6 +23,7 @@ import io.raftlog.internal.node.schedule.Slot;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.log.Journal;
 import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.memory.HeapShares;
 import io.raftlog.internal.replica.memory.MemoryBudget;
 import io.raftlog.internal.replica.port.LogDroppedException;
 import io.raftlog.internal.replica.port.ReadPauses;
@@ -31,7 +36,7 @@ import io.raftlog.simulation.cluster.Settings;
 import io.raftlog.simulation.cluster.SimulatedThreads;
 import io.raftlog.simulation.cluster.World;
 import io.raftlog.spi.LogStorage;
-import java.lang.reflect.Proxy;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,19 +49,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The logs of one process, run by the shipped scheduler on simulated threads. */
 final class ProcessLogs implements LogHost {
-  /** The agent only hands a log's API on to its caller. The simulator's clients call replicas. */
-  private static final RaftLog API =
-      (RaftLog)
-          Proxy.newProxyInstance(
-              RaftLog.class.getClassLoader(),
-              new Class<?>[] {RaftLog.class},
-              (proxy, method, arguments) -> {
-                throw new UnsupportedOperationException(method.getName());
-              });
 
   /** Far less than a real node's, since the entries of a run are short. */
   private static final int MIN_COMPRESSED_BYTES = 256;
 
+  private static final long HEAP_BYTES = 1L << 30;
   private static final long CLOSE_POLL_NANOS = 10_000_000;
 
   final Scheduler scheduler;
@@ -70,6 +67,7 @@ final class ProcessLogs implements LogHost {
   private final SimulatedThreads machineThreads;
   private final Map<String, Replica> replicas = new TreeMap<>();
   private final Map<String, LogStorage> storages = new TreeMap<>();
+  private final Map<Replica, NodeLog> apis = new LinkedHashMap<>();
   private @Nullable ReplicatedMachine<?> catalog;
   private boolean isClosed;
 
@@ -124,12 +122,31 @@ final class ProcessLogs implements LogHost {
     Replica replica =
         new Replica(
             config(logId, storageId, options, plan), codec, ports, journal, process.nowNanos());
+    apis.put(replica, newApi(replica, options));
     prepare.accept(replica);
     scheduler.add(slot, replica);
     loop.wakeUp();
     replicas.put(logId, replica);
     storages.put(logId, storage);
     process.trace("open", storageId);
+  }
+
+  private NodeLog newApi(Replica replica, LogOptions options) {
+    ProcessConsumers threads = process.consumerPorts;
+    HeapShares heap = new HeapShares(List.of(options), HEAP_BYTES);
+    return new NodeLog(
+        process.self.node(),
+        new ReplicaBackend(replica, options, heap, threads, callbacks),
+        new Subscriptions(threads),
+        callbacks,
+        threads,
+        new CapacityWaiters(),
+        process.consumers);
+  }
+
+  /** The public API of a replica, even if its log has been deleted. */
+  NodeLog api(Replica replica) {
+    return Objects.requireNonNull(apis.get(replica));
   }
 
   private ReplicaConfig config(
@@ -212,7 +229,7 @@ final class ProcessLogs implements LogHost {
 
   @Override
   public Optional<RaftLog> log(String logId) {
-    return replica(logId).map(replica -> API);
+    return replica(logId).map(this::api);
   }
 
   @Override

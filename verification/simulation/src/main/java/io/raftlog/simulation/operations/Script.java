@@ -1,5 +1,8 @@
 package io.raftlog.simulation.operations;
 
+import io.raftlog.Consistency;
+import io.raftlog.LogRecord;
+import io.raftlog.RaftLog;
 import io.raftlog.RaftLogException;
 import io.raftlog.StaleReadException;
 import io.raftlog.internal.cluster.ClusterAgent;
@@ -8,6 +11,7 @@ import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.Coroutine;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.World;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +46,21 @@ final class Script {
   void start(Runnable procedure) {
     steps = new Coroutine(() -> world.watch(procedure));
     world.queue.after(0, this::resume);
+  }
+
+  /** Runs the world until a procedure has ended, then stops all servers. */
+  void runToEnd(Runnable procedure) {
+    try {
+      start(procedure);
+      while (!isDone) {
+        world.queue.runUntil(world.now() + 5 * POLL_NANOS);
+        world.check();
+        site.servers.forEach(Server::supervise);
+      }
+    } finally {
+      unwind();
+      site.servers.forEach(Server::switchOff);
+    }
   }
 
   private void resume() {
@@ -151,5 +170,30 @@ final class Script {
       last = begin(what, on, call);
     }
     return last.process();
+  }
+
+  /** Waits until a process has applied everything that is committed in a log. */
+  void catchUp(NodeProcess process, String logId) {
+    insist(
+        "catch up with " + logId,
+        site::members,
+        agent -> process.log(logId).endOffset(Consistency.LINEARIZABLE));
+  }
+
+  /** Reads all records of a log that has never been trimmed. */
+  List<LogRecord> readAll(NodeProcess process, String logId) {
+    catchUp(process, logId);
+    RaftLog log = process.log(logId);
+    List<LogRecord> records = new ArrayList<>();
+    while (records.size() < log.status().endOffset()) {
+      insist(
+          "read " + logId,
+          site::members,
+          agent ->
+              Futures.unwrapped(
+                  log.read(records.size(), 100)
+                      .thenAccept(found -> records.addAll(found.records()))));
+    }
+    return records;
   }
 }

@@ -2,6 +2,7 @@ package io.raftlog.simulation.operations;
 
 import io.raftlog.LogOptions;
 import io.raftlog.NodeId;
+import io.raftlog.Retention;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.World;
@@ -18,9 +19,12 @@ final class Site {
   static final long MILLI = 1_000_000;
   static final long SECOND = 1_000 * MILLI;
 
-  /** The options of all logs. */
+  /** The options of all logs except queues. */
   static final LogOptions OPTIONS =
       LogOptions.builder().appendTimeout(Duration.ofSeconds(4)).build();
+
+  /** Logs whose names start with this prefix keep only the records that a subscription needs. */
+  static final String QUEUE = "queue-";
 
   private static final int SERVERS = 7;
 
@@ -47,12 +51,32 @@ final class Site {
     farNanos = random.chance(0.5) ? random.between(80, 150) * MILLI : 0;
   }
 
+  static LogOptions optionsOf(String logId) {
+    return logId.startsWith(QUEUE)
+        ? LogOptions.builder()
+            .appendTimeout(OPTIONS.appendTimeout())
+            .retention(Retention.NEEDED)
+            .build()
+        : OPTIONS;
+  }
+
   long distanceNanos(NodeId from, NodeId to) {
     return from.equals(far) || to.equals(far) ? farNanos : 0;
   }
 
   boolean isFar(Server server) {
     return distanceNanos(server.id, server.id) > 0;
+  }
+
+  /** Starts a cluster of three members with the given logs. */
+  void startMembers(List<String> logs) {
+    List<Server> first = servers.subList(0, 3);
+    for (Server server : first) {
+      server.role = Server.Role.VOTER;
+      first.forEach(member -> server.members.add(member.id));
+      server.logs.addAll(logs);
+      server.switchOn();
+    }
   }
 
   List<Server> where(Predicate<Server> which) {

@@ -36,7 +36,8 @@ class MutantsTest {
               MemberMutants.ALL,
               AgentMutants.ALL,
               ConsumerMutants.ALL,
-              CompressionMutants.ALL)
+              CompressionMutants.ALL,
+              QueueMutants.ALL)
           .flatMap(List::stream)
           .toList();
 

@@ -1,0 +1,69 @@
+package io.raftlog.internal.handles.consume;
+
+import io.raftlog.StartAt;
+import io.raftlog.internal.handles.subscription.Offsets;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates a consumer's subscription unless it exists, without waiting for an assignment or for the
+ * dead-letter log. Attempts follow each other, on any thread.
+ */
+final class GroupCreation {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupCreation.class);
+  private static final long NONE = -1;
+
+  private final ConsumeCall call;
+  private final Offsets offsets;
+  private final Seeks seeks;
+
+  /** The start offset of an attempt that has not finished, and may have created the group. */
+  private volatile long proposedOffset = NONE;
+
+  GroupCreation(ConsumeCall call) {
+    this.call = call;
+    this.offsets = new Offsets(call.log());
+    this.seeks = new Seeks(call.log(), call.ports());
+  }
+
+  /** Completes when the subscription is durable. After a failure, it can be called again. */
+  CompletableFuture<Void> attempt() {
+    return offsets
+        .caughtUp()
+        .thenCompose(end -> createIfMissing())
+        .thenCompose(exists -> followTrim())
+        .thenRun(() -> proposedOffset = NONE);
+  }
+
+  private CompletableFuture<Void> createIfMissing() {
+    if (!call.log().positions().slicesOf(call.group()).isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return offsets
+        .of(call.options().start())
+        .thenCompose(offset -> offsets.awaitEnd(offset).thenApply(known -> offset))
+        .thenCompose(
+            offset -> {
+              proposedOffset = offset;
+              return seeks.create(call.group(), call.options().slices(), offset);
+            });
+  }
+
+  /** A trim may enter the log between the choice of the start offset and the creation. */
+  private CompletableFuture<Void> followTrim() {
+    long startOffset = call.log().startOffset();
+    long position = proposedOffset == NONE ? startOffset : seeks.lowestPosition(call.group());
+    if (position >= startOffset
+        || position > proposedOffset
+        || call.options().start().kind() == StartAt.Kind.OFFSET) {
+      return CompletableFuture.completedFuture(null);
+    }
+    LOG.warn(
+        "{} starts after records that were trimmed while its subscription was being created: from={} to={}",
+        call.label(),
+        position,
+        startOffset);
+    return seeks.skipTrimmed(call.group(), startOffset);
+  }
+}

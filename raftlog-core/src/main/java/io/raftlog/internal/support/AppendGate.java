@@ -1,0 +1,240 @@
+package io.raftlog.internal.support;
+
+import io.raftlog.BackpressureException;
+import io.raftlog.NoLeaderException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds an instance's appends to one log while a consumer group is being created. Otherwise a
+ * record that is appended right after {@code consume} could be trimmed, or come before the group's
+ * first offset.
+ *
+ * <p>Calls and barriers wait in one queue. Calls therefore keep their order, and wait only for the
+ * barriers that were added before them. Any thread; guarded by a lock, outside of which futures
+ * complete.
+ */
+public final class AppendGate {
+  /** How often timeouts are checked, and a call is retried after backpressure. */
+  private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /** What the gate needs to know about its log. */
+  public interface Limits {
+    String logId();
+
+    long appendTimeoutNanos();
+
+    int maxInFlightAppends();
+
+    /** The most bytes that may wait outside the log's own buffers. */
+    long maxWaitingBytes();
+
+    /** Whether the log rejects records because a disk is full. */
+    boolean hasFullDisk();
+  }
+
+  /** A call that owns a copy of its arguments. */
+  public interface Call {
+    /**
+     * Passes the call to the log.
+     *
+     * @param afterwards runs a task outside the gate's lock
+     * @return why the log rejected the call, or null if it accepted it
+     */
+    @Nullable Throwable trySend(Executor afterwards);
+
+    /** Reports that the call was not sent, and never will be. */
+    void fail(Throwable cause);
+  }
+
+  /** A call, and the number of barriers that were added before it. */
+  private record Waiting(Call call, long barriersBefore, long bytes, long sinceNanos) {}
+
+  private final Limits log;
+  private final TaskTimer timer;
+  private final Callbacks callbacks;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final ArrayDeque<Waiting> queue = new ArrayDeque<>(0);
+
+  /** The numbers of the barriers that are still in place. */
+  private final TreeSet<Long> barriers = new TreeSet<>();
+
+  private long nextBarrier;
+  private long waitingBytes;
+
+  /** The log's rejection of the first waiting call. New calls get it too, so the queue drains. */
+  private @Nullable BackpressureException backpressure;
+
+  private @Nullable Runnable cancelTicks;
+  private volatile boolean isOpen = true;
+
+  public AppendGate(Limits log, TaskTimer timer, Callbacks callbacks) {
+    this.log = log;
+    this.timer = timer;
+    this.callbacks = callbacks;
+  }
+
+  /** Whether a call may go to the log directly. */
+  public boolean isOpen() {
+    return isOpen;
+  }
+
+  /** Holds all later calls until a future has completed, normally or not. */
+  public void holdUntil(CompletableFuture<?> barrier) {
+    if (barrier.isDone()) {
+      return;
+    }
+    long number;
+    lock.lock();
+    try {
+      number = nextBarrier++;
+      barriers.add(number);
+      isOpen = false;
+    } finally {
+      lock.unlock();
+    }
+    var unused = barrier.whenComplete((value, thrown) -> update(after -> barriers.remove(number)));
+  }
+
+  /** Makes a call now if the gate is open, and otherwise when its turn comes. */
+  public <T> CompletableFuture<T> pass(long bytes, Supplier<CompletableFuture<T>> call) {
+    if (isOpen) {
+      return call.get();
+    }
+    FutureCall<T> held = new FutureCall<>(call, new CompletableFuture<>());
+    BackpressureException rejection = tryQueue(bytes, held);
+    return rejection == null ? held.result() : CompletableFuture.failedFuture(rejection);
+  }
+
+  /** Queues a call. Returns null, or the rejection if the queue is full. */
+  public @Nullable BackpressureException tryQueue(long bytes, Call call) {
+    lock.lock();
+    try {
+      if (backpressure != null) {
+        return backpressure;
+      }
+      if (queue.size() >= log.maxInFlightAppends()
+          || (!queue.isEmpty() && waitingBytes + bytes > log.maxWaitingBytes())) {
+        return new BackpressureException(
+            "log %s: %s appends of %s bytes are waiting for a consumer to subscribe; nothing was appended, retry when some have completed"
+                .formatted(log.logId(), queue.size(), waitingBytes));
+      }
+      queue.add(new Waiting(call, nextBarrier, bytes, timer.nowNanos()));
+      waitingBytes += bytes;
+      isOpen = false;
+      if (cancelTicks == null) {
+        cancelTicks = timer.repeat(() -> Callbacks.run(() -> update(this::expire)), TICK_NANOS);
+      }
+      if (!barriers.isEmpty()) {
+        return null;
+      }
+    } finally {
+      lock.unlock();
+    }
+    // The last barrier was removed after the caller had checked. The caller may hold a lock.
+    callbacks.execute(() -> update(after -> {}));
+    return null;
+  }
+
+  /** Fails the waiting calls with an error that the log would report for each of them. */
+  public void failWaiting(Throwable cause) {
+    update(
+        after -> {
+          while (!queue.isEmpty()) {
+            failFirst(cause, after);
+          }
+        });
+  }
+
+  /** Passes all waiting calls to a log that has been closed, and so fails them. */
+  public void close() {
+    update(after -> barriers.clear());
+  }
+
+  /** Applies a change under the lock, then sends the calls that no longer have to wait. */
+  private void update(Consumer<Executor> change) {
+    List<Runnable> after = new ArrayList<>();
+    lock.lock();
+    try {
+      change.accept(after::add);
+      sendReleased(after::add);
+      isOpen = queue.isEmpty() && barriers.isEmpty();
+      if (queue.isEmpty() && cancelTicks != null) {
+        cancelTicks.run();
+        cancelTicks = null;
+      }
+    } finally {
+      lock.unlock();
+      if (!after.isEmpty()) {
+        callbacks.executeAll(after);
+      }
+    }
+  }
+
+  private void sendReleased(Executor after) {
+    backpressure = null;
+    while (!queue.isEmpty() && barriers.lower(queue.element().barriersBefore()) == null) {
+      Throwable rejection;
+      try {
+        rejection = queue.element().call().trySend(after);
+      } catch (RuntimeException e) {
+        rejection = e;
+      }
+      if (rejection == null) {
+        waitingBytes -= queue.remove().bytes();
+      } else if (rejection instanceof BackpressureException busy && !log.hasFullDisk()) {
+        backpressure = busy;
+        return;
+      } else {
+        failFirst(rejection, after);
+      }
+    }
+  }
+
+  private void expire(Executor after) {
+    while (!queue.isEmpty()
+        && timer.nowNanos() - queue.element().sinceNanos() >= log.appendTimeoutNanos()) {
+      failFirst(
+          backpressure != null
+              ? backpressure
+              : new NoLeaderException(
+                  "log %s: timed out waiting for a leader to confirm a consumer's subscription; nothing was appended. Check that a majority of the members is reachable, then retry"
+                      .formatted(log.logId())),
+          after);
+    }
+  }
+
+  private void failFirst(Throwable cause, Executor after) {
+    Waiting first = queue.element();
+    after.execute(() -> first.call().fail(cause));
+    waitingBytes -= queue.remove().bytes();
+  }
+
+  private record FutureCall<T>(Supplier<CompletableFuture<T>> call, CompletableFuture<T> result)
+      implements Call {
+    @Override
+    public @Nullable Throwable trySend(Executor afterwards) {
+      CompletableFuture<T> sent = call.get();
+      Throwable rejection = Futures.failureOf(sent);
+      if (rejection != null) {
+        return Futures.cause(rejection);
+      }
+      afterwards.execute(() -> Futures.forward(sent, result, Runnable::run));
+      return null;
+    }
+
+    @Override
+    public void fail(Throwable cause) {
+      result.completeExceptionally(cause);
+    }
+  }
+}

@@ -1,0 +1,18 @@
+package io.raftlog.internal.support;
+
+/**
+ * The monotonic clock and the timer of a node or client. The simulator replaces both. Any thread.
+ */
+public interface TaskTimer {
+  long nowNanos();
+
+  /** Runs a task once, after a delay. The task must not block. */
+  void execute(Runnable task, long delayNanos);
+
+  /**
+   * Runs a task periodically. The task must not block or throw.
+   *
+   * @return an action that cancels the task
+   */
+  Runnable repeat(Runnable task, long intervalNanos);
+}
