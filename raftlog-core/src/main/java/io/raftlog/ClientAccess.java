@@ -26,8 +26,8 @@ public interface ClientAccess {
    * @throws IllegalArgumentException when the token is too short
    */
   static ClientAccess ofToken(String token, ClientRights rights) {
-    Map<String, ClientRights> byDigest = Map.of(AccessFile.digestOfNew(token), rights);
-    return given -> Optional.ofNullable(byDigest.get(AccessFile.digest(given)));
+    Map<String, ClientRights> byDigest = Map.of(Tokens.digestOfNew(token), rights);
+    return given -> Optional.ofNullable(byDigest.get(Tokens.digest(given)));
   }
 
   /**
@@ -51,6 +51,6 @@ public interface ClientAccess {
    * @throws IllegalArgumentException when the file cannot be read, or has a mistake
    */
   static ClientAccess ofFile(Path file) {
-    return new AccessFile(file);
+    return new AccessFile(file, System.getenv());
   }
 }

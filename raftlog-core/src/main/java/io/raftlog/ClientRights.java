@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -50,8 +51,14 @@ public final class ClientRights {
   private final List<Rule> rules;
   private final int maxProducers;
   private final int maxSubscriptions;
+  private final boolean hasScopedRequestIds;
 
-  private ClientRights(String principal, List<Rule> rules, int maxProducers, int maxSubscriptions) {
+  private ClientRights(
+      String principal,
+      List<Rule> rules,
+      int maxProducers,
+      int maxSubscriptions,
+      boolean hasScopedRequestIds) {
     if (maxProducers < 0 || maxSubscriptions < 0) {
       throw new IllegalArgumentException("a quota must not be negative");
     }
@@ -59,6 +66,7 @@ public final class ClientRights {
     this.rules = rules;
     this.maxProducers = maxProducers;
     this.maxSubscriptions = maxSubscriptions;
+    this.hasScopedRequestIds = hasScopedRequestIds;
   }
 
   /**
@@ -71,7 +79,8 @@ public final class ClientRights {
     if (principal.isBlank()) {
       throw new IllegalArgumentException("a principal needs a name");
     }
-    return new ClientRights(principal, List.of(), DEFAULT_MAX_PRODUCERS, DEFAULT_MAX_SUBSCRIPTIONS);
+    return new ClientRights(
+        principal, List.of(), DEFAULT_MAX_PRODUCERS, DEFAULT_MAX_SUBSCRIPTIONS, false);
   }
 
   /**
@@ -115,7 +124,7 @@ public final class ClientRights {
    * @throws IllegalArgumentException when a pattern is malformed
    */
   public ClientRights allow(Action action, String logs, String names) {
-    if (!logs.matches("[A-Za-z0-9._-]+\\*?|\\*") || !names.matches("[^*]+\\*?|\\*")) {
+    if (!logs.matches("[A-Za-z0-9._-]+\\*?|\\*") || !isNamePattern(names)) {
       throw new IllegalArgumentException(
           "a pattern is one name, or a prefix followed by *; these are \""
               + logs
@@ -128,7 +137,8 @@ public final class ClientRights {
     }
     List<Rule> more = new ArrayList<>(rules);
     more.add(new Rule(action, logs, names));
-    return new ClientRights(principal, List.copyOf(more), maxProducers, maxSubscriptions);
+    return new ClientRights(
+        principal, List.copyOf(more), maxProducers, maxSubscriptions, hasScopedRequestIds);
   }
 
   /**
@@ -138,7 +148,7 @@ public final class ClientRights {
    * @return the changed rights
    */
   public ClientRights withMaxProducers(int quota) {
-    return new ClientRights(principal, rules, quota, maxSubscriptions);
+    return new ClientRights(principal, rules, quota, maxSubscriptions, hasScopedRequestIds);
   }
 
   /**
@@ -149,7 +159,42 @@ public final class ClientRights {
    * @return the changed rights
    */
   public ClientRights withMaxSubscriptions(int quota) {
-    return new ClientRights(principal, rules, maxProducers, quota);
+    return new ClientRights(principal, rules, maxProducers, quota, hasScopedRequestIds);
+  }
+
+  /**
+   * Sets whether the principal's {@linkplain Commands#submit(String, byte[]) request ids} are
+   * separate from those of other principals. If two principals with scoped ids both submit {@code
+   * order-17}, both commands are applied. An id from a member, or from a principal without this
+   * option, still matches every caller.
+   *
+   * <p>The first scoped id in a log needs all members to be at feature level 9, and the members
+   * cannot be downgraded afterwards. The scope is the principal's name, so a retry is not
+   * deduplicated across a renaming.
+   *
+   * @param scoped true to separate the ids; false by default
+   * @return a copy with this setting
+   * @throws IllegalArgumentException if the ids are scoped and the principal's name exceeds 255
+   *     bytes of UTF-8
+   */
+  public ClientRights withScopedRequestIds(boolean scoped) {
+    if (scoped
+        && (principal.getBytes(StandardCharsets.UTF_8).length > 255
+            || !StandardCharsets.UTF_8.newEncoder().canEncode(principal))) {
+      throw new IllegalArgumentException(
+          "scoped request ids need a principal name that is valid Unicode of at most 255 bytes of UTF-8, but it was \"%s\""
+              .formatted(principal));
+    }
+    return new ClientRights(principal, rules, maxProducers, maxSubscriptions, scoped);
+  }
+
+  /**
+   * Returns whether the principal's request ids are separate from those of other principals.
+   *
+   * @return true if the ids are {@linkplain #withScopedRequestIds scoped}
+   */
+  public boolean hasScopedRequestIds() {
+    return hasScopedRequestIds;
   }
 
   /**
@@ -207,6 +252,10 @@ public final class ClientRights {
     return false;
   }
 
+  static boolean isNamePattern(String text) {
+    return text.matches("[^*]+\\*?|\\*");
+  }
+
   private static boolean matches(String pattern, String name) {
     return pattern.endsWith("*")
         ? name.regionMatches(0, pattern, 0, pattern.length() - 1)
@@ -219,7 +268,8 @@ public final class ClientRights {
         && principal.equals(that.principal)
         && rules.equals(that.rules)
         && maxProducers == that.maxProducers
-        && maxSubscriptions == that.maxSubscriptions;
+        && maxSubscriptions == that.maxSubscriptions
+        && hasScopedRequestIds == that.hasScopedRequestIds;
   }
 
   @Override

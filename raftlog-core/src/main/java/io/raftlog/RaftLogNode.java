@@ -178,7 +178,7 @@ public final class RaftLogNode implements RaftLogs {
       String logId, Supplier<S> factory, StateOptions options) {
     Objects.requireNonNull(factory, "factory must not be null");
     Objects.requireNonNull(options, "options must not be null");
-    return node.replicated(log(logId).id(), factory, options);
+    return node.replicated(log(logId).id(), factory, options, null);
   }
 
   /**
@@ -210,7 +210,9 @@ public final class RaftLogNode implements RaftLogs {
   public <S extends TypedStateMachine<C, A>, C, A> TypedReplicated<S, C, A> replicatedTyped(
       String logId, Supplier<S> factory, StateOptions options) {
     S empty = Objects.requireNonNull(factory.get(), "the factory returned null");
-    return new TypedReplicated<>(replicated(logId, factory, options), empty);
+    Objects.requireNonNull(options, "options must not be null");
+    return new TypedReplicated<>(
+        node.replicated(log(logId).id(), factory, options, empty.commandCodec()), empty);
   }
 
   /**

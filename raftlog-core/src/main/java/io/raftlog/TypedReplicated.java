@@ -1,11 +1,8 @@
 package io.raftlog;
 
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
+import io.raftlog.internal.support.CodecCalls;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Submits objects to a {@link TypedStateMachine}; created by {@link RaftLogNode#replicatedTyped}.
@@ -20,23 +17,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TypedReplicated<S extends TypedStateMachine<C, A>, C, A>
     implements AutoCloseable {
-  private final Replicated<S> unchecked;
-  private final Replicated<S> checked;
+  private final Replicated<S> machine;
   private final Codec<C> commands;
   private final Codec<A> answers;
 
-  @SuppressWarnings("unchecked") // a proxy has no type arguments
   TypedReplicated(Replicated<S> machine, S empty) {
-    this.unchecked = machine;
+    this.machine = machine;
     this.commands = empty.commandCodec();
     this.answers = empty.answerCodec();
-    // A proxy, so that no method that Replicated gains can be forgotten here.
-    this.checked =
-        (Replicated<S>)
-            Proxy.newProxyInstance(
-                Replicated.class.getClassLoader(),
-                new Class<?>[] {Replicated.class},
-                this::forward);
   }
 
   /**
@@ -48,7 +36,7 @@ public final class TypedReplicated<S extends TypedStateMachine<C, A>, C, A>
    *     or is too long. Nothing was appended
    */
   public CompletableFuture<TypedAnswer<A>> submit(C command) {
-    return decoded(unchecked.submit(encode(command)));
+    return decoded(machine.submit(encode(command)));
   }
 
   /**
@@ -60,7 +48,7 @@ public final class TypedReplicated<S extends TypedStateMachine<C, A>, C, A>
    * @throws IllegalArgumentException as {@link #submit(Object)} does, and for a bad id
    */
   public CompletableFuture<TypedAnswer<A>> submit(String requestId, C command) {
-    return decoded(unchecked.submit(requestId, encode(command)));
+    return decoded(machine.submit(requestId, encode(command)));
   }
 
   /**
@@ -71,7 +59,7 @@ public final class TypedReplicated<S extends TypedStateMachine<C, A>, C, A>
    * @throws IllegalArgumentException as {@link #submit(Object)} does
    */
   public CompletableFuture<TypedAnswer<A>> submitUntilAnswered(C command) {
-    return decoded(unchecked.submitUntilAnswered(encode(command)));
+    return decoded(machine.submitUntilAnswered(encode(command)));
   }
 
   /**
@@ -82,44 +70,22 @@ public final class TypedReplicated<S extends TypedStateMachine<C, A>, C, A>
    * @return always the same object
    */
   public Replicated<S> machine() {
-    return checked;
+    return machine;
   }
 
   /** Stops the machine on this node; see {@link Replicated#close}. */
   @Override
   public void close() {
-    unchecked.close();
+    machine.close();
   }
 
   private byte[] encode(C command) {
-    return decodable(CodecCalls.encode(commands, command, cause -> refusal("encoded", cause)));
-  }
-
-  private byte[] decodable(byte[] command) {
-    CodecCalls.decode(commands, command.clone(), cause -> refusal("decoded", cause));
-    return command;
-  }
-
-  private static RuntimeException refusal(String step, Throwable cause) {
-    return new IllegalArgumentException(
-        "the command cannot be " + step + ", and nothing was appended: " + cause, cause);
-  }
-
-  /** Every byte array among the arguments of {@link Replicated} is a command. */
-  private @Nullable Object forward(Object proxy, Method method, Object @Nullable [] arguments)
-      throws Throwable {
-    for (int i = 0; arguments != null && i < arguments.length; i++) {
-      if (arguments[i] instanceof byte[] command) {
-        arguments[i] = decodable(command.clone());
-      } else if (arguments[i] instanceof Replicated<?> other && other == checked) {
-        arguments[i] = unchecked; // for equals
-      }
-    }
-    try {
-      return method.invoke(unchecked, arguments);
-    } catch (InvocationTargetException e) {
-      throw e.getCause() == null ? e : e.getCause();
-    }
+    return CodecCalls.encode(
+        commands,
+        command,
+        cause ->
+            new IllegalArgumentException(
+                "the command cannot be encoded, and nothing was appended: " + cause, cause));
   }
 
   /** Unlike a dependent stage, it fails with the cause itself. */

@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import io.raftlog.internal.support.CodecCalls;
 import java.util.Objects;
 
 /**

@@ -8,10 +8,13 @@ import io.raftlog.ClientRights.Action;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The file with the rules of access, as people write and save it. */
 class AccessFileTest {
@@ -55,6 +58,16 @@ class AccessFileTest {
           allow append orders *-billing | a pattern is one name
           max-producers 1,000 | plain digits
           principal billing | named twice
+          token ${RAFTLOG_UNSET_TOKEN} | ${RAFTLOG_UNSET_TOKEN}: the environment variable is not set
+          token "${RAFTLOG_UNSET_TOKEN}" | the environment variable is not set
+          token ${TOKEN:-0123456789abcdef} | unresolved placeholder
+          token ${billing.client.token} | unresolved placeholder
+          token $BILLING_CLIENT_TOKEN | unresolved placeholder
+          token "$(BILLING_CLIENT_TOKEN)" | unresolved placeholder
+          token %BILLING_CLIENT_TOKEN% | unresolved placeholder
+          token {{ .Values.billing.token }} | unresolved placeholder
+          token <the-token-of-billing> | unresolved placeholder
+          request-ids private | request-ids scoped
           """)
   void shouldNameTheLineOfAMistakeButNoToken(String line, String message) throws IOException {
     Path file = file(RULES + line);
@@ -62,6 +75,82 @@ class AccessFileTest {
     assertThatThrownBy(() -> ClientAccess.ofFile(file))
         .hasMessageContainingAll("line 4", message)
         .hasMessageNotContainingAny(TOKEN, "0123456789abcdef");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"${BILLING_TOKEN}", "\"${BILLING_TOKEN}\""})
+  void shouldResolveAPlaceholderAndNeverAdmitItsText(String written) throws IOException {
+    ClientAccess access =
+        new AccessFile(file(RULES.replace(TOKEN, written)), Map.of("BILLING_TOKEN", TOKEN + "\n"));
+
+    assertThat(access.authenticate(TOKEN)).contains(BILLING);
+    assertThat(access.authenticate(written)).isEmpty();
+    assertThatThrownBy(() -> ClientAccess.ofToken(written, BILLING))
+        .hasMessageContaining("unresolved placeholder");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\"X\"", "'X'", "“X”"})
+  void shouldAcceptAQuotedTokenWithAndWithoutItsQuotes(String form) throws IOException {
+    String written = form.replace("X", TOKEN);
+
+    ClientAccess access = ClientAccess.ofFile(file(RULES.replace(TOKEN, written)));
+
+    assertThat(access.authenticate(TOKEN)).contains(BILLING);
+    assertThat(access.authenticate(written)).contains(BILLING);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"$2a$10$N9qo8uLOickgx2ZM", "p%4{x}\"<7>$Kq,z'19", "\"0123456789abcd\""})
+  void shouldAcceptATokenWithSpecialCharactersLiterally(String token) throws IOException {
+    assertThat(ClientAccess.ofFile(file(RULES.replace(TOKEN, token))).authenticate(token))
+        .contains(BILLING);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"billing,mails", "billing, mails,", "\"billing\", 'mails'", "bill*,mail*"})
+  void shouldReadListsAndKeepTheirLiteralText(String names) throws IOException {
+    ClientRights rights = rightsWith("allow read, subscribe orders, refunds " + names);
+
+    for (String log : List.of("orders", "refunds")) {
+      assertThat(List.of("billing", "mails", names))
+          .allMatch(name -> rights.allows(Action.SUBSCRIBE, log, name));
+      assertThat(rights.allows(Action.SUBSCRIBE, log, "audit")).isFalse();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\"eu,mails\"", "eu,*"})
+  void shouldNotSplitAQuotedNameOrAPrefixThatEndsWithAComma(String names) throws IOException {
+    ClientRights rights = rightsWith("allow subscribe orders " + names);
+
+    assertThat(rights.allows(Action.SUBSCRIBE, "orders", "eu,mails")).isTrue();
+    assertThat(rights.allows(Action.SUBSCRIBE, "orders", "mails")).isFalse();
+  }
+
+  @Test
+  void shouldWarnAboutNamesThatAreSeparatedBySpaces() {
+    AccessRules rules =
+        new AccessRules(
+            "rules", RULES + "allow ask orders sum count\nallow ask orders \"a b\", c", Map.of());
+
+    assertThat(rules.warnings())
+        .singleElement()
+        .asString()
+        .contains("line 4", "\"sum count\" is read as one name");
+  }
+
+  @Test
+  void shouldScopeRequestIdsOnlyWhenAsked() throws IOException {
+    assertThat(rightsWith("request-ids scoped"))
+        .isEqualTo(BILLING.withScopedRequestIds(true))
+        .isNotEqualTo(BILLING);
+    assertThat(rightsWith("request-ids shared")).isEqualTo(BILLING);
+  }
+
+  private ClientRights rightsWith(String line) throws IOException {
+    return ClientAccess.ofFile(file(RULES + line)).authenticate(TOKEN).orElseThrow();
   }
 
   @Test

@@ -27,6 +27,10 @@ class TypedMachineTest {
   static final class Sum extends TypedStateMachine<Long, Long> {
     long sum;
 
+    Sum() {
+      this(NUMBERS, NUMBERS);
+    }
+
     Sum(Codec<Long> commands, Codec<Long> answers) {
       super(commands, answers);
     }

@@ -21,9 +21,20 @@ import org.jspecify.annotations.Nullable;
 
 /** What {@link NodeLog} needs of a member's replica, or of a client's connection. Any thread. */
 public interface LogBackend extends LogPort, AppendGate.Limits {
-  /** The most bytes of one record and of one list. */
-  record Sizes(int maxPayloadBytes, int maxBatchBytes) {
-    /** Throws if records exceed a limit, so that they can never be appended. */
+  /**
+   * What a log accepts: the maximum bytes of one record and of one list, and a check of the
+   * payloads.
+   */
+  record Sizes(int maxPayloadBytes, int maxBatchBytes, Consumer<RecordBodies> payloadCheck) {
+    /** Accepts any payload within the limits. */
+    public Sizes(int maxPayloadBytes, int maxBatchBytes) {
+      this(maxPayloadBytes, maxBatchBytes, records -> {});
+    }
+
+    /**
+     * Throws if records exceed a limit or fail the payload check, so that they can never be
+     * appended.
+     */
     public void check(ProducerId producer, long firstSequence, RecordBodies records) {
       if (records.count() == 0) {
         throw new IllegalArgumentException("a list to append must have at least one payload");
@@ -46,6 +57,7 @@ public interface LogBackend extends LogPort, AppendGate.Limits {
         throw new IllegalArgumentException(
             "the list needs " + bytes + " bytes as one batch, maxBatchBytes is " + maxBatchBytes);
       }
+      payloadCheck.accept(records);
     }
   }
 

@@ -178,7 +178,7 @@ public final class NodeLog implements RaftLog, ProducerLog {
       long firstSequence,
       RecordBodies records,
       AppendCaller caller) {
-    checkLimits(producer, firstSequence, records);
+
     return appends.tryAppend(producer, registration, firstSequence, records, caller);
   }
 

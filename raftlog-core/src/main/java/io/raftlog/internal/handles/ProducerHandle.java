@@ -262,8 +262,8 @@ final class ProducerHandle implements Producer {
         return refuse(windowIsFull());
       }
       append = new Unsettled(nextSequence, records.count(), bytes);
+      log.checkLimits(producer, nextSequence, records);
       if (waiting > 0) {
-        log.checkLimits(producer, nextSequence, records);
         RecordBodies own = records.copy();
         append.records = () -> own;
         waiting++;

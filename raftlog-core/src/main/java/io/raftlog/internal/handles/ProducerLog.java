@@ -16,7 +16,9 @@ interface ProducerLog {
   /** Appends a control run; see {@link AppendAccumulator#append(ControlRun)}. */
   CompletableFuture<ControlOutcome> append(ControlRun run);
 
-  /** Checks and appends; see {@link AppendAccumulator#tryAppend}. */
+  /**
+   * Appends records that have passed {@link #checkLimits}; see {@link AppendAccumulator#tryAppend}.
+   */
   @Nullable RaftLogException tryAppend(
       ProducerId producer,
       long registration,

@@ -47,7 +47,9 @@ public final class ReplicaBackend implements LogBackend {
 
     this.replica = replica;
     this.options = options;
-    this.sizes = new Sizes(options.maxPayloadBytes(), options.maxBatchBytes());
+    this.sizes =
+        new Sizes(
+            options.maxPayloadBytes(), options.maxBatchBytes(), replica.machine()::checkCommands);
     this.heap = heap;
     this.timer = timer;
     this.callbacks = callbacks;

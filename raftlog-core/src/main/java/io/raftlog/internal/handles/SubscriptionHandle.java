@@ -371,6 +371,12 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     }
     if (cause instanceof NodeClosedException || cause instanceof LogFailedException) {
       end(ProducerHandle.reasonForOthers(cause));
+    } else if (cause instanceof IllegalArgumentException) {
+      end(
+          new NodeClosedException(
+              NodeClosedException.Reason.HANDLE_CLOSED,
+              "subscription \"%s\" is closed because the member rejected its results: %s"
+                  .formatted(id, cause.getMessage())));
     }
     // A wave that is refused for a full disk never reaches the tables that would fence it.
     RaftLogException over = over();

@@ -29,7 +29,7 @@ final class ClientRequests {
   private final Submissions submissions;
 
   /** The principal of each request without an answer, by id. */
-  private final Map<String, String> principals = new ConcurrentHashMap<>();
+  private final Map<RequestId, String> principals = new ConcurrentHashMap<>();
 
   /** How many requests of each principal have no answer. */
   private final Map<String, Integer> unanswered = new ConcurrentHashMap<>();
@@ -51,7 +51,7 @@ final class ClientRequests {
    * @throws BackpressureException when the id is new and the share is full
    */
   CompletableFuture<Answer> submit(
-      String principal, String id, byte[] command, @Nullable RequestTable table) {
+      String principal, RequestId id, byte[] command, @Nullable RequestTable table) {
     StateOptions ofAll = ofAllClients();
     if (table == null) {
       return send(principal, id, command, ofAll);
@@ -97,7 +97,7 @@ final class ClientRequests {
   }
 
   private CompletableFuture<Answer> send(
-      String principal, String id, byte[] command, StateOptions limits) {
+      String principal, RequestId id, byte[] command, StateOptions limits) {
     boolean isFirst = principals.putIfAbsent(id, principal) == null;
     unanswered.merge(principal, 1, Integer::sum);
     Runnable ended =

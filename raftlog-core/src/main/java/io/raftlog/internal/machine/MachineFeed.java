@@ -38,7 +38,22 @@ final class MachineFeed<S extends StateMachine> {
 
   /** Why the state was discarded. */
   record Stop(long offset, Throwable cause, Step step) {
-    String remedy(String logId) {
+    String describe(String logId) {
+      return "has stopped at offset %s: %s. %s".formatted(offset, withCauses(cause), remedy(logId));
+    }
+
+    /** At most four exceptions: causes may form a circle. */
+    private static String withCauses(Throwable thrown) {
+      StringBuilder text = new StringBuilder(thrown.toString());
+      Throwable cause = thrown.getCause();
+      for (int shown = 1; cause != null && shown < 4; shown++) {
+        text.append(", caused by ").append(cause);
+        cause = cause.getCause();
+      }
+      return text.toString();
+    }
+
+    private String remedy(String logId) {
       if (cause instanceof OutOfMemoryError) {
         return "Start the process with more heap";
       }
@@ -291,6 +306,7 @@ final class MachineFeed<S extends StateMachine> {
         }
       }
       case OWN_EXPIRIES -> state.requests().useOwnExpiries();
+      case SCOPED_REQUESTS -> state.requests().useScopes();
       default -> {}
     }
   }

@@ -181,7 +181,12 @@ public final class MachineLog {
 
   /** Waits until this replica has all that the cluster has committed. Background thread. */
   void awaitCurrent() {
-    await(replica.reader().readEnd(LINEARIZABLE, ports.nowNanos()));
+    await(readCurrentEnd());
+  }
+
+  /** Starts a linearizable read, for which the leader contacts all members. */
+  CompletableFuture<?> readCurrentEnd() {
+    return replica.reader().readEnd(LINEARIZABLE, ports.nowNanos());
   }
 
   /** The entry with a committed record. Background thread. */

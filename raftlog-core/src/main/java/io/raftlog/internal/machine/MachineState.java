@@ -20,11 +20,13 @@ import org.jspecify.annotations.Nullable;
  * only. The background thread loads it before that, and saves it while nothing is applied.
  *
  * <p>A snapshot: u8 format version, the {@link RequestTable}, and the application's bytes. The
- * version is 2 if each request expires at its own time, and otherwise 1.
+ * version is 3 once request ids may be scoped, 2 if each request expires at its own time, and
+ * otherwise 1.
  */
 final class MachineState<S extends StateMachine> {
   private static final int EXPIRY_IN_ORDER = 1;
   private static final int OWN_EXPIRIES = 2;
+  private static final int SCOPES = 3;
 
   private final S machine;
   private final RequestTable requests = new RequestTable();
@@ -81,7 +83,8 @@ final class MachineState<S extends StateMachine> {
 
   void save(OutputStream to) throws IOException {
     DataOutputStream out = new DataOutputStream(to);
-    out.write(requests.hasOwnExpiries() ? OWN_EXPIRIES : EXPIRY_IN_ORDER);
+    int unscopedVersion = requests.hasOwnExpiries() ? OWN_EXPIRIES : EXPIRY_IN_ORDER;
+    out.write(requests.hasScopes() ? SCOPES : unscopedVersion);
     requests.save(out);
     machine.save(out);
   }
@@ -89,7 +92,9 @@ final class MachineState<S extends StateMachine> {
   void load(InputStream from) throws IOException {
     DataInputStream in = new DataInputStream(from);
     int version = in.read();
-    if (version == OWN_EXPIRIES) {
+    if (version == SCOPES) {
+      requests.useScopes();
+    } else if (version == OWN_EXPIRIES) {
       requests.useOwnExpiries();
     } else if (version != EXPIRY_IN_ORDER) {
       throw new IOException("snapshot format version " + version + "; update raftlog on this node");

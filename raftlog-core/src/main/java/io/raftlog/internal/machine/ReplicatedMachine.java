@@ -2,6 +2,7 @@ package io.raftlog.internal.machine;
 
 import io.raftlog.Answer;
 import io.raftlog.AppendOutcomeUnknownException;
+import io.raftlog.ClientRights;
 import io.raftlog.Consistency;
 import io.raftlog.LogFailedException;
 import io.raftlog.LogRecord;
@@ -60,6 +61,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   private final Submissions untilAnswered;
   private final RequestRoom requests;
   private final ClientRequests clients;
+  private final RequestScopes scopes;
   private final Queries<S> queries;
   private final SnapshotWriter writer;
   private final Skips skips;
@@ -96,6 +98,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     SignalSender signals = new SignalSender(log);
     requests = new RequestRoom(log, signals, options, heap);
     clients = new ClientRequests(log, requests, timed);
+    scopes = new RequestScopes(log, signals);
     writer = new SnapshotWriter(log, signals, completions);
     SkipVote vote = new SkipVote(log, signals, writer);
     skips = new Skips(log, vote, completions);
@@ -119,14 +122,20 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   public CompletableFuture<Answer> submit(String requestId, byte[] command) {
     Objects.requireNonNull(requestId, "request id must not be null");
     Objects.requireNonNull(command, "command must not be null");
-    return timed.submit(Request.encode(requestId, command, requests.limits()));
+    return timed.submit(Request.encode(RequestId.shared(requestId), command, requests.limits()));
   }
 
   /** Submits a client's request; see {@link ClientRequests#submit}. */
   public CompletableFuture<Answer> submitForClient(
-      String principal, String requestId, byte[] command) {
+      ClientRights client, String requestId, byte[] command) {
+    Throwable notYet = client.hasScopedRequestIds() ? scopes.tryUse() : null;
+    if (notYet != null) {
+      Throwable ended = log.isClosed() ? log.closed() : published.failure();
+      return CompletableFuture.failedFuture(ended == null ? notYet : ended);
+    }
+    RequestId id = new RequestId(requestId, client.hasScopedRequestIds() ? client.principal() : "");
     boolean isReady = published.gate() == Submissions.Gate.OPEN;
-    return clients.submit(principal, requestId, command, isReady ? feed.requests() : null);
+    return clients.submit(client.principal(), id, command, isReady ? feed.requests() : null);
   }
 
   @Override
@@ -432,6 +441,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   private long workOnState(MachineState<S> state, long nowNanos) {
     boolean leads = logStatus.role() == LogStatus.Role.LEADER;
     requests.work(state.requests(), nowNanos);
+    scopes.work(state.requests());
     long pause = mark.work(leads, nowNanos);
     return feed.nextOffset() == log.endOffset()
         ? Math.min(pause, ticker.work(state.wakeAt(), leads, nowNanos))
@@ -465,17 +475,6 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     return !log.isClosed();
   }
 
-  /** At most four exceptions: causes may form a circle. */
-  private static String withCauses(Throwable thrown) {
-    StringBuilder text = new StringBuilder(thrown.toString());
-    Throwable cause = thrown.getCause();
-    for (int shown = 1; cause != null && shown < 4; shown++) {
-      text.append(", caused by ").append(cause);
-      cause = cause.getCause();
-    }
-    return text.toString();
-  }
-
   /** Fails all calls while the feed is stopped, and accepts calls again when it goes on. */
   private void showStop(MachineFeed.@Nullable Stop stop) {
     if (stop == null && stopped != null) {
@@ -483,13 +482,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
       timed.acceptAgain();
       untilAnswered.acceptAgain();
     } else if (stop != null && stopped == null) {
-      String text =
-          "has stopped at offset "
-              + stop.offset()
-              + ": "
-              + withCauses(stop.cause())
-              + ". "
-              + stop.remedy(log.config.logId());
+      String text = stop.describe(log.config.logId());
       Function<RaftLogException.Fate, StateMachineStoppedException> exception =
           fate ->
               new StateMachineStoppedException(

@@ -1,5 +1,6 @@
 package io.raftlog.internal.machine;
 
+import io.raftlog.Header;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.StateOptions;
@@ -10,42 +11,57 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command's request id, with the limits of the node that took it. It is the command's only
- * header, big-endian: u64 expiry, u32 most requests, u64 most bytes, and the id.
+ * A command's request id, with the limits of the node that accepted the command. It is stored in
+ * the command's first header, big-endian: u64 expiry, u32 maximum requests, u64 maximum bytes, and
+ * the id. A scoped id adds a second header with the principal's name in UTF-8.
  */
-record Request(String id, long expiryNanos, int maxRequests, long maxBytes) {
+record Request(RequestId id, long expiryNanos, int maxRequests, long maxBytes) {
   private static final String HEADER = MachineLog.REQUEST_HEADER;
+  private static final String SCOPE_HEADER = "raftlog.scope";
   private static final int FIXED_BYTES = 8 + 4 + 8;
   private static final int MAX_ID_BYTES = 255;
 
   /** Checks an id, and encodes it with its command. */
-  static RecordBodies encode(String id, byte[] command, StateOptions options) {
-    byte[] utf8 = id.getBytes(StandardCharsets.UTF_8);
+  static RecordBodies encode(RequestId id, byte[] command, StateOptions options) {
+    byte[] utf8 = id.text().getBytes(StandardCharsets.UTF_8);
     if (utf8.length == 0
         || utf8.length > MAX_ID_BYTES
-        || !id.equals(new String(utf8, StandardCharsets.UTF_8))) {
+        || !id.text().equals(new String(utf8, StandardCharsets.UTF_8))) {
       throw new IllegalArgumentException(
           "a request id must be valid Unicode text of 1 to 255 bytes of UTF-8, has " + utf8.length);
     }
     ByteBuffer to = ByteBuffer.allocate(FIXED_BYTES + utf8.length);
     to.putLong(options.requestExpiry().toNanos()).putInt(options.maxRequests());
     to.putLong(options.maxRequestBytes()).put(utf8);
-    return RecordBodies.ofMessages(List.of(Message.of(command).withHeader(HEADER, to.array())));
+    Message message = Message.of(command).withHeader(HEADER, to.array());
+    if (id.isScoped()) {
+      message = message.withHeader(SCOPE_HEADER, id.scope().getBytes(StandardCharsets.UTF_8));
+    }
+    return RecordBodies.ofMessages(List.of(message));
   }
 
   /** The request of a command, or null if it has none. */
   static @Nullable Request of(LogRecord command) {
-    if (command.headers().size() != 1 || !command.headers().get(0).name().equals(HEADER)) {
+    List<Header> headers = command.headers();
+    boolean isScoped =
+        headers.size() == 2
+            && headers.get(1).name().equals(SCOPE_HEADER)
+            && headers.get(1).value().remaining() <= MAX_ID_BYTES;
+    if ((headers.size() != 1 && !isScoped) || !headers.get(0).name().equals(HEADER)) {
       return null;
     }
-    ByteBuffer from = command.headers().get(0).value();
+    ByteBuffer from = headers.get(0).value();
     if (from.remaining() <= FIXED_BYTES || from.remaining() > FIXED_BYTES + MAX_ID_BYTES) {
       return null;
     }
     long expiryNanos = from.getLong();
     int maxRequests = from.getInt();
     long maxBytes = from.getLong();
-    return new Request(
-        StandardCharsets.UTF_8.decode(from).toString(), expiryNanos, maxRequests, maxBytes);
+    RequestId id = new RequestId(text(from), isScoped ? text(headers.get(1).value()) : "");
+    return new Request(id, expiryNanos, maxRequests, maxBytes);
+  }
+
+  private static String text(ByteBuffer utf8) {
+    return StandardCharsets.UTF_8.decode(utf8).toString();
   }
 }

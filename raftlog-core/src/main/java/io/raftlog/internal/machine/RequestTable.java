@@ -11,9 +11,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
@@ -29,11 +31,18 @@ import org.jspecify.annotations.Nullable;
  * Earlier versions know only that rule, and all nodes must decide alike. So the table changes to
  * each request's own expiry only at a signal in the log.
  *
- * <p>In a snapshot: u32 requests, and for each, oldest first: the id as by {@code writeUTF}, u64
- * offset, u64 digest, u64 log time of expiry, i32 length of the answer (-1 for a skipped command),
- * and the answer.
+ * <p>A scoped id matches only the same principal's id, or a shared id with the same text. A shared
+ * id matches that text in every scope. A retry is therefore deduplicated even if only one of its
+ * attempts was scoped, as happens while new access rules reach the members one by one.
+ *
+ * <p>In a snapshot: u32 requests, and for each, oldest first: the id as by {@code writeUTF}, in
+ * version 3 its scope in the same way, u64 offset, u64 digest, u64 log time of expiry, i32 length
+ * of the answer (-1 for a skipped command), and the answer.
  */
 final class RequestTable {
+  /** The heap that a scope takes besides its text. Replicated decisions depend on this value. */
+  private static final int SCOPE_HEAP_BYTES = 128;
+
   /** A number of requests, and the bytes of their ids and answers. */
   record Amount(int requests, long bytes) {
     static final Amount NONE = new Amount(0, 0);
@@ -47,7 +56,7 @@ final class RequestTable {
    * replicated: only the node that served the client knows it.
    */
   private record Known(
-      String id,
+      RequestId id,
       long offset,
       long digest,
       long expiresNanos,
@@ -58,8 +67,13 @@ final class RequestTable {
   private final ReentrantLock lock = new ReentrantLock();
 
   private final Map<String, Amount> charged = new HashMap<>();
-  private final Map<String, Known> requests = new LinkedHashMap<>();
+  private final Map<RequestId, Known> requests = new LinkedHashMap<>();
+
+  /** The scoped ids with each text, oldest first. */
+  private final Map<String, List<RequestId>> scopedByText = new HashMap<>();
+
   private final MessageDigest sha256;
+  private boolean hasScopes;
   private long bytes;
 
   /** All requests, once each expires at its own time. */
@@ -92,11 +106,18 @@ final class RequestTable {
     latestExpiryNanos = Long.MIN_VALUE;
   }
 
-  private void remove(String id) {
+  private void remove(RequestId id) {
     lock.lock();
     try {
       Known known = Objects.requireNonNull(requests.remove(id));
       bytes -= bytesOf(known);
+      if (id.isScoped()) {
+        List<RequestId> sameText = Objects.requireNonNull(scopedByText.get(id.text()));
+        sameText.remove(id);
+        if (sameText.isEmpty()) {
+          scopedByText.remove(id.text());
+        }
+      }
       if (known.principal() != null) {
         count(known.principal(), -1, -bytesOf(known));
       }
@@ -106,7 +127,7 @@ final class RequestTable {
   }
 
   /** Counts a request for a principal until it expires, if the command at an offset added it. */
-  void charge(String id, long offset, String principal) {
+  void charge(RequestId id, long offset, String principal) {
     Known known = requests.get(id);
     if (known == null || known.offset() != offset) {
       return;
@@ -132,13 +153,26 @@ final class RequestTable {
     }
   }
 
-  boolean knows(String id) {
+  boolean knows(RequestId id) {
     lock.lock();
     try {
-      return requests.containsKey(id);
+      return !matches(id).isEmpty();
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Returns the known requests that an id matches, oldest first. */
+  private List<Known> matches(RequestId id) {
+    Known known = requests.get(id);
+    if (known == null && id.isScoped()) {
+      known = requests.get(RequestId.shared(id.text()));
+    }
+    if (known != null) {
+      return List.of(known);
+    }
+    List<RequestId> scoped = id.isScoped() ? null : scopedByText.get(id.text());
+    return scoped == null ? List.of() : scoped.stream().map(requests::get).toList();
   }
 
   Usage usage(String principal) {
@@ -176,16 +210,29 @@ final class RequestTable {
     }
   }
 
+  boolean hasScopes() {
+    return hasScopes;
+  }
+
+  void useScopes() {
+    hasScopes = true;
+    useOwnExpiries();
+  }
+
   /** Applies a command unless its request is known or has no room. */
   Outcome applyOnce(
       Request request, LogRecord command, long logTimeNanos, Supplier<@Nullable Answer> apply) {
     sha256.update(command.payload());
     long digest = ByteBuffer.wrap(sha256.digest()).getLong();
-    Known known = requests.get(request.id());
-    if (known != null) {
-      return known.digest() == digest
-          ? Outcome.of(known.offset(), known.answer())
-          : Outcome.refused(() -> new SequenceReusedException(request.id(), known.offset()));
+    List<Known> matches = matches(request.id());
+    for (Known known : matches) {
+      if (known.digest() == digest) {
+        return Outcome.of(known.offset(), known.answer());
+      }
+    }
+    if (!matches.isEmpty()) {
+      return Outcome.refused(
+          () -> new SequenceReusedException(request.id().text(), matches.get(0).offset()));
     }
     if (requests.size() >= request.maxRequests() || bytes >= request.maxBytes()) {
       return Outcome.refused(() -> noRoom(request));
@@ -215,6 +262,10 @@ final class RequestTable {
   private void add(Known known) {
     lock.lock();
     try {
+      if (known.id().isScoped()) {
+        useScopes();
+        scopedByText.computeIfAbsent(known.id().text(), text -> new ArrayList<>(1)).add(known.id());
+      }
       requests.put(known.id(), known);
       bytes += bytesOf(known);
     } finally {
@@ -228,14 +279,21 @@ final class RequestTable {
   }
 
   private static long bytesOf(Known known) {
-    return (long) known.id().getBytes(StandardCharsets.UTF_8).length
+    RequestId id = known.id();
+    return (long) id.text().getBytes(StandardCharsets.UTF_8).length
+        + (id.isScoped()
+            ? SCOPE_HEAP_BYTES + id.scope().getBytes(StandardCharsets.UTF_8).length
+            : 0)
         + (known.answer() == null ? 0 : known.answer().value().length);
   }
 
   void save(DataOutputStream out) throws IOException {
     out.writeInt(requests.size());
     for (Known known : requests.values()) {
-      out.writeUTF(known.id());
+      out.writeUTF(known.id().text());
+      if (hasScopes) {
+        out.writeUTF(known.id().scope());
+      }
       out.writeLong(known.offset());
       out.writeLong(known.digest());
       out.writeLong(known.expiresNanos());
@@ -251,7 +309,7 @@ final class RequestTable {
 
   void load(DataInputStream in) throws IOException {
     for (int left = in.readInt(); left > 0; left--) {
-      String id = in.readUTF();
+      RequestId id = new RequestId(in.readUTF(), hasScopes ? in.readUTF() : "");
       long offset = in.readLong();
       long digest = in.readLong();
       long expiresNanos = in.readLong();

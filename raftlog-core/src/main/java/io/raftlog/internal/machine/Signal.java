@@ -50,7 +50,9 @@ record Signal(Kind kind, long number, ByteBuffer body) {
     /** Makes all machines load a complete snapshot; its offset. Level 5. */
     RELOAD(13),
     /** Lets each request id expire at its own time from here on. Level 5. */
-    OWN_EXPIRIES(14);
+    OWN_EXPIRIES(14),
+    /** Precedes the first scoped request id, and implies {@link #OWN_EXPIRIES}. Level 9. */
+    SCOPED_REQUESTS(15);
 
     private final byte code;
 

@@ -136,6 +136,7 @@ final class Submissions {
               + " bytes, maxPayloadBytes is "
               + log.maxCommandBytes);
     }
+    log.replica.machine().checkCommands(command);
     Submission submission = new Submission(command);
     RuntimeException refused;
     lock.lock();

@@ -1,6 +1,7 @@
 package io.raftlog.internal.node;
 
 import io.raftlog.Answer;
+import io.raftlog.ClientRights;
 import io.raftlog.Commands;
 import io.raftlog.NamedQueries;
 import io.raftlog.NoLeaderException;
@@ -35,8 +36,8 @@ record LocalCommands(LocalLog log) implements Commands, Host.Machine {
 
   @Override
   public CompletableFuture<Answer> submitForClient(
-      String principal, String requestId, byte[] command) {
-    return call(machine -> machine.submitForClient(principal, requestId, command));
+      ClientRights client, String requestId, byte[] command) {
+    return call(machine -> machine.submitForClient(client, requestId, command));
   }
 
   @Override

@@ -1,10 +1,12 @@
 package io.raftlog.internal.node;
 
+import io.raftlog.Codec;
 import io.raftlog.LogOptions;
 import io.raftlog.NodeId;
 import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
+import io.raftlog.TypedStateMachine;
 import io.raftlog.internal.handles.NodeLog;
 import io.raftlog.internal.handles.ReplicaBackend;
 import io.raftlog.internal.machine.MachineLog;
@@ -12,6 +14,7 @@ import io.raftlog.internal.machine.ReplicatedMachine;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.log.ErasableLog;
 import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.CodecCalls;
 import java.lang.ref.WeakReference;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -37,9 +40,18 @@ final class LocalLog {
     this.storage = storage;
   }
 
-  /** Starts the log's state machine. */
+  /**
+   * Starts the log's state machine.
+   *
+   * @param commands the command codec of a typed state machine, if it is known before the factory
+   *     runs
+   */
   <S extends StateMachine> Replicated<S> replicated(
-      Supplier<S> factory, StateOptions stateOptions, Callbacks callbacks, MachineWatch watch) {
+      Supplier<S> factory,
+      StateOptions stateOptions,
+      @Nullable Codec<?> commands,
+      Callbacks callbacks,
+      MachineWatch watch) {
     NodeId node = replica.config().core().self();
     MachineThreads threads =
         new MachineThreads(
@@ -60,9 +72,41 @@ final class LocalLog {
               + " already; close that first");
     }
     watch.add(threads);
+    replica
+        .machine()
+        .setCommandCheck(commands == null ? null : payload -> checkCommand(commands, payload));
     MachineLog log = new MachineLog(replica, options.maxPayloadBytes(), callbacks, threads);
     return threads.start(
-        new ReplicatedMachine<>(log, () -> checkNew(factory.get()), stateOptions, watch.requests));
+        new ReplicatedMachine<>(
+            log,
+            () -> commands == null ? adoptCodec(checkNew(factory.get())) : checkNew(factory.get()),
+            stateOptions,
+            watch.requests));
+  }
+
+  /** Also protects a typed state machine that was started as an untyped one. */
+  private <S extends StateMachine> S adoptCodec(S state) {
+    if (state instanceof TypedStateMachine<?, ?> typed) {
+      Codec<?> commands = typed.commandCodec();
+      replica.machine().setCommandCheck(payload -> checkCommand(commands, payload));
+    }
+    return state;
+  }
+
+  /**
+   * The check outlasts this node's state machine, because other members still apply the records.
+   */
+  private void checkCommand(Codec<?> commands, byte[] payload) {
+    if (machine.get() != null || replica.positions().hasMachine()) {
+      CodecCalls.decode(
+          commands,
+          payload,
+          cause ->
+              new IllegalArgumentException(
+                  "log %s: the command cannot be decoded by the state machine on member %s, and nothing was appended: %s"
+                      .formatted(api.id(), replica.config().core().self(), cause),
+                  cause));
+    }
   }
 
   /** A used state would get its commands a second time. */

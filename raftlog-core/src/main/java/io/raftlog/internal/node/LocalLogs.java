@@ -1,5 +1,6 @@
 package io.raftlog.internal.node;
 
+import io.raftlog.Codec;
 import io.raftlog.LogFailedException;
 import io.raftlog.LogOptions;
 import io.raftlog.NodeClosedException;
@@ -182,7 +183,12 @@ final class LocalLogs implements LogHost {
   @Override
   public <S extends StateMachine> Replicated<S> replicated(
       String logId, Supplier<S> factory, StateOptions options) {
-    return require(logId).replicated(factory, options, callbacks, machines);
+    return replicated(logId, factory, options, null);
+  }
+
+  <S extends StateMachine> Replicated<S> replicated(
+      String logId, Supplier<S> factory, StateOptions options, @Nullable Codec<?> commands) {
+    return require(logId).replicated(factory, options, commands, callbacks, machines);
   }
 
   Collection<LocalLog> all() {

@@ -4,6 +4,7 @@ import io.raftlog.CertificateStatus;
 import io.raftlog.ClientAccess;
 import io.raftlog.ClientEndpoint;
 import io.raftlog.ClusterBackup;
+import io.raftlog.Codec;
 import io.raftlog.Commands;
 import io.raftlog.Feed;
 import io.raftlog.LogBackup;
@@ -286,10 +287,10 @@ public final class Node {
         () -> isRunning(log.replica));
   }
 
-  /** Starts a state machine on a log. */
+  /** Starts a state machine on a log; see {@link LocalLog#replicated}. */
   public <S extends StateMachine> Replicated<S> replicated(
-      String logId, Supplier<S> factory, StateOptions options) {
-    return logs.replicated(logId, factory, options);
+      String logId, Supplier<S> factory, StateOptions options, @Nullable Codec<?> commands) {
+    return logs.replicated(logId, factory, options, commands);
   }
 
   /** See {@link io.raftlog.RaftLogNode#findReplicated}. */

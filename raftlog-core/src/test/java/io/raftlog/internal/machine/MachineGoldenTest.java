@@ -109,6 +109,54 @@ class MachineGoldenTest {
   }
 
   @Test
+  void shouldSaveAndLoadVersionThreeWithScopedRequests() throws IOException {
+    byte[] snapshot =
+        hex(
+            """
+        03 00000003
+        0001 72 0001 61 0000000000000007 ba7816bf8f01cfea 000000000000000c 00000001 2a
+        0001 72 0001 62 0000000000000008 18ac3e7343f01689 000000000000000d 00000001 2a
+        0001 73 0000    0000000000000009 18ac3e7343f01689 000000000000000d 00000001 2a
+        ff
+        """);
+    MachineState<OneByte> applied = new MachineState<>(OneByte::new);
+    applied.apply(record(7, "616263", request("72"), scope("61")), 3, false);
+    applied.apply(record(8, "64", request("72"), scope("62")), 4, false);
+    applied.apply(
+        record(9, "64", header("0000000000000009 00000003 0000000000000400 73")), 4, false);
+    MachineState<OneByte> loaded = new MachineState<>(OneByte::new);
+    loaded.load(new ByteArrayInputStream(snapshot));
+
+    for (MachineState<OneByte> state : List.of(applied, loaded)) {
+      assertThat(saved(state)).isEqualTo(snapshot);
+      assertThat(state.requests().bytes()).isEqualTo(264);
+      state.requests().advanceTo(13);
+      assertThat(state.requests().knows(new RequestId("r", "a"))).isFalse();
+      assertThat(state.requests().knows(RequestId.shared("r"))).isTrue();
+      state.requests().advanceTo(14);
+      assertThat(state.requests().knows(RequestId.shared("r"))).isFalse();
+      assertThat(saved(state)).isEqualTo(hex("03 00000000 ff"));
+    }
+  }
+
+  @Test
+  void shouldWriteAndReadTheScopeHeader() {
+    StateOptions limits =
+        StateOptions.DEFAULT
+            .withRequestExpiry(Duration.ofNanos(9))
+            .withMaxRequests(2)
+            .withMaxRequestBytes(0x400);
+    RequestId id = new RequestId("r", ID);
+    String first = "0f 726166746c6f672e72657175657374 00000015" + LIMITS + "72";
+    String second = "0d 726166746c6f672e73636f7065 00000006" + ID_IN_UTF8;
+
+    assertThat(StoredBodies.only(Request.encode(id, hex("64"), limits)))
+        .isEqualTo(hex("ffffffff 02" + first + second + "64"));
+    assertThat(Request.of(record(7, "64", request("72"), scope(ID_IN_UTF8))))
+        .isEqualTo(new Request(id, 9, 2, 0x400));
+  }
+
+  @Test
   void shouldTakeAnUnknownSignalInATickForATick() {
     Signal signal = Signal.decode(record(7, "01 0000000000000000 7f 0000000000000001"));
 
@@ -125,10 +173,10 @@ class MachineGoldenTest {
     String value = "00000014f46b0400 00010203 0000000004050607" + ID_IN_UTF8;
     String noKeyAndOneHeader = "ffffffff 01 0f 726166746c6f672e72657175657374 0000001a";
 
-    assertThat(StoredBodies.only(Request.encode(ID, hex("616263"), limits)))
+    assertThat(StoredBodies.only(Request.encode(RequestId.shared(ID), hex("616263"), limits)))
         .isEqualTo(hex(noKeyAndOneHeader + value + "616263"));
     assertThat(Request.of(record(7, "616263", header(value))))
-        .isEqualTo(new Request(ID, 90_000_000_000L, 0x010203, 0x04050607));
+        .isEqualTo(new Request(RequestId.shared(ID), 90_000_000_000L, 0x010203, 0x04050607));
   }
 
   @ParameterizedTest
@@ -146,7 +194,8 @@ class MachineGoldenTest {
     "SAVE_FAILED, 01 0000000000000000 0b",
     "SAVE_HANGS, 01 0000000000000000 0c",
     "RELOAD, 0d",
-    "OWN_EXPIRIES, 0e"
+    "OWN_EXPIRIES, 0e",
+    "SCOPED_REQUESTS, 0f"
   })
   void shouldWriteAndReadEachKindOfSignal(Signal.Kind kind, String code) {
     for (String body : List.of("", "abcd")) {
@@ -166,6 +215,10 @@ class MachineGoldenTest {
 
   private static Header request(String id) {
     return header(LIMITS + id);
+  }
+
+  private static Header scope(String name) {
+    return new Header("raftlog.scope", ByteBuffer.wrap(hex(name)));
   }
 
   private static Header header(String value) {

@@ -4,6 +4,7 @@ import io.raftlog.Header;
 import io.raftlog.Message;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Predicate;
@@ -172,6 +173,16 @@ public final class RecordBodies {
       at += EntryLayout.RECORD_HEADER_BYTES + body.length;
     }
     return records;
+  }
+
+  /** Returns a copy of one record's payload, without key and headers. */
+  public byte[] copyOfPayload(int number) {
+    byte[] body = bodies.get(number);
+    int length =
+        isStructured(number)
+            ? StructuredBody.decode(ByteBuffer.wrap(body)).payload().remaining()
+            : body.length;
+    return Arrays.copyOfRange(body, body.length - length, body.length);
   }
 
   boolean isStructured(int number) {

@@ -1,6 +1,7 @@
 package io.raftlog.internal.remote.server;
 
 import io.raftlog.Answer;
+import io.raftlog.ClientRights;
 import io.raftlog.Commands;
 import io.raftlog.NodeId;
 import io.raftlog.ReadOptions;
@@ -29,7 +30,8 @@ public interface Host {
      * As {@link Commands#submit(String, byte[])}, within a principal's share of the room for ids.
      * Throws {@link io.raftlog.BackpressureException} if that share is full.
      */
-    CompletableFuture<Answer> submitForClient(String principal, String requestId, byte[] command);
+    CompletableFuture<Answer> submitForClient(
+        ClientRights client, String requestId, byte[] command);
 
     /** As {@link Commands#ask}. The gate runs the query, on the machine's thread, or throws. */
     CompletableFuture<byte[]> ask(

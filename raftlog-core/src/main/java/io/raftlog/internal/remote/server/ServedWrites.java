@@ -130,8 +130,7 @@ final class ServedWrites {
     try {
       call =
           submit.hasRequestId()
-              ? log.machine.submitForClient(
-                  permissions.rights().principal(), submit.getRequestId(), command)
+              ? log.machine.submitForClient(permissions.rights(), submit.getRequestId(), command)
               : log.machine.submit(command);
     } catch (BackpressureException shareIsFull) {
       attachment.fail(id, shareIsFull); // not put off: ids take minutes to expire

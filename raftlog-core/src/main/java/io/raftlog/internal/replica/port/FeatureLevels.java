@@ -44,8 +44,11 @@ public final class FeatureLevels {
   /** Compressed entries. */
   public static final int COMPRESSION = 8;
 
+  /** Request ids that are scoped by principal, and state machine snapshots of version 3. */
+  public static final int SCOPED_REQUESTS = 9;
+
   /** The level of this version. */
-  public static final int OWN = COMPRESSION;
+  public static final int OWN = SCOPED_REQUESTS;
 
   /** Each peer's level; 0 for a version that sends none. */
   private final Map<NodeId, Integer> levels = new ConcurrentSkipListMap<>();

@@ -1,6 +1,7 @@
 package io.raftlog.internal.replica.port;
 
 import io.raftlog.NodeId;
+import io.raftlog.internal.format.entry.RecordBodies;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -32,7 +33,24 @@ public final class MachineLink {
   private final Attachment none = new Attachment(() -> {});
   private final AtomicReference<Attachment> machine = new AtomicReference<>(none);
   private volatile long appliedBytes;
+  private volatile @Nullable CommandCheck commandCheck;
   private volatile @Nullable List<NodeId> olderMembers;
+
+  /** Sets the check of this node's typed state machine, or null if the state machine is untyped. */
+  public void setCommandCheck(@Nullable CommandCheck check) {
+    commandCheck = check;
+  }
+
+  /**
+   * Throws {@link IllegalArgumentException} if the state machine cannot decode one of the records.
+   * Every submit, append and commit with results passes this check on the member that accepts it.
+   */
+  public void checkCommands(RecordBodies records) {
+    CommandCheck check = commandCheck;
+    for (int i = 0; check != null && i < records.count(); i++) {
+      check.check(records.copyOfPayload(i));
+    }
+  }
 
   /** Sets what wakes the machine. */
   public Attachment attach(Runnable wakeUp) {

@@ -1,18 +1,21 @@
-package io.raftlog;
+package io.raftlog.internal.support;
 
+import io.raftlog.Codec;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.function.Function;
 
 /** Calls an application's codec, and turns each of its failures into the caller's exception. */
-final class CodecCalls {
+public final class CodecCalls {
   private CodecCalls() {}
 
-  static <T> byte[] encode(Codec<T> codec, T value, Function<Throwable, RuntimeException> failure) {
+  public static <T> byte[] encode(
+      Codec<T> codec, T value, Function<Throwable, RuntimeException> failure) {
     return call(codec::encode, value, failure);
   }
 
-  static <T> T decode(Codec<T> codec, byte[] bytes, Function<Throwable, RuntimeException> failure) {
+  public static <T> T decode(
+      Codec<T> codec, byte[] bytes, Function<Throwable, RuntimeException> failure) {
     return call(codec::decode, bytes, failure);
   }
 
@@ -22,7 +25,11 @@ final class CodecCalls {
     try {
       Objects.requireNonNull(from, "it is null");
       return Objects.requireNonNull(conversion.apply(from), "the codec returned null");
-    } catch (IOException | RuntimeException | StackOverflowError e) {
+    } catch (IOException
+        | RuntimeException
+        | StackOverflowError
+        | AssertionError
+        | LinkageError e) {
       throw failure.apply(e);
     }
   }

@@ -1,0 +1,58 @@
+package io.raftlog;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.regex.Pattern;
+
+/**
+ * Validates and hashes the tokens of clients. Tokens are looked up by their digests, so the
+ * duration of a lookup reveals nothing about them.
+ */
+final class Tokens {
+  static final int MIN_CHARS = 16;
+
+  /**
+   * What shells, Kubernetes, Spring and template engines leave behind when they substitute nothing.
+   */
+  private static final Pattern PLACEHOLDER =
+      Pattern.compile(
+          String.join(
+              "|",
+              ".*\\$\\{[\\w.-]+([:?].*)?}.*",
+              ".*\\$\\([A-Z_0-9]{4,}\\).*",
+              "[$#]\\{.*}|\\$\\(.*\\)|\\{\\{.*}}",
+              "\\$\\{?([A-Z_][A-Z_0-9]*|[a-z_]+|(?i:env):\\w+)",
+              "%\\w+%|<[\\w .-]+>|\\{[A-Za-z_.]+}|@[\\w.]+@|__[A-Z_]+__"));
+
+  private Tokens() {}
+
+  /** Validates a token that is to admit clients, and returns its digest. */
+  static String digestOfNew(String token) {
+    String stripped = token.strip();
+    checkNoPlaceholder(stripped);
+    if (stripped.length() < MIN_CHARS) {
+      throw new IllegalArgumentException(
+          "a token needs at least 16 characters; generate one with `openssl rand -hex 16`");
+    }
+    return digest(stripped);
+  }
+
+  static void checkNoPlaceholder(String token) {
+    if (PLACEHOLDER.matcher(token).matches()) {
+      throw new IllegalArgumentException(
+          "the token is an unresolved placeholder; set its variable, or replace it with the secret. A rules file resolves only the form ${NAME}");
+    }
+  }
+
+  static String digest(String token) {
+    try {
+      return HexFormat.of()
+          .formatHex(
+              MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+}

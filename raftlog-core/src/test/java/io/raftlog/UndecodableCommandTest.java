@@ -1,0 +1,71 @@
+package io.raftlog;
+
+import static io.raftlog.ServedCluster.LOG;
+import static io.raftlog.TestCluster.bytes;
+import static io.raftlog.TestCluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** No call puts a record into a log whose typed state machine cannot decode it. */
+@Execution(ExecutionMode.CONCURRENT)
+class UndecodableCommandTest {
+  private static final byte[] BAD = bytes("times 3");
+
+  private static final List<Function<RaftLogs, CompletableFuture<?>>> WRITES =
+      List.of(
+          logs -> logs.commands(LOG).submit(BAD),
+          logs -> logs.commands(LOG).submit("id", BAD),
+          logs -> logs.log(LOG).append("plain", 0, List.of(bytes("1"), BAD)),
+          logs ->
+              logs.log(LOG)
+                  .appendMessages("plain", 0, List.of(Message.of(BAD).withHeader("h", bytes("1")))),
+          logs -> get(logs.log(LOG).producer("registered")).append(BAD),
+          logs -> get(logs.log(LOG).subscription("results")).commit(1, List.of(Message.of(BAD))));
+
+  @Test
+  void shouldRejectEveryKindOfWriteOnAMemberAndOnAClient() {
+    try (ServedCluster cluster = new ServedCluster(TestCluster.CALM)) {
+      var sum = cluster.node("n1").replicatedTyped(LOG, TypedMachineTest.Sum::new);
+      RaftLogClient client = cluster.client("newer", ServedCluster.TOKEN, "n1");
+      get(sum.submit(2L));
+
+      for (RaftLogs logs : List.of(cluster.node("n1"), client)) {
+        assertThat(WRITES)
+            .allSatisfy(
+                write ->
+                    assertThatThrownBy(() -> get(write.apply(logs)))
+                        .hasStackTraceContaining("cannot be decoded"));
+      }
+
+      get(
+          client
+              .log(LOG)
+              .appendMessages("plain", 0, List.of(Message.of(bytes("3")).withHeader("h", BAD))));
+      assertThat(get(sum.submit(4L)).value()).isEqualTo(9);
+      assertThat(cluster.payloads("n1")).containsExactly("2", "3", "4");
+    }
+  }
+
+  @Test
+  void shouldKeepCheckingUntilTheStateMachineIsRemoved() {
+    try (ServedCluster cluster = new ServedCluster(TestCluster.CALM)) {
+      RaftLog log = cluster.client("newer", ServedCluster.TOKEN, "n1").log(LOG);
+      try (var sum = cluster.node("n1").replicated(LOG, TypedMachineTest.Sum::new)) {
+        get(sum.submit(bytes("2")));
+      }
+
+      assertThat(Failure.of(ServedCluster.thrownBy(log.append("p", 0, BAD))).effect())
+          .isEqualTo(Failure.Effect.NONE);
+
+      get(cluster.node("n1").removeStateMachine(LOG));
+      get(log.append("p", 0, BAD));
+    }
+  }
+}
