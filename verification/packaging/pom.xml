@@ -13,7 +13,7 @@
 
   <artifactId>raftlog-packaging</artifactId>
   <name>raftlog: packaging</name>
-  <description>Tests of the jars as applications get them: on the module path.</description>
+  <description>Tests the published jars on the module path, and the shapes of their public types.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
