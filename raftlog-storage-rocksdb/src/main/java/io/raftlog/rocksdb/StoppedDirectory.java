@@ -91,7 +91,7 @@ public final class StoppedDirectory implements Closeable {
    * @return the open directory
    * @throws IOException when it is no data directory or cannot be read, or the index cannot be
    *     copied
-   * @throws NodeStartException when it is in use, damaged, or of a newer format
+   * @throws io.raftlog.NodeStartException when it is in use, damaged, or of a newer format
    */
   public static StoppedDirectory open(Path path) throws IOException {
     if (!DurableFiles.exists(path.resolve("identity"))) {
