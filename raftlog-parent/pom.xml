@@ -42,6 +42,8 @@
 
     <!-- A test that fails runs once more. If it passes then, verification/summary names it as flaky. -->
     <test.reruns>1</test.reruns>
+    <!-- The JUnit tags that "mvn verify" leaves to .ci/run. -->
+    <test.excluded.tags>slow,long</test.excluded.tags>
     <test.seconds>1800</test.seconds>
     <!-- Modules and test classes run in parallel, so each class writes its output to a file beside its report. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -522,15 +524,39 @@
 
   <profiles>
     <profile>
-      <!-- The gate leaves the tests with the tag "long" to CI. -->
-      <id>gate</id>
+      <!-- A test that -Dtest names runs even if it is tagged "slow". -->
+      <id>named-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded.tags>long</test.excluded.tags>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The same for -Dit.test. -->
+      <id>named-integration-test</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded.tags>long</test.excluded.tags>
+      </properties>
+    </profile>
+    <profile>
+      <!-- With -Deffort, no tag is excluded. -->
+      <id>default-effort</id>
       <activation>
         <property>
           <name>!effort</name>
         </property>
       </activation>
       <properties>
-        <excludedGroups>long</excludedGroups>
+        <excludedGroups>${test.excluded.tags}</excludedGroups>
       </properties>
     </profile>
 
@@ -655,12 +681,6 @@
                       <exclude>*.internal</exclude>
                       <!-- Not exported by its module. -->
                       <exclude>io.raftlog.rocksdb.files</exclude>
-                      <!-- New elements with defaults, which break no use of an annotation. japicmp takes them for abstract methods. -->
-                      <exclude>io.raftlog.spring.RaftLogListener#batch()</exclude>
-                      <exclude>io.raftlog.spring.RaftLogListener#concurrency()</exclude>
-                      <exclude>io.raftlog.spring.RaftLogListener#maxBatch()</exclude>
-                      <exclude>io.raftlog.spring.RaftLogListener#noRetryOn()</exclude>
-                      <exclude>io.raftlog.spring.RaftLogListener#retryOn()</exclude>
                     </excludes>
                     <onlyModified>true</onlyModified>
                     <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>

@@ -25,7 +25,7 @@
     <!-- Netty puts each private key into a key store in memory. Its password would be hashed 10,000 times. -->
     <test.module.flags>-Dkeystore.pkcs12.keyPbeIterationCount=1</test.module.flags>
     <forkCount>2</forkCount>
-    <!-- The gate's tests with Netty 4.1. CI adds those of event loops and TLS. -->
+    <!-- The tests that "mvn verify" repeats with Netty 4.1. CI adds those of event loops and TLS. -->
     <netty-4.1.tests>NettyVersionTest,Frame*Test,*ExchangeTest</netty-4.1.tests>
   </properties>
 

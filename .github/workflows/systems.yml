@@ -1,5 +1,5 @@
 # Runs README's first command, and the tests of what differs between operating systems.
-# The whole gate needs Linux; .ci/run runs it. Check a change to this file with actionlint.
+# The full build needs Linux; .ci/run runs it. Check a change to this file with actionlint.
 name: systems
 
 on:

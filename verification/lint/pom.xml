@@ -14,7 +14,7 @@
 
   <!--
     javac loads Error Prone anew for each compilation, which takes seconds. So this module checks the sources of all modules
-    in two compilations. It depends on no other module, and runs while the tests of raftlog-core wait for their timeouts.
+    in two compilations. It depends on no other module. The checks run only with -Dlint, as in ".ci/run lint".
   -->
   <artifactId>raftlog-lint</artifactId>
   <packaging>pom</packaging>
@@ -25,7 +25,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Nothing runs with this class path. -->
     <enforcer.skip>true</enforcer.skip>
-    <lint.phase>verify</lint.phase>
+    <lint.phase>none</lint.phase>
     <!-- Checks of libraries that no source imports. Each check visits every source, so these would only cost time. -->
     <errorprone.unused>
       <!-- Android -->
@@ -374,6 +374,17 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>lint</id>
+      <activation>
+        <property>
+          <name>lint</name>
+        </property>
+      </activation>
+      <properties>
+        <lint.phase>verify</lint.phase>
+      </properties>
+    </profile>
     <profile>
       <!-- Error Prone reaches into javac. The chosen version has been seen to work up to JDK 25. -->
       <id>no-lint</id>

@@ -18,8 +18,6 @@
   <properties>
     <!-- Surefire's: many modules wait for these tests. -->
     <forkCount>2</forkCount>
-    <!-- The baseline of .ci/run did not publish this module. -->
-    <japicmp.skip>true</japicmp.skip>
   </properties>
 
   <dependencies>

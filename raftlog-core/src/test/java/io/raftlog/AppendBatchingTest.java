@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.TestInfo;
  * Appends wait for one another to become one entry, for a heartbeat interval at most. Heartbeats
  * are so rare here that such a wait shows.
  */
+@Tag("slow")
 class AppendBatchingTest {
   private static final Duration HEARTBEAT = Duration.ofSeconds(5);
   private static final Duration AT_ONCE = HEARTBEAT.minusMillis(500);

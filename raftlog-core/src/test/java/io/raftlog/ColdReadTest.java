@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads of what is no longer in memory. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class ColdReadTest {
   private static final LogOptions NO_CACHE = TestCluster.calm().cacheBytes(0).build();
   private static final ReadOptions LINEARIZABLE =

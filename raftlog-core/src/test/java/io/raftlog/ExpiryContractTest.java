@@ -11,6 +11,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftlog.AppendResult.Outcome;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -67,6 +68,7 @@ class ExpiryContractTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldRegisterAnewWhatWasForgottenWhileNobodyAppended() {
     // given: a registration that has expired by the clock, and no entry since that says so
     String leader = cluster.awaitLeader();

@@ -16,12 +16,14 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Nodes that are lent a thread by their transports, whatever becomes of what they ask of it. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class FrameThreadContractTest {
   private static final int ONE_BY_ONE = 5;
   private static final int AT_ONCE = 2_000;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** What many subscribers cost that have seen all there is. */
 @Tag("jdk")
+@Tag("slow")
 class IdleSubscribersTest {
   private static final int SUBSCRIBERS = 1_000;
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.TestInfo;
  * The rows of the contract's Appending table about appends in flight, when frames are lost, late or
  * doubled. The elections are slow, so that no node loses the leader meanwhile.
  */
+@Tag("slow")
 class InFlightContractTest {
   private static TestCluster cluster;
 

@@ -30,10 +30,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Starting and closing nodes, in good order and in the middle of everything. */
+@Tag("slow")
 class NodeLifecycleTest {
 
   /** A read that waits, so that what follows it runs where the node completes futures. */

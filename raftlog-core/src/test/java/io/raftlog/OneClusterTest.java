@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Lost disks, outdated lists and releases form no second cluster, and stop no healthy node. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class OneClusterTest {
   private static final List<String> WITH_TOPIC = List.of(TestCluster.LOG, "topic");
 

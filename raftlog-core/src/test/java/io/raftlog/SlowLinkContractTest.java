@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * cost a leader. Bytes are counted where nodes send them, before a link may drop them.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class SlowLinkContractTest {
   /** Three times and more what each of these needs when nothing is sent twice. */
   private static final Duration LONG = Duration.ofSeconds(30);

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
@@ -67,6 +68,7 @@ class BundleCertificatesTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldFollowAKeyStoreWithoutSpringsWatcher() throws Exception {
     Path store = folder.resolve("keys.p12");
     write(issue("CN=first"), store);

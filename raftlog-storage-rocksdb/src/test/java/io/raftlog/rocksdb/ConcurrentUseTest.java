@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
 @Tag("jdk")
+@Tag("slow")
 class ConcurrentUseTest {
   @TempDir Path temp;
 

@@ -28,10 +28,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Images of a live directory, damaged, and opened by a whole storage. */
+@Tag("slow")
 class CrashRecoveryTest {
   @TempDir Path temp;
 

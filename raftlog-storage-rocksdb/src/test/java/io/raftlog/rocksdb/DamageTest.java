@@ -25,12 +25,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes whose files are damaged. */
 @Timeout(120)
+@Tag("slow")
 class DamageTest {
   private static final List<String> IDS = List.of("n1", "n2", "n3");
   private static final int RECORDS = 40;

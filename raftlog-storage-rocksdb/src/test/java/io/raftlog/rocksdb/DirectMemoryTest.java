@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The process may have little direct memory, as buildpacks for containers set it. */
 @Timeout(120)
 @Tag("jdk")
+@Tag("slow")
 class DirectMemoryTest {
   private static final int RECORDS = 10;
 

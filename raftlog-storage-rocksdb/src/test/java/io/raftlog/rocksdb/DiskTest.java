@@ -18,12 +18,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How much disk is used, and what happens when there is no more. */
 @Timeout(300)
+@Tag("slow")
 public class DiskTest {
   private static final int ENTRY_BYTES = 10_000;
 

@@ -16,8 +16,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 
 /** The published suite for storages. */
+@Tag("slow")
 class RocksDbStorageContractTest extends StorageContract {
   private int images;
 

@@ -32,6 +32,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -101,6 +102,7 @@ class NettyClientsTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldCarryThemOverTls(@TempDir Path folder) throws Exception {
     TestAuthority authority = TestAuthority.named("ours");
     String address = serve(loopback().tls(authority.forAccepting(authority.serverCertificate())));

@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a peer that does not read, or not fast enough, can make a node keep. */
+@Tag("slow")
 class NettyTransportBoundsTest {
   private static final long LIMIT = NettyTransport.Builder.MIN_MAX_OUTBOUND_BYTES_PER_PEER;
   private static final ByteBuffer MEBIBYTE = Frames.random(1 << 20, 5);

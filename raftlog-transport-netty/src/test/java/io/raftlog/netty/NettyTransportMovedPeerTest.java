@@ -18,12 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * n2 comes back under another IP address, and n1 keeps being told the old one. No attempt to
  * connect is made again by itself within the time of a test.
  */
+@Tag("slow")
 final class NettyTransportMovedPeerTest {
   private static final NodeId N1 = new NodeId("n1");
   private static final NodeId N2 = new NodeId("n2");

@@ -13,11 +13,13 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who gets no connection with n1, which encrypts, and what both ends say of it. */
+@Tag("slow")
 final class NettyTransportTlsRefusalTest {
   private static final NodeId N1 = new NodeId("n1");
   private static final int ATTEMPTS = 3;

@@ -2,6 +2,7 @@ package io.raftlog.internal.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * <p>Thousands of random schedules on request: {@code -Draftlog.core.seeds=20000}, from {@code
  * -Draftlog.core.firstSeed=1}. A failure says its seed.
  */
+@Tag("slow")
 final class RandomScheduleTest {
   private static final long FIRST_SEED = Long.getLong("raftlog.core.firstSeed", 1);
   private static final long SEEDS =

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Appends to files of every length, read by the operating system's usual way. */
 @Tag("jdk")
+@Tag("slow")
 class BlockWriterTest {
   @TempDir Path temp;
 

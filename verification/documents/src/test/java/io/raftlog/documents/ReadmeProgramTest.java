@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The code in README.md, and the first program in docs/use/install.md, run as they stand there. */
+@Tag("slow")
 class ReadmeProgramTest {
   private static final Path PROJECT = Path.of("..", "..");
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * not notice what is missing.
  */
 @Tag("jdk")
+@Tag("slow")
 class ModuleDescriptorsIT {
   private static final Pattern REQUIRES =
       Pattern.compile("requires (?:mandated |static )*((?:transitive )?[\\w.]+)");

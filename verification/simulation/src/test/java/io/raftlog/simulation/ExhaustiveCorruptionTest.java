@@ -12,6 +12,7 @@ import io.raftlog.simulation.cluster.Trace;
 import io.raftlog.simulation.cluster.World;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * silently. A replica with a corrupted entry refuses to start today, so that exactly the
  * combinations with two intact nodes go on; repair of an entry from peers would save the others.
  */
+@Tag("slow")
 class ExhaustiveCorruptionTest {
   private static final long SECOND = 1_000_000_000L;
   private static final int ENTRIES = 4;

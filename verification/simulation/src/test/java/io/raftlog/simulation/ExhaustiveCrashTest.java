@@ -12,6 +12,7 @@ import io.raftlog.simulation.cluster.Trace;
 import io.raftlog.simulation.cluster.World;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * a storage keeps this is proved byte by byte where the bytes are, in the suites of the storages.
  * So all that a replica can ever find after a crash at an operation is tried here.
  */
+@Tag("slow")
 class ExhaustiveCrashTest {
   private static final long MILLI = 1_000_000;
   private static final long CUT_OFF_NANOS = 150 * MILLI;

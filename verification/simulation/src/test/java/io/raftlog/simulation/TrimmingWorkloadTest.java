@@ -32,6 +32,7 @@ class TrimmingWorkloadTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldTransferWhileProducersAreForgotten() {
     runUntilCounted(seed -> new ForgettingTrial(seed, SECONDS, null), "snapshot.installed");
   }

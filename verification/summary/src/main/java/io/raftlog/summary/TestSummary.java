@@ -16,10 +16,12 @@ import org.w3c.dom.NodeList;
 
 /**
  * Prints the skipped and the flaky tests of a build, from the reports of Surefire and Failsafe. A
- * test is flaky if it failed and then passed. The launcher runs this file from source.
+ * test is flaky if it failed and then passed. More than two flaky tests fail the build. The
+ * launcher runs this file from source.
  */
 public final class TestSummary {
   private static final int MAX_DEPTH = 6;
+  private static final int MAX_FLAKY_TESTS = 2;
 
   private TestSummary() {}
 
@@ -29,6 +31,7 @@ public final class TestSummary {
     DocumentBuilder parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
     Set<String> skippedLines = new TreeSet<>();
     Set<String> flakyLines = new TreeSet<>();
+    Set<String> flakyTests = new TreeSet<>();
     int passed = 0;
     int failed = 0;
     int skipped = 0;
@@ -45,6 +48,7 @@ public final class TestSummary {
           failed++;
         }
         for (Element flake : find(test, "flakyFailure", "flakyError")) {
+          flakyTests.add(name);
           flakyLines.add(
               "FLAKY: " + name + " (" + reason(flake) + "), see " + project.relativize(report));
         }
@@ -52,8 +56,14 @@ public final class TestSummary {
     }
     skippedLines.forEach(System.out::println);
     flakyLines.forEach(System.out::println);
-    System.out.println("Flaky tests: " + flakyLines.size());
+    System.out.println("Flaky tests: " + flakyTests.size());
     System.out.println(passed + " passed, " + failed + " failed, " + skipped + " skipped");
+    if (flakyTests.size() > MAX_FLAKY_TESTS) {
+      System.err.printf(
+          "%d tests passed only on their rerun, but at most %d may; fix the tests marked FLAKY%n",
+          flakyTests.size(), MAX_FLAKY_TESTS);
+      System.exit(1);
+    }
   }
 
   /** Leaves out the reports of earlier builds. */

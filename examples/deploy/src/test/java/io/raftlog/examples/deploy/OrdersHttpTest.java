@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The routes, in front of one node in memory. */
@@ -159,6 +160,7 @@ class OrdersHttpTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldLimitConnections() throws IOException {
     while (sockets.size() < WebServer.MAX_CONNECTIONS) {
       assertThat(status(connect("GET /alive HTTP/1.1\r\nHost: a\r\n\r\n"))).endsWith("200");

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -200,6 +201,7 @@ class ShopHttpTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldKeepAsManyConnectionsAsItPromises() throws Exception {
     List<Socket> kept = new ArrayList<>();
     try (ShopService alone = start("a", new MemoryNetwork())) {

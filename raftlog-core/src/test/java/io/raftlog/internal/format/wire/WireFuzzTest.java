@@ -10,11 +10,13 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Hostile bytes: whatever they are, they are either a header or a {@link MalformedFrameException}.
  */
+@Tag("slow")
 class WireFuzzTest {
   private static final long SEED = 42;
   private static final int MUTATED = 80_000;
