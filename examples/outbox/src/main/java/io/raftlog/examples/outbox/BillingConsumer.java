@@ -11,15 +11,17 @@ import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Counts every record of the log in a {@link BillingTable}, exactly once. The log keeps the
- * consumer's position, so that another process can go on there, on any node. The position is
- * committed after the records are counted: after a crash some records come again, and the table
- * knows them by their offsets.
+ * Counts every record of the log in a {@link BillingTable}, exactly once. The consumer group
+ * commits its offset after the records are counted. After a crash some records are therefore
+ * redelivered, and the table deduplicates them by offset.
  */
 public final class BillingConsumer {
   private BillingConsumer() {}
 
-  /** Every instance calls this. One counts, and the others stand by. */
+  /**
+   * Joins the consumer group. One instance receives the records, and another takes over if it
+   * fails.
+   */
   public static ConsumerFeed start(RaftLog log, BillingTable table) {
     return log.consumeBatches("billing", ConsumeOptions.DEFAULT, table::count);
   }

@@ -7,12 +7,16 @@ import io.raftlog.RaftLog;
 import java.util.List;
 
 /**
- * Appends every item of an outbox to the log, exactly once and in order. It stores no position of
- * its own: item i has sequence i, so {@link Producer#lastSequence} says which item comes next, also
- * after a crash.
+ * Appends the items of an append-only list, such as the lines of a file, exactly once and in order.
+ * Item i gets sequence number i, so {@link Producer#lastSequence} identifies the next item after a
+ * crash.
+ *
+ * @deprecated This loses and duplicates the rows of a database table, whose ids have gaps and
+ *     commit out of order. Use {@link OutboxRelay}.
  */
+@Deprecated
 public final class OutboxProducer {
-  /** The items to append, numbered from 0 on; in a service, a table of its database. */
+  /** The items to append, numbered from 0 without gaps. An item and its number never change. */
   public interface Outbox {
     /** Returns one or more items from a number on, as many as one append takes. Waits for them. */
     List<byte[]> itemsFrom(long number) throws InterruptedException;
@@ -21,7 +25,7 @@ public final class OutboxProducer {
   private OutboxProducer() {}
 
   /**
-   * Runs until the thread is interrupted or the append fails for good.
+   * Runs until the thread is interrupted or the append fails permanently.
    *
    * @param producer from {@link RaftLog#producer}, always with the same id. Asking for it stops the
    *     producer of an earlier process.

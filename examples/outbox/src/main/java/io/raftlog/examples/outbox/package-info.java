@@ -1,6 +1,6 @@
 /**
- * A producer and a consumer that go on exactly where they were, however often their processes are
- * killed: read {@link io.raftlog.examples.outbox.OutboxProducer} and {@link
+ * A transactional outbox and a consumer that process each message exactly once, even if their
+ * processes are killed. Start with {@link io.raftlog.examples.outbox.OutboxRelay} and {@link
  * io.raftlog.examples.outbox.BillingConsumer}.
  */
 @NullMarked

@@ -13,11 +13,16 @@ import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,6 +52,7 @@ class OutboxExampleTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation")
   void shouldContinueWithTheItemThatIsNotInTheLog() throws Exception {
     // given
     log.producer("outbox").join().append(List.of(bytes("0"), bytes("1"))).join();
@@ -73,6 +79,81 @@ class OutboxExampleTest {
     assertThat(ended.get(1, TimeUnit.MINUTES)).isInstanceOf(ProducerFencedException.class);
     assertThat(log.status().endOffset()).isEqualTo(successor.lastSequence() + 1);
     assertThat(log.read(3).join().records().get(0).payloadBytes()).isEqualTo(bytes("3"));
+  }
+
+  /** A table with an identity column, whose next deletion can be made to fail. */
+  private static final class Table implements OutboxTable {
+    final Map<Integer, Row> rows = new ConcurrentSkipListMap<>();
+    final AtomicLong mark = new AtomicLong();
+    final AtomicBoolean crashes = new AtomicBoolean();
+
+    void commit(int number, String text) {
+      rows.put(number, new Row(UUID.randomUUID(), bytes(text)));
+    }
+
+    @Override
+    public List<Row> oldestRows() {
+      return rows.values().stream().limit(2).toList();
+    }
+
+    @Override
+    public long mark() {
+      return mark.get();
+    }
+
+    @Override
+    public void delete(List<UUID> ids, long next) {
+      if (crashes.getAndSet(false)) {
+        throw new IllegalStateException("crashed");
+      }
+      rows.values().removeIf(row -> ids.contains(row.id()));
+      mark.accumulateAndGet(next, Math::max);
+    }
+  }
+
+  private CompletableFuture<Throwable> relay(Table table) {
+    var producer = log.producer("outbox").join();
+    return inThread(
+        () -> {
+          OutboxRelay.run(table, log, producer);
+          return null;
+        });
+  }
+
+  @Test
+  void shouldRelayEachRowOnceDespiteGapsLateCommitsAndACrash() throws Exception {
+    // given: the relay crashes between its append and its deletion
+    Table table = new Table();
+    table.commit(1, "A");
+    table.commit(4, "C");
+    table.commit(9, "D");
+    table.crashes.set(true);
+    assertThat(relay(table).get(1, TimeUnit.MINUTES)).hasMessage("crashed");
+    assertThat(log.subscriptions().get(0).position()).as("retained from").isZero();
+    log.append("other", 0, bytes("X")).join();
+
+    // when
+    CompletableFuture<Throwable> second = relay(table);
+    await().until(table.rows::isEmpty);
+    table.commit(2, "B");
+    await().until(table.rows::isEmpty);
+
+    // then
+    assertThat(second).isNotDone();
+    assertThat(log.read(0).join().records())
+        .extracting(record -> new String(record.payloadBytes(), UTF_8))
+        .containsExactly("A", "C", "X", "D", "B");
+  }
+
+  @Test
+  void shouldStopARelayWhoseSuccessorHasRegistered() throws Exception {
+    Table table = new Table();
+    CompletableFuture<Throwable> first = relay(table);
+    log.producer("outbox").join();
+    table.commit(1, "A");
+
+    assertThat(first.get(1, TimeUnit.MINUTES)).hasCauseInstanceOf(ProducerFencedException.class);
+    assertThat(table.rows).hasSize(1);
   }
 
   @Test

@@ -6,13 +6,14 @@ import io.raftlog.Producer;
 import io.raftlog.RaftLog;
 import io.raftlog.examples.outbox.BillingConsumer;
 import io.raftlog.examples.outbox.BillingTable;
-import io.raftlog.examples.outbox.OutboxProducer;
+import io.raftlog.examples.outbox.OutboxRelay;
 import io.raftlog.harness.Board;
 import io.raftlog.harness.NodeMain;
 import io.raftlog.trials.cluster.Member;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -88,7 +89,9 @@ public final class NodeProcess {
     board.show(RESUMED, () -> resumed);
     board.show(ACKNOWLEDGED, () -> producer.lastSequence() + 1);
     try (OutboxFile outbox = new OutboxFile(outbox(directory))) {
-      OutboxProducer.run(outbox, producer);
+      OutboxRelay.run(new FileTable(outbox, directory.resolve("outbox-mark.txt")), log, producer);
+    } catch (IOException | ExecutionException e) {
+      throw new IllegalStateException("the outbox relay failed", e);
     }
   }
 
@@ -107,6 +110,10 @@ public final class NodeProcess {
   }
 
   private long position() {
-    return log.subscriptions().get(0).position();
+    return log.subscriptions().stream()
+        .filter(each -> each.name().equals("billing"))
+        .findFirst()
+        .orElseThrow()
+        .position();
   }
 }

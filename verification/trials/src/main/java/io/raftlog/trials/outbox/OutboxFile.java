@@ -1,6 +1,5 @@
 package io.raftlog.trials.outbox;
 
-import io.raftlog.examples.outbox.OutboxProducer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** An outbox in a file to which another process adds lines: item i is line i. Not thread-safe. */
-final class OutboxFile implements OutboxProducer.Outbox, AutoCloseable {
+final class OutboxFile implements AutoCloseable {
   /**
    * A batch may exceed this by one line of up to 1 MiB, and is still below the limit for one
    * append.
@@ -36,8 +35,8 @@ final class OutboxFile implements OutboxProducer.Outbox, AutoCloseable {
     }
   }
 
-  @Override
-  public List<byte[]> itemsFrom(long number) throws InterruptedException {
+  /** Waits for the line with a number, and returns it together with the next few lines. */
+  List<byte[]> itemsFrom(long number) throws InterruptedException {
     if (number == next - lastBatch.size() && !lastBatch.isEmpty()) {
       return lastBatch; // the batch was refused, and is sent again
     }
