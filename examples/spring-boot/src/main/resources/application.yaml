@@ -5,6 +5,7 @@
 raftlog:
   cluster: shop
   logs: orders, invoices, unbilled
+  listener.unknown-types: fail
 
 management:
   endpoints.web.exposure.include: health, metrics, raftlog

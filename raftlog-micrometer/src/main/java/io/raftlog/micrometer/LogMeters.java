@@ -72,6 +72,7 @@ final class LogMeters implements LogObserver {
     appendDuration =
         meters.timer("raftlog.append.duration", "Time from call to acknowledgement, of a sample");
     appendFailures = FailureCounters.ofAppends(meters);
+    node.appendFailures.put(log.id(), appendFailures);
     reads = meters.counter("raftlog.reads", "Successful reads, also those of subscriptions");
     readRecords = meters.counter("raftlog.read.records", "Records that reads returned");
     leaderChanges =
@@ -264,6 +265,7 @@ final class LogMeters implements LogObserver {
   @Override
   public void closed() {
     show(List.of(), List.of(), List.of());
+    node.appendFailures.remove(log.id(), appendFailures);
     machine.remove();
     meters.remove();
   }

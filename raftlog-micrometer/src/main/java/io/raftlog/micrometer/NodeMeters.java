@@ -8,6 +8,8 @@ import io.raftlog.RaftLogs;
 import io.raftlog.ReadOptions;
 import io.raftlog.spi.AppendTiming;
 import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,9 @@ final class NodeMeters {
 
   final Timer writes;
   final FailureCounters readFailures;
+
+  /** The counters of the open logs, by log id. */
+  final Map<String, FailureCounters> appendFailures = new ConcurrentHashMap<>();
 
   private final Timer waiting;
   private final Timer disk;

@@ -8,9 +8,11 @@ import io.raftlog.Feed;
 import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -32,6 +34,7 @@ public final class RaftLogMetrics implements MeterBinder, AutoCloseable {
   private final Tags tags;
   private final ReentrantLock lock = new ReentrantLock();
   private final Map<MeterRegistry, Feed> bindings = new HashMap<>();
+  private final List<NodeMeters> bound = new CopyOnWriteArrayList<>();
 
   /**
    * Creates a binder for a member, without further tags.
@@ -104,8 +107,32 @@ public final class RaftLogMetrics implements MeterBinder, AutoCloseable {
                             : Optional.empty(),
                     meters.another("log", log.id()),
                     shared));
-    var unused = feed.ended().whenComplete((done, thrown) -> meters.remove());
+    bound.add(shared);
+    var unused =
+        feed.ended()
+            .whenComplete(
+                (done, thrown) -> {
+                  bound.remove(shared);
+                  meters.remove();
+                });
     return feed;
+  }
+
+  /**
+   * Adds a failure to {@code raftlog.append.failures} that the log itself cannot see. This is for
+   * code that queues or validates appends before it passes them to the log, such as the Spring
+   * template.
+   *
+   * @param logId the log of the append; the call has no effect if that log has no meters
+   * @param cause the failure, whose class determines the {@code reason} tag
+   */
+  public void countAppendFailure(String logId, Throwable cause) {
+    for (NodeMeters meters : bound) {
+      FailureCounters counters = meters.appendFailures.get(logId);
+      if (counters != null) {
+        counters.count(cause);
+      }
+    }
   }
 
   /**

@@ -23,6 +23,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -60,11 +61,13 @@ final class LazyProducer {
       List<Message> messages,
       long bytes,
       boolean hasLimit,
+      AtomicBoolean hasOutcome,
       CompletableFuture<AppendResult> result) {}
 
   private final RaftLog log;
   private final String firstId;
   private final boolean mayChangeId;
+  private final AppendFailures failures;
   private final ReentrantLock lock = new ReentrantLock();
   private final NavigableSet<Append> queue =
       new TreeSet<>(Comparator.comparingLong(Append::number));
@@ -95,7 +98,8 @@ final class LazyProducer {
 
   private boolean closed;
 
-  LazyProducer(RaftLog log, String firstId, boolean mayChangeId) {
+  LazyProducer(RaftLog log, String firstId, boolean mayChangeId, AppendFailures failures) {
+    this.failures = failures;
     this.log = log;
     this.firstId = firstId;
     this.mayChangeId = mayChangeId;
@@ -110,17 +114,19 @@ final class LazyProducer {
     long bytes = messages.stream().mapToLong(LazyProducer::bytes).sum();
     update(
         () -> {
+          Append append =
+              new Append(nextNumber++, messages, bytes, limit != null, new AtomicBoolean(), result);
           if (queue.isEmpty()
               || (queue.size() < MAX_QUEUED_APPENDS && queuedBytes + bytes <= MAX_QUEUED_BYTES)) {
-            Append append = new Append(nextNumber++, messages, bytes, limit != null, result);
             enqueue(append);
             if (limit != null) {
               afterUnlock.add(() -> expireAfter(limit, append));
             }
           } else {
-            result.completeExceptionally(
+            fail(
+                append,
                 new BackpressureException(
-                    "log \"%s\": %s appends of %s bytes wait for a leader; nothing was appended"
+                    "log \"%s\": the template's queue is full (%s appends of %s bytes are waiting for a leader); nothing was appended, retry later"
                         .formatted(log.id(), queue.size(), queuedBytes)));
           }
         });
@@ -137,23 +143,18 @@ final class LazyProducer {
   }
 
   private void expire(Append append, Duration limit) {
-    String prefix = "log \"" + log.id() + "\": ";
     if (dequeue(append)) {
       fail(
           append,
           new NoLeaderException(
-              prefix
-                  + "no leader within "
-                  + limit.toMillis()
-                  + " ms; nothing was appended, so the call may be repeated"));
+              "log \"%s\": no leader within %s ms; nothing was appended, so it is safe to retry"
+                  .formatted(log.id(), limit.toMillis())));
     } else {
       fail(
           append,
           new AppendOutcomeUnknownException(
-              prefix
-                  + "no outcome within "
-                  + limit.toMillis()
-                  + " ms; the template keeps trying, so a repeated call may append the record twice"));
+              "log \"%s\": no acknowledgement within %s ms; the template keeps trying, so a retry may append the record twice"
+                  .formatted(log.id(), limit.toMillis())));
     }
   }
 
@@ -228,7 +229,7 @@ final class LazyProducer {
       String taken = id();
       idNumber++;
       LOG.warn(
-          "log={} another client has taken the producer id {}, so this one goes on as {}. Give clients on one host their own raftlog.client.id",
+          "log={} another client has taken the producer id {}, so this client continues as {}. Give each client on a host its own raftlog.client.id",
           log.id(),
           taken,
           id());
@@ -306,6 +307,7 @@ final class LazyProducer {
         (result, failure) -> {
           inFlight--;
           if (failure == null) {
+            append.hasOutcome().set(true);
             afterUnlock.add(() -> append.result().complete(result));
           } else {
             failed(append, failure, isAfterEnd);
@@ -316,7 +318,7 @@ final class LazyProducer {
   private void failed(Append append, Throwable failure, boolean isAfterEnd) {
     if (failure instanceof AppendOutcomeUnknownException) {
       hasEnded = true;
-      fail(append, failure);
+      fail(append, failure, true);
       return;
     }
     if (failure instanceof RaftLogException && !(failure instanceof BackpressureException)) {
@@ -328,12 +330,25 @@ final class LazyProducer {
     if (yieldsId || wasOnlyLate || failure instanceof UnknownProducerException) {
       enqueue(append);
     } else {
-      fail(append, failure);
+      fail(append, failure, failure instanceof RaftLogException);
     }
   }
 
   private void fail(Append append, Throwable failure) {
-    afterUnlock.add(() -> append.result().completeExceptionally(failure));
+    fail(append, failure, false);
+  }
+
+  /**
+   * Reports an append once, even if it fails again after its timeout, or its future was cancelled.
+   */
+  private void fail(Append append, Throwable failure, boolean isCountedByLog) {
+    if (!append.hasOutcome().getAndSet(true)) {
+      afterUnlock.add(
+          () -> {
+            failures.add(log.id(), failure, isCountedByLog);
+            append.result().completeExceptionally(failure);
+          });
+    }
   }
 
   private void dropProducer() {
@@ -348,6 +363,16 @@ final class LazyProducer {
     CompletableFuture<Void> waiter = new CompletableFuture<>();
     update(() -> idle = waiter);
     return waiter;
+  }
+
+  /** Returns the number of appends that are queued or in flight. */
+  int pending() {
+    lock.lock();
+    try {
+      return queue.size() + inFlight;
+    } finally {
+      lock.unlock();
+    }
   }
 
   void close() {

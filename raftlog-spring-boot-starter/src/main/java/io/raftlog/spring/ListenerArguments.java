@@ -42,7 +42,8 @@ final class ListenerArguments {
       Class<?> beanType,
       boolean isBatch,
       UnaryOperator<String> names,
-      PayloadConverter converter) {
+      PayloadConverter converter,
+      TypeRules rules) {
     this.isBatch = isBatch;
     int payloads = 0;
     boolean getsRecord =
@@ -64,7 +65,7 @@ final class ListenerArguments {
       } else {
         payloads++;
         payloadIndex = readers.size();
-        readers.add(new PayloadReader(type, converter, getsRecord));
+        readers.add(new PayloadReader(type, converter, getsRecord, rules));
       }
     }
     Assert.isTrue(
@@ -113,11 +114,15 @@ final class ListenerArguments {
     return element instanceof WildcardType wildcard ? wildcard.getUpperBounds()[0] : element;
   }
 
-  /** Takes one record, unless the listener takes batches. Null if all are of other types. */
-  Object @Nullable [] of(List<LogRecord> records) throws UnconvertibleException {
+  /**
+   * Returns the arguments of one call, or null if the listener receives none of the records. Adds
+   * the records of unknown types to {@code skipped}.
+   */
+  Object @Nullable [] of(List<LogRecord> records, List<PayloadReader.Skipped> skipped)
+      throws UnconvertibleException {
     List<List<@Nullable Object>> rows = new ArrayList<>();
     for (LogRecord record : records) {
-      List<@Nullable Object> row = read(record);
+      List<@Nullable Object> row = read(record, skipped);
       if (row != null) {
         rows.add(row);
       }
@@ -131,10 +136,15 @@ final class ListenerArguments {
   }
 
   /** Reads the payload first: a record of another type may lack the key or a header. */
-  private @Nullable List<@Nullable Object> read(LogRecord record) throws UnconvertibleException {
+  private @Nullable List<@Nullable Object> read(
+      LogRecord record, List<PayloadReader.Skipped> skipped) throws UnconvertibleException {
     List<@Nullable Object> row = new ArrayList<>();
     try {
       Object payload = payloadIndex < 0 ? null : readers.get(payloadIndex).read(record);
+      if (payload instanceof PayloadReader.Skipped unknown) {
+        skipped.add(unknown);
+        return null;
+      }
       if (payload == PayloadReader.OTHER_TYPE) {
         return null;
       }

@@ -1,14 +1,19 @@
 package io.raftlog.spring;
 
 import io.raftlog.LogRecord;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Calls a listener's method, counts the outcomes, and knows the calls in progress. Any thread. */
 final class ListenerCalls {
+  private static final Logger LOG = LoggerFactory.getLogger(ListenerCalls.class);
+
   private final ListenerMethod listener;
   private final Observations observations;
 
@@ -16,6 +21,9 @@ final class ListenerCalls {
   private final Map<Thread, Boolean> callers = new ConcurrentHashMap<>();
   private final AtomicLong handled = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
+  private final AtomicLong skipped = new AtomicLong();
+  private final RecurringWarnings warnings = new RecurringWarnings();
+  private volatile PayloadReader.@Nullable Skipped lastGuess;
   private volatile @Nullable UnconvertibleException lastUnconvertible;
 
   ListenerCalls(
@@ -31,11 +39,13 @@ final class ListenerCalls {
     thread.setContextClassLoader(classLoader);
     callers.put(thread, true);
     try {
-      Object[] arguments = listener.arguments().of(records);
+      List<PayloadReader.Skipped> unknown = new ArrayList<>();
+      Object[] arguments = listener.arguments().of(records, unknown);
       if (arguments != null) {
         observations.call(listener, records, arguments);
       }
-      handled.addAndGet(records.size());
+      unknown.forEach(this::skip); // Only now, because a failed batch is redelivered.
+      handled.addAndGet((long) records.size() - unknown.size());
     } catch (Exception | Error e) {
       failures.incrementAndGet();
       if (e instanceof UnconvertibleException unconvertible) {
@@ -46,6 +56,37 @@ final class ListenerCalls {
       callers.remove(thread);
       thread.setContextClassLoader(nodeLoader);
     }
+  }
+
+  private void skip(PayloadReader.Skipped record) {
+    skipped.incrementAndGet();
+    if (record.isGuess()) {
+      lastGuess = record;
+      warnings.add(
+          listener.name(),
+          count ->
+              LOG.warn("log={} listener={} {}", listener.log(), listener.name(), skipProblem()));
+    }
+  }
+
+  /**
+   * Describes the records that were skipped although no setting asks for it; empty if there are
+   * none.
+   */
+  String skipProblem() {
+    PayloadReader.Skipped last = lastGuess;
+    return last == null
+        ? ""
+        : "skipped %s record(s) of unknown types, most recently %s at offset %s; add a listener or a @RaftLogType alias for that type, or set raftlog.listener.unknown-types"
+            .formatted(skipped.get(), last.type(), last.offset());
+  }
+
+  void flushWarnings() {
+    warnings.flush();
+  }
+
+  long skipped() {
+    return skipped.get();
   }
 
   long handled() {

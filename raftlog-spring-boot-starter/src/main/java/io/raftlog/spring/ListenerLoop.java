@@ -1,6 +1,5 @@
 package io.raftlog.spring;
 
-import io.raftlog.Consistency;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.ConsumerStatus;
@@ -15,11 +14,15 @@ import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.spring.ListenerStatus.State;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,9 +56,6 @@ final class ListenerLoop implements Runnable {
 
   private record Activity(State state, String problem) {}
 
-  /** The present consumer, and the dead letters of earlier ones. */
-  private record Consuming(@Nullable ConsumerFeed feed, long earlierLetters) {}
-
   private final RaftLogs node;
   private final ListenerMethod listener;
   private final ListenerCalls calls;
@@ -63,7 +63,9 @@ final class ListenerLoop implements Runnable {
   private final String label;
   private final Semaphore changes = new Semaphore(0);
   private volatile Activity activity = new Activity(State.STOPPED, "");
-  private volatile Consuming consuming = new Consuming(null, 0);
+  private final ListenerAttachment attachment;
+  private volatile CompletableFuture<?> allAttached = new CompletableFuture<>();
+  private volatile Instant startTime = Instant.EPOCH;
   private volatile boolean stopped;
   private @Nullable RaftLog lastLog;
   private long failedStarts;
@@ -81,6 +83,22 @@ final class ListenerLoop implements Runnable {
     this.calls = calls;
     this.retries = retries;
     label = "node=" + node.id() + " log=" + listener.log() + " listener=" + listener.name();
+    attachment =
+        new ListenerAttachment(
+            listener,
+            log ->
+                log.consumeBatches(
+                    listener.subscription(), listener.options(retries), this::handle));
+  }
+
+  /** Waits for the other listeners first, because this one may append to their logs. */
+  private void handle(List<LogRecord> records) throws Exception {
+    allAttached.get();
+    calls.handle(records);
+  }
+
+  ListenerMethod listener() {
+    return listener;
   }
 
   ListenerCalls calls() {
@@ -88,10 +106,7 @@ final class ListenerLoop implements Runnable {
   }
 
   ListenerStatus status() {
-    Consuming current = consuming;
-    ConsumerFeed feed = current.feed();
-    ConsumerStatus consumer = feed == null ? null : feed.status();
-    Activity now = consumer == null ? activity : activityOf(consumer);
+    Activity now = currentActivity();
     return new ListenerStatus(
         listener.name(),
         listener.log(),
@@ -99,8 +114,19 @@ final class ListenerLoop implements Runnable {
         now.state(),
         calls.handled(),
         calls.failures(),
-        current.earlierLetters() + (consumer == null ? 0 : consumer.deadLetters()),
-        now.problem());
+        attachment.deadLetters(),
+        now.problem().isEmpty() ? calls.skipProblem() : now.problem());
+  }
+
+  private Activity currentActivity() {
+    Activity own = activity;
+    if (own.state() == State.STOPPED) {
+      return own;
+    }
+    ConsumerFeed feed = attachment.feed();
+    return missingLogProblem()
+        .map(problem -> new Activity(State.RETRYING, problem))
+        .orElseGet(() -> feed == null || feed.stopped().isDone() ? own : activityOf(feed.status()));
   }
 
   private Activity activityOf(ConsumerStatus consumer) {
@@ -116,18 +142,41 @@ final class ListenerLoop implements Runnable {
   }
 
   /** Allows another {@link #run} after the previous one has returned. */
-  void resume() {
+  void resume(CompletableFuture<?> attached) {
+    allAttached = attached;
+    startTime = Instant.now();
     stopped = false;
+    enter(State.STANDBY);
+    attachment.open();
+  }
+
+  /**
+   * Attaches the listener if its log is available. A client can use a log before it has connected.
+   */
+  void attach() {
+    if (node instanceof RaftLogClient) {
+      attach(node.log(listener.log()));
+    } else {
+      node.findLog(listener.log()).ifPresent(this::attach);
+    }
+  }
+
+  /** Attaches the listener if this is its log. Any thread. */
+  void attach(RaftLog log) {
+    try {
+      if (log.id().equals(listener.log())) {
+        attachment.attach(log);
+      }
+    } catch (RuntimeException e) {
+      LOG.debug("{} could not subscribe; its own thread retries and reports the failure", label, e);
+    }
   }
 
   /** Lets {@link #run} return after the calls in progress. No further call begins. */
   void stop() {
     stopped = true;
     changes.release();
-    ConsumerFeed feed = consuming.feed();
-    if (feed != null) {
-      feed.close();
-    }
+    attachment.close();
   }
 
   @Override
@@ -141,80 +190,105 @@ final class ListenerLoop implements Runnable {
         failedStarts++;
         activity = new Activity(State.RETRYING, e.toString());
         if (e instanceof RaftLogException && !(e instanceof OffsetTrimmedException)) {
-          LOG.warn("{} starts again: {}", label, e.toString());
+          LOG.warn("{} is restarting after a failure: {}", label, e.toString());
         } else {
-          LOG.error("{} cannot continue, and keeps trying", label, e);
+          LOG.error("{} cannot continue, and will retry", label, e);
         }
       }
     }
+    attachment.close();
+    awaitConsumerEnd();
+    calls.flushWarnings();
     enter(State.STOPPED);
   }
 
   private void serve() throws Stopped {
     if (failedStarts > 0) {
+      awaitConsumerEnd();
       pause(retries.backoffAfter(failedStarts));
     }
-    if (!listener.deadLetterLog().isEmpty()) {
-      awaitLog(listener.deadLetterLog());
-    }
-    awaitLog(listener.log());
-    RaftLog log = node.log(listener.log());
-    if (!log.status().isAlive()) {
-      throw new NodeClosedException("the replica is " + log.status().role());
-    }
+    ListenerAttachment.Attached attached = awaitAttachment();
+    RaftLog log = attached.log();
     enter(State.STANDBY);
     if (!log.equals(lastLog)) {
-      boolean atEnd = listener.startsAtEnd() && !listener.isDurable();
-      offset = atEnd ? await(log.endOffset(Consistency.LINEARIZABLE)) : -1;
+      CompletableFuture<Long> end = attached.endOffset();
+      offset = end == null ? -1 : latestOffset(log, await(end));
       lastLog = log;
       failedStarts = 0;
     }
-    if (listener.isDurable()) {
-      consume(log);
-    } else {
+    ConsumerFeed feed = attached.feed();
+    if (feed == null) {
       follow(log);
+    } else {
+      await(feed.ended());
     }
   }
 
-  /** A created log is missing before its creation, and on a node with an empty disk. */
-  private void awaitLog(String id) throws Stopped {
-    for (long polls = 0; node.findLog(id).isEmpty(); polls++) {
-      String problem = "waits for log \"" + id + "\"" + whyMissing();
-      activity = new Activity(State.RETRYING, problem);
-      if (polls % POLLS_PER_WARNING == (node instanceof RaftLogClient ? POLLS_TO_CONNECT : 0)) {
-        LOG.warn("{} {}; this node has {}", label, problem, node.logs());
+  /** A log created at runtime is missing before its creation, and on a node with a wiped disk. */
+  private ListenerAttachment.Attached awaitAttachment() throws Stopped {
+    attachment.allowRetry(true);
+    try {
+      for (long polls = 0; missingLogProblem().isPresent(); polls++) {
+        if (polls % POLLS_PER_WARNING == (node instanceof RaftLogClient ? POLLS_TO_CONNECT : 0)) {
+          missingLogProblem()
+              .ifPresent(
+                  problem ->
+                      LOG.warn("{} {}; the available logs are {}", label, problem, node.logs()));
+        }
+        pause(POLL);
       }
-      pause(POLL);
+      RaftLog log = node.log(listener.log());
+      attachment.attach(log);
+      checkRunning();
+      ListenerAttachment.Attached attached = attachment.current();
+      if (attached == null || !log.status().isAlive()) {
+        throw new NodeClosedException("the replica is " + log.status().role());
+      }
+      return attached;
+    } finally {
+      attachment.allowRetry(false);
     }
+  }
+
+  /**
+   * Returns where a listener without a subscription starts with {@code LATEST}. Finding the end
+   * needs a leader, so records that were appended after the start may precede it. Their timestamps
+   * identify them, unless the log's clock is ahead of this host's.
+   */
+  private long latestOffset(RaftLog log, long end) throws Stopped {
+    boolean isClockAhead = await(log.offsetAt(Instant.now().plusMillis(1))) < end;
+    return isClockAhead
+        ? end
+        : Math.min(end, await(log.offsetAt(startTime.truncatedTo(ChronoUnit.MILLIS))));
+  }
+
+  private Optional<String> missingLogProblem() {
+    return Stream.of(listener.deadLetterLog(), listener.log())
+        .filter(id -> !id.isEmpty() && node.findLog(id).isEmpty())
+        .findFirst()
+        .map(id -> "waits for log \"%s\"%s".formatted(id, whyMissing()));
   }
 
   private String whyMissing() {
     if (node instanceof RaftLogClient client) {
       return client.member().isPresent()
-          ? ", which the cluster lacks, or on which this client has no right"
+          ? ", which does not exist, or for which this client has no permission"
           : ": " + client.problem().orElse("the client is connecting");
     }
     return ", which is neither in raftlog.logs nor created yet";
   }
 
-  private void consume(RaftLog log) throws Stopped {
-    ConsumerFeed feed =
-        log.consumeBatches(listener.subscription(), listener.options(retries), calls::handle);
-    long earlierLetters = consuming.earlierLetters();
-    consuming = new Consuming(feed, earlierLetters);
-    try {
-      await(feed.ended());
-    } finally {
-      feed.close();
+  private void awaitConsumerEnd() {
+    ConsumerFeed feed = attachment.feed();
+    if (feed != null && feed.ended().isDone()) {
       awaitLastCommit(feed.stopped());
-      consuming = new Consuming(null, earlierLetters + feed.status().deadLetters());
     }
   }
 
   private void awaitLastCommit(CompletableFuture<Void> committed) {
     for (int polls = 0; !committed.isDone(); polls = calls.isIdle() ? polls + 1 : 0) {
       if (polls == POLLS_FOR_LAST_COMMIT) {
-        LOG.info("{} could not commit, so its last records may be delivered again", label);
+        LOG.info("{} could not commit, so its last records may be redelivered", label);
         return;
       }
       CompletableFuture.anyOf(committed, after(POLL)).join();
@@ -222,7 +296,7 @@ final class ListenerLoop implements Runnable {
   }
 
   private void follow(RaftLog log) throws Stopped {
-    LOG.info("{} runs here from offset {}", label, Math.max(offset, 0));
+    LOG.info("{} starts at offset {}", label, Math.max(offset, 0));
     enter(State.ACTIVE);
     while (!stopped) {
       CompletableFuture<ReadResult> read =
@@ -272,7 +346,7 @@ final class ListenerLoop implements Runnable {
       } catch (Exception | Error e) {
         checkRunning(); // The shutdown may have caused the failure.
         activity = new Activity(State.RETRYING, calls.problemAt(at, e.getClass().getName()));
-        LOG.warn("{} offset={} attempt {} has failed", label, at, attempt, e);
+        LOG.warn("{} offset={} attempt {} failed", label, at, attempt, e);
       } finally {
         Thread.interrupted(); // A flag that the method has left would fail its next call.
       }

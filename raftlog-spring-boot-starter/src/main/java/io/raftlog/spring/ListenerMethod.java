@@ -4,13 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.ConsumeOptions;
 import io.raftlog.StartAt;
+import io.raftlog.spring.RaftLogListener.UnknownTypes;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.UnaryOperator;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -43,7 +46,9 @@ record ListenerMethod(
       Method method,
       RaftLogListener annotation,
       UnaryOperator<String> names,
-      PayloadConverter converter) {
+      PayloadConverter converter,
+      UnknownTypes unknownTypes,
+      Map<String, Map<String, Class<?>>> typesByLog) {
     Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
     Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
     ReflectionUtils.makeAccessible(invocable);
@@ -51,15 +56,24 @@ record ListenerMethod(
         CompletionStage.class.isAssignableFrom(method.getReturnType())
             || (method.getReturnType() == void.class && !isAsync(method, type)),
         "it must return a CompletionStage, or be void and not @Async: a record is committed when the method is done");
+    String log = names.apply(annotation.log());
+    String deadLetterLog = names.apply(annotation.deadLetterLog());
+    TypeRules rules =
+        new TypeRules(
+            annotation.unknownTypes() == UnknownTypes.DEFAULT
+                ? unknownTypes
+                : annotation.unknownTypes(),
+            !deadLetterLog.isEmpty(),
+            typesByLog.computeIfAbsent(log, id -> new ConcurrentHashMap<>()));
     return new ListenerMethod(
         beanName + "." + method.getName(),
         bean,
         invocable,
-        new ListenerArguments(method, type, annotation.batch(), names, converter),
+        new ListenerArguments(method, type, annotation.batch(), names, converter, rules),
         annotation,
-        names.apply(annotation.log()),
+        log,
         names.apply(annotation.subscription()),
-        names.apply(annotation.deadLetterLog()),
+        deadLetterLog,
         parseConcurrency(names.apply(annotation.concurrency())));
   }
 

@@ -1,14 +1,17 @@
 package io.raftlog.spring;
 
 import io.raftlog.LogRecord;
+import io.raftlog.spring.RaftLogListener.UnknownTypes;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,19 +23,21 @@ import org.springframework.util.Assert;
  * Reads a listener's payload parameter, with regard to the record's type header. The header only
  * chooses among the classes that the parameter permits; no class is loaded by name. Thread-safe.
  *
- * <p>When the header names another type than the parameter's:
- *
- * <ul>
- *   <li>A sealed type fails. The name may be that of a newer release, whose records must not be
- *       lost.
- *   <li>A class with {@link RaftLogType} passes over the record.
- *   <li>Any other class may be meant as a view of that type, so it reads the record. It passes over
- *       the record only if that lacks at least half of its fields.
- * </ul>
+ * <p>If the header names a type that another listener on the log accepts, the record is ignored.
+ * The exception is a parameter that may be a view of that type, because the record has all of its
+ * fields. {@link UnknownTypes} describes what happens to all other types.
  */
 final class PayloadReader implements ListenerArguments.Reader {
-  /** The result for a record that the listener does not get. */
+  /**
+   * The result for a record that is meant for another listener, or that {@link RaftLogType}
+   * excludes.
+   */
   static final Object OTHER_TYPE = new Object();
+
+  /**
+   * The result for a record of an unknown type that is skipped, either as configured or by a guess.
+   */
+  record Skipped(String type, long offset, boolean isGuess) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(PayloadReader.class);
 
@@ -42,6 +47,9 @@ final class PayloadReader implements ListenerArguments.Reader {
   private static final int MAX_NAME_CHARS = 100;
 
   private final Type type;
+  private final Class<?> raw;
+  private final TypeRules rules;
+  private final boolean getsRecord;
   private final PayloadConverter converter;
   private final List<String> names;
   private final boolean isDeclared;
@@ -50,16 +58,18 @@ final class PayloadReader implements ListenerArguments.Reader {
   /** The subclasses of a sealed type by their names; empty if the converter chooses among them. */
   private final Map<String, Class<?>> subclasses = new TreeMap<>();
 
-  /** Null if no record is passed over for its fields. */
+  /** Null if the parameter's fields cannot be inspected. */
   private final @Nullable PayloadShape shape;
 
   private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
-  /** Takes whether the listener also gets the record, and so may have use for a blank payload. */
-  PayloadReader(Type type, PayloadConverter converter, boolean getsRecord) {
+  /** A listener that also gets the record may have use for a mostly empty payload object. */
+  PayloadReader(Type type, PayloadConverter converter, boolean getsRecord, TypeRules rules) {
+    this.rules = rules;
+    this.getsRecord = getsRecord;
     this.type = type;
     this.converter = converter;
-    Class<?> raw = ResolvableType.forType(type).toClass();
+    raw = ResolvableType.forType(type).toClass();
     boolean isSealed = raw.isSealed() && !raw.isEnum() && !TypeNames.of(raw).isEmpty();
     isReadable = !isSealed || isReadable(type, converter);
     if (isSealed && (!isReadable || concreteClasses(raw).anyMatch(TypeNames::isDeclared))) {
@@ -71,7 +81,10 @@ final class PayloadReader implements ListenerArguments.Reader {
     isDeclared = TypeNames.isDeclared(raw);
     boolean isAbstract = Modifier.isAbstract(raw.getModifiers());
     names = isAbstract && !isDeclared ? List.of() : TypeNames.of(raw);
-    shape = names.isEmpty() || isDeclared || getsRecord ? null : PayloadShape.of(type, converter);
+    shape = names.isEmpty() || isDeclared ? null : PayloadShape.of(type, converter);
+    names.forEach(name -> rules.known().putIfAbsent(name, raw));
+    concreteClasses(raw)
+        .forEach(each -> TypeNames.of(each).forEach(name -> rules.known().putIfAbsent(name, each)));
   }
 
   private static boolean isReadable(Type type, PayloadConverter converter) {
@@ -101,72 +114,127 @@ final class PayloadReader implements ListenerArguments.Reader {
       Assert.isTrue(
           other == null || other == subclass,
           () ->
-              other
-                  + " and "
-                  + subclass
-                  + " are both named \""
-                  + name
-                  + "\"; give each its own name");
+              "%s and %s are both named \"%s\"; give each its own name with @RaftLogType"
+                  .formatted(other, subclass, name));
     }
   }
 
   @Override
   public @Nullable Object read(LogRecord record) throws IOException {
     String name = names.isEmpty() && subclasses.isEmpty() ? null : TypeNames.in(record);
-    if (!subclasses.isEmpty() && (name != null || !isReadable)) {
-      return Payloads.read(record, subclassNamed(name), converter);
-    }
-    if (name == null || names.contains(name)) {
+    if (name == null) {
+      if (!isReadable) {
+        throw new Payloads.MismatchException(
+            "the record has no header %s, but %s needs one of %s"
+                .formatted(RaftLogType.HEADER, type.getTypeName(), subclasses.keySet()),
+            null);
+      }
       return Payloads.read(record, type, converter);
     }
+    if (acceptedNames().contains(name)) {
+      Class<?> subclass = subclasses.get(name);
+      return Payloads.read(record, subclass == null ? type : subclass, converter);
+    }
+    Class<?> known = rules.known().get(name);
+    return known == null || known == raw
+        ? readUnknown(record, name)
+        : readKnown(record, name, known);
+  }
+
+  private Collection<String> acceptedNames() {
+    return subclasses.isEmpty() ? names : subclasses.keySet();
+  }
+
+  /** Reads a record of a class that another listener accepts. */
+  private @Nullable Object readKnown(LogRecord record, String name, Class<?> known)
+      throws IOException {
+    if (!subclasses.isEmpty()) {
+      return raw.isAssignableFrom(known) ? Payloads.read(record, known, converter) : ignore(name);
+    }
     if (isDeclared) {
-      if (isFirst(name)) {
-        LOG.info("a listener for {} passes over records of type {}", type.getTypeName(), cut(name));
+      return ignore(name);
+    }
+    if (raw.isAssignableFrom(known)) {
+      return Payloads.read(record, type, converter);
+    }
+    if (rules.unknown() == UnknownTypes.FAIL || rules.unknown() == UnknownTypes.SKIP) {
+      return ignore(name);
+    }
+    Object value =
+        readIf(
+            record,
+            name,
+            read -> shape == null ? read != null : shape.isCompleteIn(record, read, known));
+    return value == OTHER_TYPE ? ignore(name) : value;
+  }
+
+  private @Nullable Object readUnknown(LogRecord record, String name) throws IOException {
+    if (rules.unknown() == UnknownTypes.SKIP) {
+      return new Skipped(cut(name), record.offset(), false);
+    }
+    if (rules.unknown() == UnknownTypes.FAIL || !subclasses.isEmpty()) {
+      throw unknownType(name);
+    }
+    if (isDeclared) {
+      return ignore(name);
+    }
+    if (rules.unknown() == UnknownTypes.CONVERT) {
+      return Payloads.read(record, type, converter);
+    }
+    Object value =
+        readIf(
+            record,
+            name,
+            read -> getsRecord || shape == null || !shape.isMostlyMissingFrom(record, read));
+    if (value != OTHER_TYPE) {
+      return value;
+    }
+    if (rules.hasDeadLetterLog()) {
+      throw unknownType(name);
+    }
+    return new Skipped(cut(name), record.offset(), true);
+  }
+
+  /**
+   * Returns {@link #OTHER_TYPE} unless the record fits. The test gets null if the conversion
+   * failed.
+   */
+  private @Nullable Object readIf(LogRecord record, String name, Predicate<@Nullable Object> fits)
+      throws IOException {
+    Object value;
+    try {
+      value = Payloads.read(record, type, converter);
+    } catch (IOException | RuntimeException e) {
+      // A constructor may reject a missing field, and Jackson 3 rejects a missing primitive.
+      if (fits.test(null)) {
+        throw e;
       }
       return OTHER_TYPE;
     }
-    Object value = readIfAlike(record);
-    if (isFirst(name)) {
+    if (!fits.test(value)) {
+      return OTHER_TYPE;
+    }
+    if (rules.unknown() == UnknownTypes.DEFAULT && isFirst(name)) {
       LOG.warn(
-          "a listener for {} {} a record of type {}; list the types that it takes in @RaftLogType on its class",
+          "a listener for {} receives records of the different type {}; set raftlog.listener.unknown-types, or list the accepted types in @RaftLogType on the class",
           type.getTypeName(),
-          value == OTHER_TYPE ? "passes over" : "gets",
           cut(name));
     }
     return value;
   }
 
-  private @Nullable Object readIfAlike(LogRecord record) throws IOException {
-    try {
-      Object value = Payloads.read(record, type, converter);
-      return isUnlike(record, value) ? OTHER_TYPE : value;
-    } catch (IOException | RuntimeException e) {
-      // A constructor may refuse a missing field, and Jackson 3 refuses a missing primitive.
-      if (isUnlike(record, null)) {
-        return OTHER_TYPE;
-      }
-      throw e;
+  private Object ignore(String name) {
+    if (isFirst(name)) {
+      LOG.info("a listener for {} ignores records of type {}", type.getTypeName(), cut(name));
     }
+    return OTHER_TYPE;
   }
 
-  private boolean isUnlike(LogRecord record, @Nullable Object value) {
-    return shape != null && shape.isMostlyMissingFrom(record, value);
-  }
-
-  private Class<?> subclassNamed(@Nullable String name) throws IOException {
-    Class<?> subclass = name == null ? null : subclasses.get(name);
-    if (subclass == null) {
-      throw new Payloads.MismatchException(
-          (name == null
-                  ? "the record has no header " + RaftLogType.HEADER
-                  : "the record has the type " + cut(name))
-              + ", but "
-              + type.getTypeName()
-              + " needs one of "
-              + subclasses.keySet(),
-          null);
-    }
-    return subclass;
+  private IOException unknownType(String name) {
+    return new Payloads.MismatchException(
+        "the record has the type %s, but %s needs one of %s; add a listener or a @RaftLogType alias for that type, or change raftlog.listener.unknown-types"
+            .formatted(cut(name), type.getTypeName(), acceptedNames()),
+        null);
   }
 
   private boolean isFirst(String name) {

@@ -1,6 +1,7 @@
 package io.raftlog.spring;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftlog.LogRecord;
 import java.io.IOException;
@@ -21,31 +22,29 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
 
-/**
- * Tells whether a record's JSON would leave an object of a class almost empty. In doubt it would
- * not, so the listener gets the record. Thread-safe.
- */
+/** Compares the fields of a class with the fields in a record's payload. Thread-safe. */
 record PayloadShape(Class<?> type, List<Slot> slots, PayloadConverter converter) {
   /** A field, its names in JSON, and its value when the JSON lacks it. */
-  record Slot(Field field, Set<String> names, @Nullable Object empty) {}
-
-  /** Returns null if the converter is not Jackson, or the class has no fields to compare. */
-  static @Nullable PayloadShape of(Type type, PayloadConverter converter) {
-    if (!(converter instanceof JsonConverters.Json)) {
-      return null;
+  record Slot(Field field, Set<String> names, @Nullable Object empty, boolean isIgnored) {
+    boolean isFilled(Set<String> given, @Nullable Object value) {
+      return !Collections.disjoint(names, given)
+          || (value != null && !Objects.deepEquals(ReflectionUtils.getField(field, value), empty));
     }
+  }
+
+  /** Returns null if the class's fields are not accessible. */
+  static @Nullable PayloadShape of(Type type, PayloadConverter converter) {
+    boolean isJackson = converter instanceof JsonConverters.Json;
     Class<?> raw = ResolvableType.forType(type).toClass();
-    Object blank = tryReadBlank(type, converter);
+    Object blank = isJackson ? tryReadBlank(type, converter) : null;
     List<Slot> slots = new ArrayList<>();
     try {
       ReflectionUtils.doWithFields(
-          raw,
-          field -> slots.add(slotOf(field, blank)),
-          field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0);
+          raw, field -> slots.add(slotOf(field, blank, isJackson)), PayloadShape::isData);
     } catch (RuntimeException e) {
       return null; // A module does not open the class or a superclass.
     }
-    return slots.isEmpty() ? null : new PayloadShape(raw, slots, converter);
+    return new PayloadShape(raw, slots, converter);
   }
 
   private static @Nullable Object tryReadBlank(Type type, PayloadConverter converter) {
@@ -56,19 +55,25 @@ record PayloadShape(Class<?> type, List<Slot> slots, PayloadConverter converter)
     }
   }
 
-  private static Slot slotOf(Field field, @Nullable Object blank) throws IllegalAccessException {
+  private static Slot slotOf(Field field, @Nullable Object blank, boolean isJackson)
+      throws IllegalAccessException {
     field.setAccessible(true);
     List<String> names = new ArrayList<>(List.of(field.getName()));
-    JsonProperty property = field.getAnnotation(JsonProperty.class);
+    // With a custom converter, Jackson's annotations may not be on the class path.
+    JsonProperty property = isJackson ? field.getAnnotation(JsonProperty.class) : null;
     if (property != null) {
       names.add(property.value());
     }
-    JsonAlias alias = field.getAnnotation(JsonAlias.class);
+    JsonAlias alias = isJackson ? field.getAnnotation(JsonAlias.class) : null;
     if (alias != null) {
       names.addAll(List.of(alias.value()));
     }
     Object zero = Array.get(Array.newInstance(field.getType(), 1), 0);
-    return new Slot(field, normalized(names), blank == null ? zero : field.get(blank));
+    return new Slot(
+        field,
+        normalized(names),
+        blank == null ? zero : field.get(blank),
+        isJackson && field.isAnnotationPresent(JsonIgnore.class));
   }
 
   /** Makes the names of all of Jackson's naming strategies equal. */
@@ -86,15 +91,12 @@ record PayloadShape(Class<?> type, List<Slot> slots, PayloadConverter converter)
    * @param value what was read from the record; null if that has failed
    */
   boolean isMostlyMissingFrom(LogRecord record, @Nullable Object value) {
+    if (slots.isEmpty() || !(converter instanceof JsonConverters.Json)) {
+      return false;
+    }
     try {
       Set<String> given = namesIn(record.payloadBytes());
-      long filled = 0;
-      for (Slot slot : slots) {
-        if (!Collections.disjoint(slot.names(), given)
-            || (value != null && !Objects.deepEquals(slot.field().get(value), slot.empty()))) {
-          filled++;
-        }
-      }
+      long filled = slots.stream().filter(slot -> slot.isFilled(given, value)).count();
       if (2 * filled > slots.size()) {
         return false;
       }
@@ -105,9 +107,35 @@ record PayloadShape(Class<?> type, List<Slot> slots, PayloadConverter converter)
       Set<String> written = namesIn(converter.write(value));
       filled = Math.max(filled, written.stream().filter(given::contains).count());
       return value.getClass() == type && 2 * filled <= Math.min(slots.size(), written.size());
-    } catch (IOException | IllegalAccessException | RuntimeException e) {
+    } catch (IOException | RuntimeException e) {
       return false;
     }
+  }
+
+  /**
+   * Whether a record provides every field. A class without fields is not a view of any other class.
+   *
+   * @param value what was read from the record; null if that failed
+   * @param source the record's own class. Its fields count as provided, since a writer may omit
+   *     nulls and defaults
+   */
+  boolean isCompleteIn(LogRecord record, @Nullable Object value, Class<?> source) {
+    List<String> names = new ArrayList<>();
+    ReflectionUtils.doWithFields(source, field -> names.add(field.getName()), PayloadShape::isData);
+    if (converter instanceof JsonConverters.Json) {
+      try {
+        names.addAll(namesIn(record.payloadBytes()));
+      } catch (IOException | RuntimeException e) {
+        return value != null; // The payload is not a JSON object, so it has no fields to compare.
+      }
+    }
+    Set<String> given = normalized(names);
+    return !slots.isEmpty()
+        && slots.stream().allMatch(slot -> slot.isIgnored() || slot.isFilled(given, value));
+  }
+
+  private static boolean isData(Field field) {
+    return (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0;
   }
 
   private Set<String> namesIn(byte[] json) throws IOException {

@@ -18,8 +18,8 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Binds {@link RaftLogProperties} from {@link PropertySources} and with {@link PropertyValues}, and
- * leaves the application's other properties alone. Stateless.
+ * Binds {@link RaftLogProperties} and {@link AddedProperties} from {@link PropertySources} and with
+ * {@link PropertyValues}, and leaves the application's other properties alone. Stateless.
  *
  * <p>Spring's binder is told to skip the root. It then creates a default, which {@link #onCreate}
  * replaces.
@@ -37,7 +37,11 @@ final class PropertiesBinding extends AbstractBindHandler {
   }
 
   private static boolean isOurs(Bindable<?> target) {
-    return target.getType().toClass() == RaftLogProperties.class;
+    return target.getType().toClass() == RaftLogProperties.class || isAdded(target);
+  }
+
+  private static boolean isAdded(Bindable<?> target) {
+    return target.getType().toClass() == AddedProperties.class;
   }
 
   @Override
@@ -54,15 +58,21 @@ final class PropertiesBinding extends AbstractBindHandler {
     }
     PlaceholdersResolver placeholders = placeholders(context);
     PropertySources sources = new PropertySources(context.getSources(), placeholders);
-    sources
-        .ignored()
-        .forEach(
-            origin ->
-                LOG.warn(
-                    "{} is ignored: it names no property of raftlog, or a log that is not in raftlog.logs",
-                    origin));
-    sources.doubts().forEach(LOG::warn);
-    return new Binder(sources.prepared(), placeholders, PropertyValues.conversions())
+    if (!isAdded(target)) {
+      for (String origin : sources.ignored()) {
+        LOG.warn(
+            "{} is ignored: it is not a raftlog property, or refers to a log that is not in raftlog.logs",
+            origin);
+      }
+      sources.doubts().forEach(LOG::warn);
+    }
+    // Each record sees only its own properties, so that the other's are not rejected as unknown.
+    List<ConfigurationPropertyName> added = VariableNames.addedProperties();
+    List<ConfigurationPropertySource> own =
+        sources.prepared().stream()
+            .map(source -> source.filter(property -> added.contains(property) == isAdded(target)))
+            .toList();
+    return new Binder(own, placeholders, PropertyValues.conversions())
         .bindOrCreate(name, target, springs);
   }
 

@@ -74,7 +74,7 @@ final class PropertySources {
     return ignored;
   }
 
-  /** Warnings of members that the variables may not have meant. */
+  /** Warnings about values that are valid, but probably not what their author meant. */
   List<String> doubts() {
     return doubts;
   }
@@ -233,8 +233,13 @@ final class PropertySources {
         if (lastElement(name).equals("retention")) {
           separate(i, name);
         } else if (isOfRetention(name)) {
-          PropertyValues.checkRetention(
-              name.toString(), lastElement(name), valueOf(property).strip());
+          String value = valueOf(property).strip();
+          PropertyValues.checkRetention(name.toString(), lastElement(name), value);
+          if (lastElement(name).endsWith("bytes") && PropertyValues.isSmallUnitlessSize(value)) {
+            doubts.add(
+                "%s=%s has no unit and means %s bytes, so almost all records may be trimmed; add a unit, such as MB or GB, or B if bytes are intended"
+                    .formatted(name, value, value));
+          }
         }
       }
     }

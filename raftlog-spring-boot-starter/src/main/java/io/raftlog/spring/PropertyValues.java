@@ -69,6 +69,12 @@ final class PropertyValues {
     }
   }
 
+  /** Whether a size is positive, below 1 MiB and without a unit, which was probably forgotten. */
+  static boolean isSmallUnitlessSize(String value) {
+    return value.matches("0*[1-9][0-9]{0,6}")
+        && Long.parseLong(value) < DataSize.ofMegabytes(1).toBytes();
+  }
+
   /** Parses {@code a=host:port,b=host:port}, or one member a line. */
   static Map<String, String> members(String text) {
     Map<String, String> members = new LinkedHashMap<>();

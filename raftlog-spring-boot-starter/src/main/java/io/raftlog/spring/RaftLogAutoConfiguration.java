@@ -8,11 +8,14 @@ import io.raftlog.RaftLogs;
 import io.raftlog.admin.AdminServer;
 import io.raftlog.spring.internal.InstanceHealth;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.availability.ApplicationAvailability;
@@ -37,7 +40,7 @@ import org.springframework.util.ClassUtils;
  */
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @ConditionalOnProperty(name = "raftlog.enabled", matchIfMissing = true)
-@EnableConfigurationProperties(RaftLogProperties.class)
+@EnableConfigurationProperties({RaftLogProperties.class, AddedProperties.class})
 @Import(LogBeans.class)
 public final class RaftLogAutoConfiguration {
   RaftLogAutoConfiguration() {}
@@ -96,11 +99,16 @@ public final class RaftLogAutoConfiguration {
   @Lazy(false)
   @ConditionalOnRaftLogMember
   @Conditional(Conditions.Serve.class)
-  ServedClients raftLogClientEndpoint(
-      RaftLogNode node,
+  @Nullable ServedClients raftLogClientEndpoint(
+      RaftLogs logs,
+      ObjectProvider<RaftLogNode> nodes,
       RaftLogProperties properties,
       BundleCertificates bundles,
       ObjectProvider<ClientAccess> accessBean) {
+    RaftLogNode node = logs instanceof RaftLogNode member ? member : nodes.getIfAvailable();
+    if (node == null) {
+      return null; // The application has its own client bean, and clients ignore raftlog.serve.
+    }
     ClientAccess own = accessBean.getIfAvailable();
     return new ServedClients(
         node,
@@ -164,8 +172,28 @@ public final class RaftLogAutoConfiguration {
       RaftLogs node,
       PayloadConverter converter,
       RaftLogProperties properties,
+      AddedProperties added,
       Observations observations) {
-    return new RaftLogListeners(beans, environment, node, converter, properties, observations);
+    return new RaftLogListeners(
+        beans,
+        environment,
+        node,
+        converter,
+        properties,
+        added.listener().unknownTypes(),
+        observations);
+  }
+
+  @Bean
+  @Lazy(false)
+  @ConditionalOnClass(
+      name = {
+        "io.micrometer.core.instrument.MeterRegistry",
+        "io.raftlog.micrometer.RaftLogMetrics"
+      })
+  SmartInitializingSingleton raftLogStarterMeters(
+      ConfigurableListableBeanFactory beans, RaftLogs node, RaftLogListeners listeners) {
+    return new StarterMeters(beans, node, listeners);
   }
 
   @Bean

@@ -84,6 +84,39 @@ public @interface RaftLogListener {
   /** {@return failures that get no further attempt, even if {@link #retryOn} matches them} */
   Class<? extends Throwable>[] noRetryOn() default {};
 
+  /**
+   * {@return what to do with a record of an unknown type; overrides {@code
+   * raftlog.listener.unknown-types}}
+   */
+  UnknownTypes unknownTypes() default UnknownTypes.DEFAULT;
+
+  /**
+   * What a listener does with a record of an unknown type. A type is unknown if the record's
+   * {@value RaftLogType#HEADER} header names a class that none of the application's listeners on
+   * that log accepts. Records without the header are not affected.
+   */
+  enum UnknownTypes {
+    /**
+     * Uses {@code raftlog.listener.unknown-types}. If that is not set, a class with {@link
+     * RaftLogType} ignores the record, and a sealed type fails. Any other class receives the record
+     * if the JSON has more than half of the class's fields. Otherwise the record goes to the
+     * dead-letter log, or is skipped with a warning if there is no such log.
+     */
+    DEFAULT,
+    /**
+     * Sends the record to the dead-letter log. Without such a log, the listener blocks at the
+     * record.
+     */
+    FAIL,
+    /** Skips the record, and counts it in {@link RaftLogListeners#skipped}. */
+    SKIP,
+    /**
+     * Converts the payload to the parameter's class, even if fields are missing. A class with
+     * {@link RaftLogType} still ignores the record, and a sealed type still fails.
+     */
+    CONVERT
+  }
+
   /** Where a listener begins. */
   enum Start {
     /** At the first retained record. */

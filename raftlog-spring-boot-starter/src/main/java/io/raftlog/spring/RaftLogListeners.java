@@ -1,14 +1,23 @@
 package io.raftlog.spring;
 
+import io.raftlog.Feed;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
+import io.raftlog.spi.LogObserver;
+import io.raftlog.spring.RaftLogListener.UnknownTypes;
 import java.lang.reflect.Method;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -44,6 +53,10 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
   private final List<ListenerLoop> loops = new CopyOnWriteArrayList<>();
   private final Map<ListenerLoop, Thread> threads = new LinkedHashMap<>();
   private final ReentrantLock lock = new ReentrantLock();
+  private final UnknownTypes unknownTypes;
+  private final Map<String, Map<String, Class<?>>> typesByLog = new HashMap<>();
+  private Consumer<String> onListener = name -> {};
+  private @Nullable Feed newLogs;
   private volatile boolean running;
 
   RaftLogListeners(
@@ -52,7 +65,9 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
       RaftLogs node,
       PayloadConverter converter,
       RaftLogProperties properties,
+      UnknownTypes unknownTypes,
       Observations observations) {
+    this.unknownTypes = unknownTypes;
     this.beans = beans;
     this.environment = environment;
     this.node = node;
@@ -66,8 +81,40 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
     return loops.stream().map(ListenerLoop::status).toList();
   }
 
+  /**
+   * Returns how many records each listener has skipped in this process because their type is
+   * {@linkplain UnknownTypes unknown}. These records are not included in {@link
+   * ListenerStatus#handled}.
+   *
+   * @return the counts by {@linkplain ListenerStatus#name listener name}
+   */
+  public Map<String, Long> skipped() {
+    Map<String, Long> counts = new LinkedHashMap<>();
+    loops.forEach(loop -> counts.merge(loop.listener().name(), loop.calls().skipped(), Long::sum));
+    return counts;
+  }
+
+  /** Passes the name of each current and future listener to an action. */
+  void forEachListener(Consumer<String> action) {
+    lock.lock();
+    try {
+      onListener = onListener.andThen(action);
+      loops.forEach(loop -> action.accept(loop.listener().name()));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Returns the template beans that use the same node or client as the listeners. */
+  List<RaftLogTemplate> templates() {
+    return beans.getBeansOfType(RaftLogTemplate.class, false, true).values().stream()
+        .filter(template -> template.uses(node))
+        .toList();
+  }
+
   @Override
   public void afterSingletonsInstantiated() {
+    templates().forEach(template -> template.beforeAppend(this::attachTo));
     ListenerSearch search = new ListenerSearch(beans);
     List<String> names = List.of(beans.getBeanNamesForType(Object.class));
     names.forEach(search::createIfItMayListen);
@@ -101,7 +148,15 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
     try {
       Assert.isTrue(beans.isSingleton(beanName), "its bean must be a singleton");
       ListenerMethod listener =
-          ListenerMethod.of(beanName, bean.get(), method, annotation, this::resolve, converter);
+          ListenerMethod.of(
+              beanName,
+              bean.get(),
+              method,
+              annotation,
+              this::resolve,
+              converter,
+              unknownTypes,
+              typesByLog);
       for (ListenerStatus other : statuses()) {
         boolean same =
             other.log().equals(listener.log())
@@ -111,8 +166,9 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
       ListenerCalls calls = new ListenerCalls(listener, observations, beans.getBeanClassLoader());
       ListenerLoop loop = new ListenerLoop(node, listener, calls, properties.listener());
       loops.add(loop);
+      onListener.accept(listener.name());
       if (running) {
-        run(loop);
+        run(List.of(loop));
       }
     } catch (IllegalArgumentException | IllegalStateException | BeanExpressionException e) {
       throw StartFailure.ofListener(
@@ -136,7 +192,11 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
     throw new IllegalArgumentException(text + " must give one name, gives " + value);
   }
 
-  /** Starts the listeners, without waiting for the cluster. */
+  /**
+   * Starts the listeners without waiting for the cluster. Each listener has subscribed when this
+   * method returns, so its consumer group receives every record that this instance appends
+   * afterwards.
+   */
   @Override
   public void start() {
     lock.lock();
@@ -148,17 +208,44 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
       Assert.state(
           threads.isEmpty(), "listeners have not ended since the last stop: " + threads.values());
       running = true;
-      loops.forEach(this::run);
+      run(loops);
     } finally {
       lock.unlock();
     }
   }
 
-  private void run(ListenerLoop loop) {
-    Thread thread = new Thread(loop, "raftlog-" + node.id() + "-listener-" + loop.status().name());
+  private void run(List<ListenerLoop> starting) {
+    CompletableFuture<Void> allAttached = new CompletableFuture<>();
+    try {
+      starting.forEach(loop -> loop.resume(allAttached));
+      if (newLogs == null
+          && node instanceof RaftLogNode
+          && !starting.stream()
+              .allMatch(loop -> properties.logs().contains(loop.listener().log()))) {
+        // A member calls its observers before the application can see a new log.
+        newLogs =
+            node.observe(
+                (log, usage) -> {
+                  attachTo(log);
+                  return new LogObserver() {};
+                });
+      }
+      starting.forEach(ListenerLoop::attach);
+    } finally {
+      allAttached.complete(null);
+    }
+    starting.forEach(this::startThread);
+  }
+
+  private void attachTo(RaftLog log) {
+    loops.forEach(loop -> loop.attach(log));
+  }
+
+  private void startThread(ListenerLoop loop) {
+    Thread thread =
+        new Thread(loop, "raftlog-" + node.id() + "-listener-" + loop.listener().name());
     thread.setDaemon(true);
     threads.put(loop, thread);
-    loop.resume();
     thread.start();
   }
 
@@ -172,6 +259,10 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
     try {
       running = false;
       loops.forEach(ListenerLoop::stop);
+      if (newLogs != null) {
+        newLogs.close();
+        newLogs = null;
+      }
       long deadlineNanos = System.nanoTime() + properties.shutdownTimeout().toNanos();
       for (Map.Entry<ListenerLoop, Thread> each : threads.entrySet()) {
         ListenerCalls calls = each.getKey().calls();

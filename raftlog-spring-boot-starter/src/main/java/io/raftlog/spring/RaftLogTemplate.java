@@ -6,6 +6,7 @@ import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +38,8 @@ public final class RaftLogTemplate implements AutoCloseable {
   private final Duration closeTimeout;
   private final Observations observations;
   private final Map<String, LazyProducer> producers = new ConcurrentHashMap<>();
+  private final AppendFailures failures;
+  private volatile Consumer<RaftLog> beforeAppend = log -> {};
   private volatile boolean closed;
 
   /**
@@ -71,6 +75,21 @@ public final class RaftLogTemplate implements AutoCloseable {
     this.converter = converter;
     this.closeTimeout = closeTimeout;
     this.observations = observations;
+    this.failures = new AppendFailures(node.id());
+  }
+
+  /** Whether this template appends through the given node or client. */
+  boolean uses(RaftLogs logs) {
+    return node.equals(logs);
+  }
+
+  /** Lets the listeners subscribe to a new log before the first record is appended to it. */
+  void beforeAppend(Consumer<RaftLog> action) {
+    beforeAppend = action;
+  }
+
+  AppendFailures failures() {
+    return failures;
   }
 
   /**
@@ -85,7 +104,7 @@ public final class RaftLogTemplate implements AutoCloseable {
    *     converted. On a client, the future fails for a missing log
    */
   public CompletableFuture<AppendResult> append(String logId, Object value) {
-    return appendAll(logId, List.of(typedMessage(value)));
+    return appendAll(logId, Collections.singletonList(value));
   }
 
   /**
@@ -104,7 +123,7 @@ public final class RaftLogTemplate implements AutoCloseable {
    * @return the record's offset
    */
   public CompletableFuture<AppendResult> append(String logId, Object value, Duration timeout) {
-    return appendAll(logId, List.of(typedMessage(value)), timeout);
+    return appendAll(logId, Collections.singletonList(value), timeout);
   }
 
   /** Appends one record for each value, atomically; see {@link #append(String, Object)}. */
@@ -128,12 +147,20 @@ public final class RaftLogTemplate implements AutoCloseable {
     if (values.isEmpty()) {
       throw new IllegalArgumentException("values must not be empty");
     }
-    List<Message> messages = values.stream().map(this::typedMessage).toList();
-    LazyProducer producer = producerOf(node.log(logId));
-    if (closed) {
-      producer.close();
+    Objects.requireNonNull(logId, "logId must not be null");
+    try {
+      List<Message> messages = values.stream().map(this::typedMessage).toList();
+      RaftLog log = node.log(logId);
+      beforeAppend.accept(log);
+      LazyProducer producer = producerOf(log);
+      if (closed) {
+        producer.close();
+      }
+      return observations.append(logId, messages, traced -> producer.append(traced, timeout));
+    } catch (RuntimeException e) {
+      failures.add(logId, e, false);
+      throw e;
     }
-    return observations.append(logId, messages, traced -> producer.append(traced, timeout));
   }
 
   private LazyProducer producerOf(RaftLog log) {
@@ -144,7 +171,7 @@ public final class RaftLogTemplate implements AutoCloseable {
     // Logs may be deleted, and created again under the same id.
     producers.values().removeIf(producer -> !producer.log().status().isAlive());
     return producers.computeIfAbsent(
-        log.id(), id -> new LazyProducer(log, producerId, mayChangeId));
+        log.id(), id -> new LazyProducer(log, producerId, mayChangeId, failures));
   }
 
   /**
@@ -185,12 +212,28 @@ public final class RaftLogTemplate implements AutoCloseable {
                   .toArray(CompletableFuture[]::new))
           .get(closeTimeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      LOG.warn(
-          "node={} closes with appends that have no outcome after {}", node.id(), closeTimeout);
+      warnOfPendingAppends();
     } catch (InterruptedException e) {
+      warnOfPendingAppends();
       Thread.currentThread().interrupt();
     } finally {
       producers.values().forEach(LazyProducer::close);
+      failures.flush();
     }
+  }
+
+  private void warnOfPendingAppends() {
+    producers.forEach(
+        (logId, producer) -> {
+          int pending = producer.pending();
+          if (pending > 0) {
+            LOG.warn(
+                "node={} log={} the RaftLogTemplate is closing with {} unacknowledged append(s), whose records may be lost; to wait longer than {} ms, raise raftlog.shutdown-timeout",
+                node.id(),
+                logId,
+                pending,
+                closeTimeout.toMillis());
+          }
+        });
   }
 }

@@ -137,6 +137,7 @@ final class VariableNames {
   private List<String> properties() {
     List<String> all = new ArrayList<>();
     addProperties(ROOT, RaftLogProperties.class, all);
+    addProperties(ROOT, AddedProperties.class, all);
     logs.forEach(
         id ->
             addProperties(
@@ -148,9 +149,17 @@ final class VariableNames {
     return all;
   }
 
+  /** Returns the names of all {@link AddedProperties}. */
+  static List<ConfigurationPropertyName> addedProperties() {
+    List<String> names = new ArrayList<>();
+    addProperties(ROOT, AddedProperties.class, names);
+    return names.stream().map(name -> ConfigurationPropertyName.adapt(name, '.')).toList();
+  }
+
   private static void addProperties(String prefix, Class<?> type, List<String> all) {
     for (RecordComponent component : type.getRecordComponents()) {
-      String name = prefix + "." + component.getName();
+      String name =
+          prefix + "." + component.getName().replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT);
       if (!component.getType().isRecord()
           || component.getType() == RaftLogProperties.Log.Retention.class) {
         all.add(name);

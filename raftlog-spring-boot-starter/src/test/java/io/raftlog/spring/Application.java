@@ -28,7 +28,13 @@ final class Application implements AutoCloseable {
             node, converter, properties, new StandardEnvironment(), Observations.NONE);
     listeners =
         starter.raftLogListeners(
-            beans, new StandardEnvironment(), node, converter, properties, Observations.NONE);
+            beans,
+            new StandardEnvironment(),
+            node,
+            converter,
+            properties,
+            new Binder().bindOrCreate("raftlog", AddedProperties.class),
+            Observations.NONE);
     listeners.afterSingletonsInstantiated();
     listeners.start();
   }

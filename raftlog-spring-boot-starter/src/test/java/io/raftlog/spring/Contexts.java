@@ -1,5 +1,8 @@
 package io.raftlog.spring;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.raftlog.RaftLogs;
+import io.raftlog.spring.actuate.RaftLogActuatorAutoConfiguration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -29,6 +32,25 @@ final class Contexts {
     context.register(RaftLogAutoConfiguration.class);
     context.refresh();
     return context;
+  }
+
+  /** Starts a context with metrics on a node or client of a test cluster. */
+  static AnnotationConfigApplicationContext on(RaftLogs logs, Object bean, String... settings) {
+    return start(
+        context -> {
+          context.getBeanFactory().registerSingleton("node", logs);
+          context.getBeanFactory().registerSingleton("bean", bean);
+          context.registerBean(SimpleMeterRegistry.class);
+          context.register(RaftLogAutoConfiguration.class, RaftLogActuatorAutoConfiguration.class);
+        },
+        settings);
+  }
+
+  /** Returns the sum of the counters with a name. */
+  static double count(AnnotationConfigApplicationContext context, String name) {
+    return context.getBean(SimpleMeterRegistry.class).get(name).meters().stream()
+        .mapToDouble(meter -> meter.measure().iterator().next().getValue())
+        .sum();
   }
 
   static StandardEnvironment environment(String... settings) {

@@ -11,12 +11,14 @@ import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
+import io.raftlog.spring.RaftLogListener.UnknownTypes;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.net.SocketException;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,7 +74,9 @@ class ListenerFeaturesTest {
             take,
             take.getAnnotation(RaftLogListener.class),
             name -> name,
-            new JsonConverters.Missing());
+            new JsonConverters.Missing(),
+            UnknownTypes.DEFAULT,
+            new HashMap<>());
 
     assertThat(listener.options(Application.properties("listener.lease=10s").listener()).lease())
         .hasSeconds(10);

@@ -12,7 +12,9 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
+import io.raftlog.spring.RaftLogListener.UnknownTypes;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -121,15 +123,16 @@ class PayloadReaderTest {
   }
 
   @Test
-  void shouldPassOverATypeWithoutACommonField() throws IOException {
-    assertThat(read(typed(CANCELLED), Order.class)).isSameAs(OTHER_TYPE);
+  void shouldSkipATypeWithoutACommonField() throws IOException {
+    assertThat(read(typed(CANCELLED), Order.class)).isInstanceOf(PayloadReader.Skipped.class);
   }
 
   @Test
-  void shouldPassOverATypeThatLeavesHalfOfTheFieldsEmpty() throws IOException {
+  void shouldSkipATypeThatLeavesHalfOfTheFieldsEmpty() throws IOException {
     for (Class<?> type : List.of(Sale.class, Checked.class, Noted.class)) {
-      assertThat(read(typed(new Refund("a", "late")), type)).isSameAs(OTHER_TYPE);
-      assertThat(read(typed(new Closed("a")), type)).isSameAs(OTHER_TYPE);
+      assertThat(read(typed(new Refund("a", "late")), type))
+          .isInstanceOf(PayloadReader.Skipped.class);
+      assertThat(read(typed(new Closed("a")), type)).isInstanceOf(PayloadReader.Skipped.class);
     }
   }
 
@@ -143,7 +146,7 @@ class PayloadReaderTest {
   }
 
   @Test
-  void shouldNotPassOverARecordOfTheSameShapeThatCannotBeRead() {
+  void shouldNotSkipARecordOfTheSameShapeThatCannotBeRead() {
     assertThatThrownBy(() -> read(typed(new Item("tea")), Named.class))
         .hasRootCauseMessage("too short");
   }
@@ -163,7 +166,9 @@ class PayloadReaderTest {
   void shouldGiveABlankPayloadWithoutAHeaderOrBesideTheRecord() throws IOException {
     Order blank = new Order(null, null);
     assertThat(read(untyped(CANCELLED), Order.class)).isEqualTo(blank);
-    assertThat(new PayloadReader(Order.class, converter, true).read(typed(CANCELLED)))
+    assertThat(
+            new PayloadReader(Order.class, converter, true, rules(UnknownTypes.DEFAULT))
+                .read(typed(CANCELLED)))
         .isEqualTo(blank);
   }
 
@@ -193,8 +198,62 @@ class PayloadReaderTest {
     assertThat(read(untyped(new Circle("big")), Shape.class)).isEqualTo(new Circle("big"));
   }
 
+  @Test
+  void shouldIgnoreTheTypeOfAnotherListenerIfAnyFieldIsMissing() throws IOException {
+    for (UnknownTypes setting : UnknownTypes.values()) {
+      for (Class<?> type : List.of(Noted.class, Sparse.class, Named.class, Ending.class)) {
+        assertThat(readWith(rules(setting, Sale.class), new Sale("a", 1), type))
+            .isSameAs(OTHER_TYPE);
+      }
+      assertThat(readWith(rules(setting, Event.class), ORDER, Checked.class)).isSameAs(OTHER_TYPE);
+    }
+  }
+
+  @Test
+  void shouldReadACompleteViewOfAnotherListenersTypeUnlessTypesAreStrict() throws IOException {
+    Sale sale = new Sale("a", 0);
+    assertThat(readWith(rules(UnknownTypes.DEFAULT, Sale.class), sale, Closed.class))
+        .isEqualTo(new Closed("a"));
+    assertThat(readWith(rules(UnknownTypes.CONVERT, Sale.class), sale, Renamed.class))
+        .isEqualTo(new Renamed("a", 0));
+    assertThat(readWith(rules(UnknownTypes.FAIL, Sale.class), sale, Sold.class))
+        .isSameAs(OTHER_TYPE);
+  }
+
+  @Test
+  void shouldReadAViewWhoseNullFieldTheWriterOmitted() throws IOException {
+    record Note(String id, String note) {}
+    assertThat(
+            readWith(rules(UnknownTypes.DEFAULT, Sparse.class), new Sparse("a", null), Note.class))
+        .isEqualTo(new Note("a", null));
+  }
+
+  @Test
+  void shouldApplyTheSettingToEveryKindOfParameter() throws IOException {
+    for (Class<?> type : List.of(Sold.class, Paid.class, Event.class)) {
+      assertThatThrownBy(() -> readWith(rules(UnknownTypes.FAIL), new Sale("a", 1), type))
+          .hasMessageContaining("has the type Sale");
+      assertThat(readWith(rules(UnknownTypes.SKIP), new Sale("a", 1), type))
+          .isEqualTo(new PayloadReader.Skipped("Sale", 0, false));
+    }
+  }
+
   private @Nullable Object read(LogRecord record, Class<?> type) throws IOException {
-    return new PayloadReader(type, converter, false).read(record);
+    return new PayloadReader(type, converter, false, rules(UnknownTypes.DEFAULT)).read(record);
+  }
+
+  /** Returns the rules of a log that has other listeners for the given classes. */
+  private TypeRules rules(UnknownTypes setting, Class<?>... others) {
+    TypeRules rules = new TypeRules(setting, false, new HashMap<>());
+    for (Class<?> other : others) {
+      var unused = new PayloadReader(other, converter, false, rules);
+    }
+    return rules;
+  }
+
+  private @Nullable Object readWith(TypeRules rules, Object value, Class<?> type)
+      throws IOException {
+    return new PayloadReader(type, converter, true, rules).read(typed(value));
   }
 
   private LogRecord typed(Object value) {

@@ -66,6 +66,24 @@ class PropertiesBindingTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "defaults.retention.max-bytes=5000, 1",
+    "RAFTLOG_OPTIONS_A_RETENTION_MAX_BYTES=1048575, 1",
+    "defaults.retention.held-bytes=500, 1",
+    "defaults.retention.max-bytes=1048576, 0",
+    "defaults.retention.max-bytes=5000B, 0",
+    "defaults.retention.min-bytes=0, 0"
+  })
+  void shouldWarnAboutASmallRetentionSizeWithoutAUnit(String setting, int warnings) {
+    try (LogLines lines = new LogLines()) {
+      bind("logs=a", setting);
+      assertThat(lines.warnings())
+          .filteredOn(line -> line.matches(".*-bytes=[0-9]+ has no unit.*"))
+          .hasSize(warnings);
+    }
+  }
+
   @Test
   void shouldTakeVariablesWithALineEnd() {
     assertThat(retention("RAFTLOG_OPTIONS_A_RETENTION_AGE=7d\r")).isEqualTo(Retention.ofAge(WEEK));

@@ -145,7 +145,8 @@ class RaftLogTemplateTest {
   void shouldNotWaitAtTheCloseForAnAppendThatWasWithdrawn(TestCluster cluster) {
     RaftLogClient client = cluster.addClient();
     cluster.kill(cluster.node("n1"));
-    LazyProducer producer = new LazyProducer(client.log("test"), "shop", false);
+    LazyProducer producer =
+        new LazyProducer(client.log("test"), "shop", false, new AppendFailures(client.id()));
     var late = producer.append(List.of(Message.of(new byte[1])), Duration.ofMillis(20));
     assertThatThrownBy(() -> cluster.await(late)).isInstanceOf(NoLeaderException.class);
 

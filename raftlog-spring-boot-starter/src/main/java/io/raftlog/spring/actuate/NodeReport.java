@@ -91,6 +91,7 @@ final class NodeReport {
     }
     report.put("logs", logs);
     report.put("listeners", listeners.statuses());
+    report.put("skippedRecords", listeners.skipped());
     return report;
   }
 

@@ -1,5 +1,6 @@
 package io.raftlog.examples.spring;
 
+import io.raftlog.AccessRefusedException;
 import io.raftlog.AppendResult;
 import io.raftlog.Consistency;
 import io.raftlog.Failure;
@@ -59,8 +60,8 @@ class OrderController {
   }
 
   /** Answers 409 to a request that is wrong, and 503 to one that may be sent again as it is. */
-  @ExceptionHandler
-  ResponseEntity<String> fail(RaftLogException e) {
+  @ExceptionHandler({RaftLogException.class, AccessRefusedException.class})
+  ResponseEntity<String> fail(RuntimeException e) {
     boolean wrong = Failure.of(e).retry() == Failure.Retry.NEVER;
     return ResponseEntity.status(wrong ? HttpStatus.CONFLICT : HttpStatus.SERVICE_UNAVAILABLE)
         .body(e.getMessage());

@@ -1,0 +1,87 @@
+package io.raftlog.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlog.junit.RaftLogCluster;
+import io.raftlog.junit.TestCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+class AppendFailuresTest {
+  @AutoClose private final LogLines lines = new LogLines();
+
+  @Test
+  @RaftLogCluster(nodes = 1)
+  void shouldLogAndCountEachRejectedAppendOnce(TestCluster cluster) {
+    try (var context = Contexts.on(cluster.leader(), new Object())) {
+      RaftLogTemplate template = context.getBean(RaftLogTemplate.class);
+      cluster.await(template.append("test", new byte[2 << 20])::isCompletedExceptionally);
+      cluster.await(cluster.log().producer("spring/n1"));
+      cluster.await(template.append("test", "fenced")::isCompletedExceptionally);
+      assertThatThrownBy(() -> template.append("missing", "a"))
+          .isInstanceOf(IllegalArgumentException.class);
+
+      assertThat(Contexts.count(context, "raftlog.template.failures")).isEqualTo(3);
+      assertThat(Contexts.count(context, "raftlog.append.failures")).isEqualTo(2);
+      assertThat(lines.warnings())
+          .filteredOn(line -> line.contains("1 append(s) of the RaftLogTemplate failed"))
+          .hasSize(3);
+    }
+  }
+
+  @Test
+  @RaftLogCluster(nodes = 2)
+  void shouldReportTimeoutsAndTheAppendsThatAShutdownAbandons(TestCluster cluster) {
+    cluster.kill(cluster.node("n2"));
+    AppendFailures failures;
+    try (var context = Contexts.on(cluster.node("n1"), new Object(), "shutdown-timeout=1ms")) {
+      RaftLogTemplate template = context.getBean(RaftLogTemplate.class);
+      failures = template.failures();
+      cluster.await(template.append("test", "a", Duration.ofMillis(1))::isCompletedExceptionally);
+      for (int i = 0; i < 3; i++) {
+        template.append("test", "b").cancel(false);
+      }
+    }
+    assertThat(failures.count()).isEqualTo(4);
+    assertThat(lines.warnings().toString())
+        .contains("no leader within 1 ms", "closing with 3 unacknowledged", "2 append(s)");
+  }
+
+  @Test
+  @RaftLogCluster(nodes = 1)
+  void shouldFlushAClientsAppendsWhenTheContextCloses(TestCluster cluster) {
+    try (var context =
+        Contexts.on(
+            cluster.addClient(),
+            new Object(),
+            "shutdown-timeout=1m",
+            "serve.address=127.0.0.1:0",
+            "serve.rules-file=only-on-members")) {
+      for (int i = 0; i < 100; i++) {
+        var unused = context.getBean(RaftLogTemplate.class).append("test", "a");
+      }
+    }
+    assertThat(cluster.records()).hasSize(100);
+  }
+
+  @Test
+  void shouldLogTheFirstEventImmediatelyAndSumUpTheRest() {
+    List<Runnable> timers = new ArrayList<>();
+    List<Long> logged = new ArrayList<>();
+    RecurringWarnings warnings = new RecurringWarnings(timers::add);
+    for (int i = 0; i < 5; i++) {
+      warnings.add("kind", logged::add);
+    }
+    assertThat(logged).containsExactly(1L);
+
+    timers.remove(0).run();
+    timers.remove(0).run();
+
+    assertThat(logged).containsExactly(1L, 4L);
+    assertThat(timers).isEmpty();
+  }
+}
