@@ -141,6 +141,10 @@ class OneClusterTest {
 
     soon(() -> cluster.log("c").status().isReady());
     Awaitility.await().during(Duration.ofSeconds(2)).until(() -> !cluster.node("c").isReady());
+    assertThat(get(cluster.node("a").members().status()).members())
+        .filteredOn(member -> member.node().value().equals("c"))
+        .singleElement()
+        .matches(member -> !(member.connected() && member.voting()));
   }
 
   @Test

@@ -80,9 +80,15 @@ public final class ClusterAgent {
     restored = new RestoredLogs(node, catalog);
     waits = new Waits(node.callbacks(), wakeAgent);
     client = new CatalogClient(node, catalog, reconciler, waits);
-    polls = new StatusPolls(node, gossip, addresses, catalog, driver, () -> wanted, waits);
+    polls =
+        new StatusPolls(
+            node, gossip, addresses, catalog, driver, () -> wanted, this::report, waits);
     logCalls = new LogCalls(node, catalog, client, waits, gossip, reconciler);
     members = new MemberCalls(node, client, addresses, known, polls);
+  }
+
+  private LogsReport report() {
+    return LogsReport.of(node, readiness.hasAllLogs(catalog.hasCaughtUp(reconciler.applied())));
   }
 
   /** Takes the notes that the transport delivers. */

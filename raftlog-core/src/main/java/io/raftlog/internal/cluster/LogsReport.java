@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /**
  * One node's part of a cluster's status.
  *
- * @param isVoting whether the node votes in all its formed logs
+ * @param isVoting whether the node votes in every log of the cluster
  * @param leads how many of the application's logs it leads
  * @param behind the records that each member lacks in the logs that the node leads, or {@link
  *     #UNKNOWN}
@@ -22,7 +22,7 @@ record LogsReport(boolean isVoting, int leads, Map<NodeId, Long> behind) {
   static final long UNKNOWN = -1;
   static final LogsReport EMPTY = new LogsReport(false, 0, Map.of());
 
-  static LogsReport of(ClusterContext node) {
+  static LogsReport of(ClusterContext node, boolean hasAllLogs) {
     boolean hasFormed = false;
     boolean isVoting = true;
     int leads = 0;
@@ -40,7 +40,7 @@ record LogsReport(boolean isVoting, int leads, Map<NodeId, Long> behind) {
                 peer -> behind.merge(peer.node(), peer.behind().orElse(UNKNOWN), LogsReport::sum));
       }
     }
-    return new LogsReport(hasFormed && isVoting, leads, behind);
+    return new LogsReport(hasAllLogs && hasFormed && isVoting, leads, behind);
   }
 
   static long sum(long left, long right) {

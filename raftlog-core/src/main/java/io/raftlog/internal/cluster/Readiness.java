@@ -1,10 +1,12 @@
 package io.raftlog.internal.cluster;
 
 import io.raftlog.LogStatus;
+import io.raftlog.internal.cluster.catalog.Catalog;
 import io.raftlog.internal.cluster.catalog.MemberRole;
 import io.raftlog.internal.cluster.catalog.Roster;
 import io.raftlog.internal.cluster.catalog.RosterMember;
 import io.raftlog.internal.replica.Replica;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +43,29 @@ final class Readiness {
       }
     }
     return hasFormed && (!wasEmpty || hasWaitedForNews(hasUnformed));
+  }
+
+  /**
+   * Whether this node has every log of the cluster. A wiped node regains its vote in the first logs
+   * before it has opened the others.
+   *
+   * @param hasCatalogLogs whether this node has caught up with the catalog, and has its logs
+   */
+  boolean hasAllLogs(boolean hasCatalogLogs) {
+    List<Replica> unformed =
+        node.logs().replicas().filter(replica -> !replica.status().formed()).toList();
+    if (!hasCatalogLogs) {
+      // A node that restarts without a majority cannot catch up, but it has lost nothing.
+      return !wasEmpty
+          && unformed.isEmpty()
+          && node.logs()
+              .replica(Catalog.LOG_ID)
+              .filter(log -> log.status().leader().isEmpty())
+              .isPresent();
+    }
+    return unformed.stream().noneMatch(replica -> replica.members().hasHeardOfFormation())
+        && node.logs().replicas().anyMatch(replica -> replica.status().voting())
+        && (!wasEmpty || hasWaitedForNews(!unformed.isEmpty()));
   }
 
   /** An emptied node gives the others time to tell it of the logs that it lacks. */

@@ -33,6 +33,7 @@ final class StatusPolls {
   private final CatalogLog catalog;
   private final ChangeDriver driver;
   private final Supplier<DesiredState> local;
+  private final Supplier<LogsReport> ownReport;
   private final Waits waits;
 
   /** Each member's last answer. A poll's id is the time when it was sent. */
@@ -47,6 +48,7 @@ final class StatusPolls {
       CatalogLog catalog,
       ChangeDriver driver,
       Supplier<DesiredState> local,
+      Supplier<LogsReport> ownReport,
       Waits waits) {
     this.node = node;
     this.gossip = gossip;
@@ -54,6 +56,7 @@ final class StatusPolls {
     this.catalog = catalog;
     this.driver = driver;
     this.local = local;
+    this.ownReport = ownReport;
     this.waits = waits;
     this.polledNanos = node.nowNanos() - REPEAT_NANOS;
   }
@@ -68,7 +71,7 @@ final class StatusPolls {
   }
 
   void onPoll(NodeId from, Note poll) {
-    gossip.send(from, Note.Kind.ANSWER, local.get().roster(), poll.pollId(), LogsReport.of(node));
+    gossip.send(from, Note.Kind.ANSWER, local.get().roster(), poll.pollId(), ownReport.get());
   }
 
   void onAnswer(NodeId from, Note answer) {
@@ -98,7 +101,7 @@ final class StatusPolls {
     if (state.isRemoved()
         || reports.keySet().containsAll(asked)
         || now - sinceNanos >= PATIENCE_NANOS) {
-      reports.put(node.id(), LogsReport.of(node));
+      reports.put(node.id(), ownReport.get());
       List<MemberStatus> members =
           state.roster().members().stream()
               .map(member -> member(member, state.roster(), reports))
