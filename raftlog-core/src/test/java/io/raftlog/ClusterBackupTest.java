@@ -19,6 +19,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -249,6 +251,45 @@ class ClusterBackupTest {
           .isGreaterThanOrEqualTo(position);
       assertThat(node.log("failed").subscriptions()).as("unsettled letters").isEmpty();
       fresh.stop("a");
+    }
+  }
+
+  @Test
+  void shouldKeepEachRecordOfAQueueWhoseResultIsMissing() throws Exception {
+    RaftLog orders = old.log("n1");
+    RaftLog invoices = old.create("n1", "invoices");
+    // These logs are cut between the invoices and the orders.
+    IntStream.range(0, 30).forEach(i -> old.create("n1", "more" + i));
+    for (int i = 0; i < 20; i++) {
+      get(orders.append("bulk" + i, 0, Collections.nCopies(1_000, bytes("order"))));
+    }
+    Subscription billing = get(orders.subscription("billing"));
+    AtomicBoolean isDone = new AtomicBoolean();
+    Runnable bill =
+        () -> {
+          for (long offset = 0; offset < 20_000 && !isDone.get(); offset++) {
+            get(invoices.append("billing", offset, bytes("invoice")));
+            get(billing.commit(offset + 1));
+            get(orders.trimBefore(offset + 1));
+          }
+        };
+    var pipeline = CompletableFuture.runAsync(bill, task -> new Thread(task).start());
+    soon(() -> orders.status().startOffset() > 0);
+
+    ClusterBackup.export(old.node("n1"), file);
+
+    isDone.set(true);
+    get(pipeline);
+    startRestored(IDS);
+    fresh.awaitReady();
+    fresh.stop("c");
+    fresh.startEmpty("c", IDS);
+    fresh.awaitReady();
+    long committed = get(fresh.log("a").subscription("billing")).position();
+    assertThat(get(fresh.node("a").log("invoices").endOffset(Consistency.LINEARIZABLE)))
+        .isGreaterThanOrEqualTo(committed);
+    for (String id : IDS) {
+      assertThat(get(fresh.log(id).read(committed, 1)).records()).hasSize(1);
     }
   }
 

@@ -65,6 +65,9 @@ public final class ClusterRestore {
     } catch (StorageException e) {
       throw LogImport.failure(e);
     }
+    LOG.warn(
+        "offsets will be reused: records appended after the backup are missing, and new records will get their offsets. Before you start the service, lower every offset that is stored outside raftlog to the committed end of the restored log. checksum={}",
+        archive.manifest.checksum());
     archive
         .manifest
         .omissions()

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /** Writes a checkpoint and the retained entries to a file, both as they are stored. */
 public final class LogExport {
   private static final Logger LOG = LoggerFactory.getLogger(LogExport.class);
-  private static final int READ_BYTES = 1 << 20;
+  static final int READ_BYTES = 1 << 20;
   private static final long POLL_MILLIS = 100;
 
   interface Entries {
@@ -45,31 +45,17 @@ public final class LogExport {
       ExportHolds holds, BooleanSupplier isRunning, String logId, BackupTarget file)
       throws IOException {
     try (HeldLog log = hold(holds, isRunning, logId)) {
-      return ofHeld(log, holds, isRunning, logId, () -> {}, file);
+      BackupHeader header =
+          new BackupHeader(logId, log.lastIndex(), log.lastIndex(), log.checkpoint());
+      return write(
+          header, repairing(index -> log.read(index, READ_BYTES), holds, isRunning, logId), file);
+    } catch (StorageException | MalformedEntryException e) {
+      throw failedRead(logId, e);
     }
   }
 
-  /** {@code onRead} runs before each read. */
-  static LogBackup ofHeld(
-      HeldLog log,
-      ExportHolds holds,
-      BooleanSupplier isRunning,
-      String logId,
-      Runnable onRead,
-      BackupTarget file)
-      throws IOException {
-    try {
-      BackupHeader header =
-          new BackupHeader(logId, log.lastIndex(), log.lastIndex(), log.checkpoint());
-      Entries entries =
-          index -> {
-            onRead.run();
-            return readOrRepair(log, index, holds, isRunning, logId);
-          };
-      return write(header, entries, file);
-    } catch (StorageException | MalformedEntryException e) {
-      throw failure(logId, e.getMessage() + "; export again, or on another node", e);
-    }
+  static IOException failedRead(String logId, RuntimeException e) {
+    return failure(logId, e.getMessage() + "; retry the export, or use another node", e);
   }
 
   static HeldLog hold(ExportHolds holds, BooleanSupplier isRunning, String logId)
@@ -83,17 +69,19 @@ public final class LogExport {
     }
   }
 
-  private static List<LogEntry> readOrRepair(
-      HeldLog log, long index, ExportHolds holds, BooleanSupplier isRunning, String logId)
-      throws IOException {
-    try {
-      return log.read(index, READ_BYTES);
-    } catch (StorageException | MalformedEntryException e) {
-      if (await(holds.repair(index, e), isRunning, logId)) {
-        return log.read(index, READ_BYTES);
+  /** Fetches a corrupted entry from another member, and then retries the read. */
+  static Entries repairing(
+      Entries entries, ExportHolds holds, BooleanSupplier isRunning, String logId) {
+    return index -> {
+      try {
+        return entries.from(index);
+      } catch (StorageException | MalformedEntryException e) {
+        if (await(holds.repair(index, e), isRunning, logId)) {
+          return entries.from(index);
+        }
+        throw failure(logId, e.getMessage() + "; it was not repaired, export on another node", e);
       }
-      throw failure(logId, e.getMessage() + "; it was not repaired, export on another node", e);
-    }
+    };
   }
 
   static <T> T await(CompletableFuture<T> answer, BooleanSupplier isRunning, String logId)

@@ -2,18 +2,18 @@ package io.raftlog.internal.backup;
 
 import io.raftlog.ClusterBackup;
 import io.raftlog.Consistency;
-import io.raftlog.DeadLetter;
+import io.raftlog.LogBackup;
 import io.raftlog.LogOptions;
-import io.raftlog.LogRecord;
-import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
-import io.raftlog.ReadResult;
+import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.replica.log.Checkpoint;
+import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.trim.ExportHolds;
 import io.raftlog.internal.replica.trim.HeldLog;
+import io.raftlog.spi.StorageException;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,19 +26,14 @@ import java.util.function.Supplier;
  *
  * <ol>
  *   <li>Catch up with the catalog, and with each log's leader.
+ *   <li>Capture the committed offsets of each log, and hold its records.
+ *   <li>Catch up again. A consumer appends its results and dead-letter records before it commits,
+ *       so this node now has everything that the captured offsets depend on.
  *   <li>Cut each log: hold it at its applied index.
- *   <li>Catch up again. A consumer appends a dead letter before it passes the record, so this node
- *       now has the letter of each record that is passed in a cut.
- *   <li>If such a letter may be beyond the cut of its own log, cut that log again, and repeat from
- *       3.
- *   <li>Copy each log up to its cut.
+ *   <li>Copy each log up to its cut, with the offsets of step 2; see {@link EarlierOffsets}.
  * </ol>
  */
 public final class RunningBackup {
-  /** Dead letters that form no circle need one round for each log that they pass through. */
-  private static final int MAX_ROUNDS = 32;
-
-  private static final int READ_RECORDS = 1_000;
 
   /** One open log. */
   public record Source(
@@ -50,13 +45,24 @@ public final class RunningBackup {
     private <T> T await(CompletableFuture<T> answer) throws IOException {
       return LogExport.await(answer, isRunning, log.id());
     }
+
+    HeldLog hold() throws IOException {
+      return LogExport.hold(holds, isRunning, log.id());
+    }
+
+    LogExport.Entries repairing(LogExport.Entries entries) {
+      return LogExport.repairing(entries, holds, isRunning, log.id());
+    }
   }
 
-  private record Cut(Source source, HeldLog held, long endOffset, int round) {}
+  private record Cut(Source source, HeldLog held) {}
 
   private final Supplier<CompletableFuture<?>> catalog;
   private final Supplier<List<Source>> logs;
   private final Map<String, Cut> cuts = new TreeMap<>();
+
+  /** The holds of step 2. The key is no name, since a log may be deleted and created again. */
+  private final Map<ExportHolds, HeldLog> captured = new HashMap<>();
 
   private RunningBackup(Supplier<CompletableFuture<?>> catalog, Supplier<List<Source>> logs) {
     this.catalog = catalog;
@@ -80,6 +86,7 @@ public final class RunningBackup {
       backup.cutAll();
       return backup.copy(clusterId, new ArchiveWriter(out));
     } finally {
+      backup.captured.values().forEach(HeldLog::close);
       backup.cuts.values().forEach(cut -> cut.held().close());
     }
   }
@@ -89,24 +96,14 @@ public final class RunningBackup {
     // the end of the loop's round, so a second read must follow.
     catchUp(logs.get());
     catchUp(logs.get());
-    List<Source> due = catchUpWithAll();
-    for (int round = 0; !due.isEmpty(); round++) {
-      if (round == MAX_ROUNDS) {
-        throw LogExport.failure(
-            due.get(0).log().id(),
-            "logs keep sending dead letters to each other; pause one of their consumers",
-            null);
-      }
-      for (Source source : due) {
-        cut(source, round);
-      }
-      due = new ArrayList<>();
-      for (Source source : catchUpWithAll()) {
-        if (lacksLetter(source)) {
-          due.add(source);
-        }
-      }
+    for (Source source : catchUpWithAll()) {
+      captured.put(source.holds(), source.hold());
     }
+    for (Source source : catchUpWithAll()) {
+      cuts.put(source.log().id(), new Cut(source, source.hold()));
+    }
+    // The cuts hold the same entries from now on.
+    captured.values().forEach(HeldLog::close);
   }
 
   private List<Source> catchUpWithAll() throws IOException {
@@ -124,63 +121,57 @@ public final class RunningBackup {
     }
   }
 
-  private void cut(Source source, int round) throws IOException {
-    HeldLog held = LogExport.hold(source.holds(), source.isRunning(), source.log().id());
-    long endOffset = Checkpoint.decode(held.checkpoint()).endOffset();
-    Cut earlier = cuts.put(source.log().id(), new Cut(source, held, endOffset, round));
-    if (earlier != null) {
-      earlier.held().close();
-    }
-  }
-
-  /** A log that was created after step 1 has no cut, and needs one only for a letter. */
-  private boolean lacksLetter(Source target) throws IOException {
-    Cut cut = cuts.get(target.log().id());
-    long offset = cut == null ? 0 : cut.endOffset();
-    int round = cut == null ? 0 : cut.round();
-    long end = target.await(target.log().endOffset(Consistency.LOCAL));
-    while (offset < end) {
-      try {
-        ReadResult read = target.await(target.log().read(offset, READ_RECORDS));
-        if (read.records().stream().anyMatch(record -> mayBePassed(record, round))) {
-          return true;
-        }
-        offset = read.nextOffset();
-      } catch (IOException e) {
-        if (!(e.getCause() instanceof OffsetTrimmedException trimmed)) {
-          throw e;
-        }
-        offset = trimmed.startOffset();
-      }
-    }
-    return false;
-  }
-
-  /** Whether this is the letter of a record in a cut that was made in a round or later. */
-  private boolean mayBePassed(LogRecord letter, int round) {
-    Cut source = cuts.get(DeadLetter.header(letter, DeadLetter.LOG).orElse(""));
-    return source != null
-        && source.round() >= round
-        && DeadLetter.header(letter, DeadLetter.OFFSET)
-            .filter(
-                text -> text.matches("[0-9]{1,18}") && Long.parseLong(text) < source.endOffset())
-            .isPresent();
-  }
-
   private ClusterBackup copy(String clusterId, ArchiveWriter archive) throws IOException {
-    Runnable renew = () -> cuts.values().forEach(cut -> cut.held().renew());
     for (Cut cut : cuts.values()) {
       Source source = cut.source();
-      String name = source.log().id();
-      archive.add(
-          name,
-          source.created(),
-          source.options(),
-          target ->
-              LogExport.ofHeld(
-                  cut.held(), source.holds(), source.isRunning(), name, renew, target));
+      try {
+        archive.add(
+            source.log().id(), source.created(), source.options(), target -> copy(cut, target));
+      } catch (StorageException | MalformedEntryException e) {
+        throw LogExport.failedRead(source.log().id(), e);
+      }
       cut.held().close();
     }
     return archive.finish(clusterId, List.of());
+  }
+
+  private LogBackup copy(Cut cut, BackupTarget target) throws IOException {
+    Checkpoint checkpoint = withCapturedOffsets(cut);
+    long startOffset = checkpoint.tables().trim().startOffset();
+    long lastIndex = cut.held().lastIndex();
+    LogExport.Entries entries =
+        index -> {
+          cuts.values().forEach(each -> each.held().renew());
+          return cut.held().read(index, LogExport.READ_BYTES).stream()
+              .map(entry -> EarlierOffsets.limitTrim(entry, startOffset))
+              .toList();
+        };
+    return LogExport.write(
+        new BackupHeader(cut.source().log().id(), lastIndex, lastIndex, checkpoint.encode()),
+        cut.source().repairing(entries),
+        target);
+  }
+
+  /** A log that was created after step 2 counts as empty at that time. */
+  private Checkpoint withCapturedOffsets(Cut cut) throws IOException {
+    HeldLog first = captured.get(cut.source().holds());
+    Checkpoint earlier = first == null ? Checkpoint.empty() : Checkpoint.decode(first.checkpoint());
+    Checkpoint later = Checkpoint.decode(cut.held().checkpoint());
+    if (later.marks().base().index() > earlier.marks().base().index()) {
+      throw LogExport.failure(
+          cut.source().log().id(),
+          "this node deleted trimmed records that the backup needs; retry the backup",
+          null);
+    }
+    EarlierOffsets offsets = new EarlierOffsets(earlier.tables());
+    LogExport.Entries entries =
+        cut.source().repairing(index -> cut.held().peek(index, LogExport.READ_BYTES));
+    for (long index = earlier.appliedIndex() + 1; index <= later.appliedIndex(); ) {
+      List<LogEntry> read = entries.from(index);
+      read.forEach(offsets::add);
+      index += read.size();
+    }
+    offsets.rewind(later.tables());
+    return later;
   }
 }

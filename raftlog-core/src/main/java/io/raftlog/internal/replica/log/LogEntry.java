@@ -166,17 +166,17 @@ public final class LogEntry {
     return offset >= header.firstOffset() && offset < header.endOffset();
   }
 
-  boolean holdsRecords() {
+  public boolean holdsRecords() {
     return header.kind() == EntryKind.RECORDS;
   }
 
   /** The body of a trim entry. */
-  TrimState trim() {
+  public TrimState trim() {
     return TrimState.decode(bytes.duplicate().position(EntryLayout.HEADER_BYTES));
   }
 
   /** The runs. Those of a compressed entry have no records, only their checksums. */
-  RunCursor runs() {
+  public RunCursor runs() {
     return isCompressed() ? CompressedEntry.outline(bytes) : new RunCursor(bytes.duplicate());
   }
 

@@ -45,6 +45,11 @@ public final class HeldLog implements AutoCloseable {
   /** Reads the next entries, and releases the earlier ones. Blocks. */
   public List<LogEntry> read(long fromIndex, int maxBytes) {
     passedIndex = fromIndex - 1;
+    return peek(fromIndex, maxBytes);
+  }
+
+  /** Reads entries at any index, and releases none. Blocks. */
+  public List<LogEntry> peek(long fromIndex, int maxBytes) {
     if (fromIndex > durableIndex) {
       return unwritten.subList((int) (fromIndex - durableIndex - 1), unwritten.size());
     }

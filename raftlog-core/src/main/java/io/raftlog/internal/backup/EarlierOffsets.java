@@ -1,0 +1,96 @@
+package io.raftlog.internal.backup;
+
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.entry.RunCursor;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.format.entry.TrimState;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.log.ReplicatedTables;
+import io.raftlog.internal.replica.tables.PositionTable;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Computes the committed offsets that a backup stores for one log. They are the offsets of an
+ * earlier checkpoint, because a later commit may depend on results that the backup's other logs
+ * lack. Owned by one thread.
+ *
+ * <p>A later commit with results still counts: its results are in this log, and a lower offset
+ * would duplicate them. The offsets of state machines are never changed.
+ */
+final class EarlierOffsets {
+  private final PositionTable table;
+  private final long startOffset;
+
+  /** The offset to store for each slice of the application's subscriptions. */
+  private final Map<SubscriptionId, Long> offsets = new HashMap<>();
+
+  EarlierOffsets(ReplicatedTables earlier) {
+    table = earlier.positions().copy();
+    startOffset = earlier.trim().startOffset();
+    table.ids().stream()
+        .filter(id -> !id.group().name().isInternal())
+        .forEach(id -> offsets.put(id, table.positionOf(id)));
+  }
+
+  /** Applies the next entry after the earlier checkpoint. */
+  void add(LogEntry entry) {
+    if (entry.checkBody().holdsRecords()) {
+      for (RunCursor run = entry.runs(); run.nextRun(); ) {
+        if (run.isControl() && run.control() instanceof ControlRun.OfSubscription change) {
+          apply(change, entry.index());
+        }
+      }
+    }
+  }
+
+  void apply(ControlRun.OfSubscription run, long index) {
+    SubscriptionId group =
+        run instanceof ControlRun.Seek seek ? seek.group() : run.subscription().group();
+    if (run instanceof ControlRun.Position || group.name().isInternal()) {
+      table.apply(run, index);
+      if (run instanceof ControlRun.Position commit && commit.count() > 0) {
+        offsets.replace(commit.subscription(), commit.position());
+      }
+      return;
+    }
+    // The run may create, move, divide or remove the group. New slices inherit the lowest offset.
+    Map<SubscriptionId, Long> before = new HashMap<>();
+    table.slicesOf(group).forEach(id -> before.put(id, Objects.requireNonNull(offsets.remove(id))));
+    long lowest = before.values().stream().min(Long::compare).orElse(Long.MAX_VALUE);
+    table.apply(run, index);
+    for (SubscriptionId id : table.slicesOf(group)) {
+      offsets.put(id, Math.min(before.getOrDefault(id, lowest), table.positionOf(id)));
+    }
+  }
+
+  /** Lowers the offsets in the later tables, and undoes the trims of records that they need. */
+  void rewind(ReplicatedTables later) {
+    offsets.forEach(later.positions()::limit);
+    long needed =
+        Math.max(startOffset, offsets.values().stream().min(Long::compare).orElse(Long.MAX_VALUE));
+    later.setTrim(limited(later.trim(), needed));
+  }
+
+  /**
+   * Lowers a trim entry to the backup's start offset. A follower of the restored log that applied
+   * the original entry would otherwise drop the records that {@link #rewind} has kept.
+   */
+  static LogEntry limitTrim(LogEntry entry, long startOffset) {
+    if (entry.header().kind() != EntryKind.TRIM || entry.trim().startOffset() <= startOffset) {
+      return entry;
+    }
+    ByteBuffer bytes = ByteBuffer.allocate(entry.length()).position(EntryLayout.HEADER_BYTES);
+    return LogEntry.seal(
+        entry.header(), bytes.put(limited(entry.trim(), startOffset).encode()).clear());
+  }
+
+  private static TrimState limited(TrimState trim, long startOffset) {
+    return new TrimState(
+        Math.min(trim.startOffset(), startOffset), trim.revision(), trim.retention());
+  }
+}

@@ -1,0 +1,93 @@
+package io.raftlog.internal.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.EntryHeader;
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.format.entry.TrimState;
+import io.raftlog.internal.replica.log.Checkpoint;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.log.ReplicatedTables;
+import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Test;
+
+class EarlierOffsetsTest {
+  private static final SubscriptionId GROUP = SubscriptionId.of("billing");
+
+  private final ReplicatedTables tables = Checkpoint.empty().tables();
+
+  @Test
+  void shouldUndoALaterCommitAndItsTrim() {
+    rewindAfter(new ControlRun.Position(GROUP, 1, 50));
+
+    assertThat(tables.positions().positionOf(GROUP)).isEqualTo(10);
+    assertThat(tables.trim().startOffset()).isEqualTo(10);
+  }
+
+  @Test
+  void shouldKeepALaterCommitWithResults() {
+    rewindAfter(
+        new ControlRun.Position(GROUP, 1, 30, 1, ByteBuffer.allocate(9)),
+        new ControlRun.Position(GROUP, 1, 50));
+
+    assertThat(tables.positions().positionOf(GROUP)).isEqualTo(30);
+  }
+
+  @Test
+  void shouldLeaveTheOffsetOfAStateMachine() {
+    rewindAfter(
+        new ControlRun.Claim(SubscriptionId.SNAPSHOT, 0, 7, 0),
+        new ControlRun.Position(SubscriptionId.SNAPSHOT, 2, 50));
+
+    assertThat(tables.positions().trimLimit()).isEqualTo(50);
+  }
+
+  @Test
+  void shouldGiveNewSlicesTheEarlierOffset() {
+    rewindAfter(
+        new ControlRun.Position(GROUP, 1, 50),
+        new ControlRun.Seek(0, 7, GROUP, ControlRun.Seek.Mode.SLICE, 2, 0));
+
+    assertThat(tables.positions().slicesOf(GROUP))
+        .map(tables.positions()::positionOf)
+        .containsExactly(10L, 10L);
+  }
+
+  @Test
+  void shouldStoreARecreatedGroupAtItsNewStart() {
+    rewindAfter(
+        new ControlRun.Removal(GROUP, 1),
+        new ControlRun.Claim(GROUP, 0, 7, 40),
+        new ControlRun.Position(GROUP, 3, 50));
+
+    assertThat(tables.positions().positionOf(GROUP)).isEqualTo(40);
+  }
+
+  @Test
+  void shouldLowerATrimEntryAndKeepItValid() {
+    ByteBuffer body = TrimState.NONE.startingAt(50).encode();
+    int length = EntryLayout.HEADER_BYTES + body.remaining();
+    LogEntry trim =
+        LogEntry.seal(
+            new EntryHeader(EntryKind.TRIM, length, 0, 9, 1, 60, 0, 0),
+            ByteBuffer.allocate(length).position(EntryLayout.HEADER_BYTES).put(body).clear());
+
+    assertThat(LogEntry.parse(EarlierOffsets.limitTrim(trim, 10).bytes()).trim())
+        .isEqualTo(TrimState.NONE.startingAt(10));
+  }
+
+  /** Captures the group at offset 10, applies the runs from index 2 on, and trims to offset 50. */
+  private void rewindAfter(ControlRun.OfSubscription... runs) {
+    tables.apply(new ControlRun.Claim(GROUP, 0, 1, 10), 1);
+    EarlierOffsets offsets = new EarlierOffsets(tables);
+    for (int i = 0; i < runs.length; i++) {
+      tables.apply(runs[i], i + 2);
+      offsets.apply(runs[i], i + 2);
+    }
+    tables.setTrim(tables.trim().startingAt(50));
+    offsets.rewind(tables);
+  }
+}
