@@ -2,38 +2,123 @@ package io.raftlog;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftlog.internal.backup.LastSeek;
+import java.io.IOException;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
- * Names the headers that a dead letter has after those of its record. Values are UTF-8 text. If a
- * record has no room for them, an empty record with these headers follows its copy.
+ * Describes dead-letter records, and the copies that {@code raftlog subscriptions replay} appends
+ * to the source log. All header values are UTF-8 text.
+ *
+ * <p>A dead-letter record has the key, payload and headers of the failed record, followed by {@link
+ * #LOG}, {@link #SUBSCRIPTION}, {@link #OFFSET} and {@link #EXCEPTION}. If these headers would
+ * exceed the size limit, they are stored in an empty record that follows it.
+ *
+ * <p>A replayed copy has a new offset, and {@link RaftLog#consume} delivers it only to the consumer
+ * group that failed. It has the headers {@link #REPLAY_OFFSET}, {@link #REPLAY_LOG} and {@link
+ * #REPLAY_SUBSCRIPTION}, as far as they fit within the size limit.
  */
 public final class DeadLetter {
-  /** The log of the record. */
+  /** The header that names the log of the failed record. */
   public static final String LOG = "raftlog-source-log";
 
-  /** The subscription whose handler failed. */
+  /** The header that names the consumer group whose handler failed. */
   public static final String SUBSCRIPTION = "raftlog-source-subscription";
 
-  /** The record's offset, in decimal. */
+  /** The header with the offset of the failed record, in decimal. */
   public static final String OFFSET = "raftlog-source-offset";
 
-  /** Class and message of the last exception, cut at 1,000 characters. */
+  /** The header with the class and message of the last exception, truncated to 1,000 characters. */
   public static final String EXCEPTION = "raftlog-exception";
+
+  /**
+   * The header of a replayed copy with the offset of the original record, in decimal. The value
+   * stays the same if the copy fails and is replayed again.
+   */
+  public static final String REPLAY_OFFSET = "raftlog-replay-offset";
+
+  /** The header of a replayed copy that names the log of the original record. */
+  public static final String REPLAY_LOG = "raftlog-replay-log";
+
+  /** The header of a replayed copy that names the consumer group for which it was replayed. */
+  public static final String REPLAY_SUBSCRIPTION = "raftlog-replay-subscription";
+
+  /**
+   * Begins the producer id of a copy for one group; the name-based UUID of the group follows.
+   * Unlike a header, the producer id fits a record of any size, and a handler that forwards the
+   * record does not pass it on. raftlog-admin writes these ids, and logs store them.
+   */
+  private static final String REPLAY_PRODUCER = "raftlog-replay-for-";
+
+  private static final Pattern BOOKMARK = Pattern.compile("(?s)replay(-end)?/[^/]+/.+");
 
   private DeadLetter() {}
 
   /**
    * Reads a header as text.
    *
-   * @param record a dead letter
-   * @param name the header's name
-   * @return the value of the last header with that name
+   * @param record a dead-letter record or a replayed copy
+   * @param name the name of the header
+   * @return the value of the last header with that name, or empty if there is none
    */
   public static Optional<String> header(LogRecord record, String name) {
     return record.headers().stream()
         .filter(header -> header.name().equals(name))
         .reduce((earlier, later) -> later)
         .map(header -> UTF_8.decode(header.value()).toString());
+  }
+
+  /**
+   * Tells whether a record is a copy that was replayed for another consumer group. {@code consume}
+   * skips such copies automatically. Call this method to skip them when you use {@code read},
+   * {@code subscribe} or a {@link Subscription}.
+   *
+   * @param record any record
+   * @param group the reader's consumer group, or an empty string if the reader has none
+   * @return true if the reader should skip the record
+   */
+  public static boolean isReplayForOtherGroup(LogRecord record, String group) {
+    String producer = record.producerId();
+    return producer.startsWith(REPLAY_PRODUCER)
+        && !producer.startsWith(REPLAY_PRODUCER + UUID.nameUUIDFromBytes(group.getBytes(UTF_8)));
+  }
+
+  /**
+   * Tells whether a subscription is a replay bookmark, which stores how far a dead-letter log has
+   * been replayed. A bookmark has no consumer, so its lag does not indicate a stall.
+   *
+   * @param subscription a name from {@link RaftLog#subscriptions}
+   * @return true for {@code replay/LOG/GROUP} and {@code replay-end/LOG/GROUP}
+   */
+  public static boolean isReplayBookmark(String subscription) {
+    return BOOKMARK.matcher(subscription).matches();
+  }
+
+  /**
+   * Identifies the dead-letter records that need no replay, because the consumer group's last
+   * {@link RaftLog#seek} redelivers their source records. Blocks while it reads that seek from the
+   * log.
+   *
+   * <p>The test compares the timestamps of the seek and the dead-letter record. It is false if the
+   * source record has been trimmed or skipped since.
+   *
+   * @param node a member that has caught up with the source log
+   * @param log the name of the source log
+   * @param group the consumer group
+   * @return a test for the dead-letter records of that group
+   * @throws IOException if the log cannot be read
+   * @throws IllegalStateException if called on a thread that must not block
+   */
+  public static Predicate<LogRecord> redeliveredBySeek(RaftLogNode node, String log, String group)
+      throws IOException {
+    LastSeek seek = node.lastSeek(log, group);
+    return letter ->
+        header(letter, OFFSET)
+            .filter(text -> text.matches("[0-9]{1,18}"))
+            .filter(text -> seek.redelivers(Long.parseLong(text), letter.timestamp()))
+            .isPresent();
   }
 }

@@ -1,6 +1,7 @@
 package io.raftlog;
 
 import io.raftlog.internal.backup.BackupTarget;
+import io.raftlog.internal.backup.LastSeek;
 import io.raftlog.internal.node.Node;
 import io.raftlog.internal.node.NodeConfig;
 import io.raftlog.spi.ClientAcceptor;
@@ -295,6 +296,10 @@ public final class RaftLogNode implements RaftLogs {
 
   ClusterBackup backup(OutputStream out) throws IOException {
     return node.backup(out);
+  }
+
+  LastSeek lastSeek(String logId, String group) throws IOException {
+    return node.lastSeek(log(logId).id(), group);
   }
 
   LogBackup export(String logId, BackupTarget file) throws IOException {

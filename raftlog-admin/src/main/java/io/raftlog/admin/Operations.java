@@ -1,10 +1,15 @@
 package io.raftlog.admin;
 
+import static io.raftlog.admin.Replay.Audience.ALL_GROUPS;
+import static io.raftlog.admin.Replay.Audience.FAILED_GROUP;
+
 import io.raftlog.CertificateStatus;
 import io.raftlog.Compression;
 import io.raftlog.Consistency;
+import io.raftlog.DeadLetter;
 import io.raftlog.LogBackup;
 import io.raftlog.LogOptions;
+import io.raftlog.LogRecord;
 import io.raftlog.NodeId;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
@@ -26,6 +31,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,13 +74,17 @@ final class Operations {
           request.answer(Repairs.retention(log(request), request));
       case "POST /v1/subscriptions" ->
           request.answer(Repairs.subscription(node, log(request), request));
-      case "GET /v1/replay" -> request.answer(replay(request).count());
-      case "POST /v1/replay" -> request.answer(replay(request).step(false));
-      case "POST /v1/replay/skip" -> request.answer(replay(request).step(true));
+      case "GET /v1/replay" ->
+          request.answer(replay(ALL_GROUPS, request).plan(letter -> false).counts());
+      case "POST /v1/replay" -> request.answer(replay(ALL_GROUPS, request).step(false));
+      case "POST /v1/replay/skip" -> request.answer(replay(ALL_GROUPS, request).step(true));
+      // Separate routes, because an older node would ignore a parameter and replay to all groups.
+      case "GET /v1/replay/group" ->
+          request.answer(replay(FAILED_GROUP, request).plan(redelivered(request)));
+      case "POST /v1/replay/group" -> request.answer(replay(FAILED_GROUP, request).step(false));
+      case "POST /v1/replay/group/skip" -> request.answer(replay(FAILED_GROUP, request).step(true));
       case "POST /v1/machine" -> request.answer(Repairs.machine(node, log(request), request));
-      default ->
-          throw new ProblemException(
-              Problem.Kind.NOT_FOUND, Protocol.NO_SUCH_OPERATION + request.route());
+      default -> throw new ProblemException(Problem.ofUnknownOperation(request.route()));
     }
   }
 
@@ -115,13 +125,23 @@ final class Operations {
         NodeView.Log.of(log, node.stateStatus(log.id()).orElse(null), node.isReady()), offset);
   }
 
-  private Replay replay(AdminRequest request) {
+  private Predicate<LogRecord> redelivered(AdminRequest request) throws IOException {
+    RaftLog log = log(request);
+    request.await(log.endOffset(Consistency.LINEARIZABLE));
+    try {
+      return DeadLetter.redeliveredBySeek(node, log.id(), request.required("name"));
+    } catch (IOException e) {
+      throw new ProblemException(Problem.Kind.UNAVAILABLE, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Replay replay(Replay.Audience audience, AdminRequest request) {
     RaftLog log = log(request);
     if (node.findReplicated(log.id()).isPresent()) {
       throw new IllegalStateException(
           "log " + log.id() + " has a state machine, which would apply replayed records again");
     }
-    return new Replay(log(request.required("letters")), log, request);
+    return new Replay(log(request.required("letters")), log, audience, request);
   }
 
   private List<NodeView.Certificate> certificates() {

@@ -18,14 +18,19 @@ import io.raftlog.SubscriptionFencedException;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.NodeView;
 import io.raftlog.admin.internal.Protocol;
+import io.raftlog.admin.internal.ReplayPlan;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,12 +52,22 @@ import org.jspecify.annotations.Nullable;
  * sequences, so the log stores them once.
  */
 final class Replay {
+  /** Which consumer groups receive the replayed copies. */
+  enum Audience {
+    FAILED_GROUP,
+    ALL_GROUPS
+  }
+
   /** The offsets of a window. A request appends them one by one, within its timeout. */
   private static final int WINDOW = 100;
 
   private static final List<String> ADDED_HEADERS =
       List.of(DeadLetter.LOG, DeadLetter.SUBSCRIPTION, DeadLetter.OFFSET, DeadLetter.EXCEPTION);
 
+  private static final List<String> REPLAY_HEADERS =
+      List.of(DeadLetter.REPLAY_OFFSET, DeadLetter.REPLAY_LOG, DeadLetter.REPLAY_SUBSCRIPTION);
+
+  private final Audience audience;
   private final RaftLog letters;
   private final RaftLog log;
   private final AdminRequest request;
@@ -73,13 +88,14 @@ final class Replay {
     }
   }
 
-  /** The original of a letter, and the record that names its source. */
-  private record Letter(Message original, LogRecord description) {}
+  /** A dead-letter record, and the record that names its source: usually the same one. */
+  private record Letter(LogRecord content, LogRecord description) {}
 
-  Replay(RaftLog letters, RaftLog log, AdminRequest request) {
+  Replay(RaftLog letters, RaftLog log, Audience audience, AdminRequest request) {
     if (letters.id().equals(log.id())) {
       throw new IllegalArgumentException("the dead letters of " + log.id() + " are in another log");
     }
+    this.audience = audience;
     this.letters = letters;
     this.log = log;
     this.request = request;
@@ -90,22 +106,51 @@ final class Replay {
   }
 
   /** Counts a page of the letters that wait, and changes nothing. */
-  NodeView.Replayed count() throws IOException {
+  ReplayPlan plan(Predicate<LogRecord> isRedelivered) throws IOException {
     long from = Math.max(position(), request.number("from", 0, Long.MAX_VALUE).orElse(0L));
     long to = Math.min(until, from + Protocol.MAX_RECORDS);
     Reader reader = new Reader(from, to);
     long logEnd = request.await(log.endOffset(Consistency.LINEARIZABLE));
-    long count = 0;
+    List<ReplayPlan.Pending> pending = new ArrayList<>();
     long strays = 0;
     long straysEnd = 0;
     for (Letter letter = reader.next(); letter != null; letter = reader.next()) {
-      count++;
-      if (isStray(letter, logEnd)) {
+      boolean isStray = isStray(letter, logEnd);
+      pending.add(
+          new ReplayPlan.Pending(
+              letter.content().offset(),
+              origin(letter),
+              !isStray && isRedelivered.test(letter.description())));
+      if (isStray) {
         strays++;
         straysEnd = letter.description().offset() + 1;
       }
     }
-    return new NodeView.Replayed(count, 0, Math.max(from, to), strays, straysEnd);
+    return new ReplayPlan(
+        new NodeView.Replayed(pending.size(), 0, Math.max(from, to), strays, straysEnd), pending);
+  }
+
+  /** Includes the content, because a restored or recreated log reuses offsets. */
+  private String origin(Letter letter) {
+    LogRecord content = letter.content();
+    return "%s/%s/%x"
+        .formatted(
+            originalOffset(letter).orElse("unknown-" + content.offset()),
+            UUID.nameUUIDFromBytes(content.payloadBytes()),
+            Objects.hashCode(content.key()));
+  }
+
+  /** The offset of the first failure, even if the letter is that of a replayed copy. */
+  private Optional<String> originalOffset(Letter letter) {
+    LogRecord content = letter.content();
+    // A handler may have forwarded these headers from a copy in another log, or for another group.
+    boolean isOwnCopy =
+        DeadLetter.header(content, DeadLetter.REPLAY_LOG).stream().allMatch(source.log()::equals)
+            && DeadLetter.header(content, DeadLetter.REPLAY_SUBSCRIPTION).stream()
+                .allMatch(source.subscription()::equals);
+    return DeadLetter.header(content, DeadLetter.REPLAY_OFFSET)
+        .filter(offset -> isOwnCopy)
+        .or(() -> DeadLetter.header(letter.description(), DeadLetter.OFFSET));
   }
 
   /**
@@ -123,7 +168,7 @@ final class Replay {
     try {
       return offset.get() >= logEnd
           || request.await(log.read(offset.get(), 1)).records().stream()
-              .noneMatch(record -> record.payload().equals(letter.original().payload()));
+              .noneMatch(record -> record.payload().equals(letter.content().payload()));
     } catch (OffsetTrimmedException | CorruptedLogException e) {
       return false;
     }
@@ -179,17 +224,48 @@ final class Replay {
             + from
             + "/"
             + cursorName;
-    String producer = "raftlog-replay-" + UUID.nameUUIDFromBytes(window.getBytes(UTF_8));
+    // Consumers recognize a copy for one group by this id; see DeadLetter.isReplayForOtherGroup.
+    String group =
+        audience == Audience.ALL_GROUPS
+            ? ""
+            : "for-" + UUID.nameUUIDFromBytes(source.subscription().getBytes(UTF_8)) + "-";
+    String producer = "raftlog-replay-" + group + UUID.nameUUIDFromBytes(window.getBytes(UTF_8));
     Reader reader = new Reader(from, to);
     long count = 0;
     long duplicates = 0;
     for (Letter letter = reader.next(); letter != null; letter = reader.next()) {
-      AppendResult result = request.awaitChange(log.append(producer, count++, letter.original()));
+      AppendResult result = request.awaitChange(appendCopy(producer, count++, letter));
       if (result.outcome() == AppendResult.Outcome.DUPLICATE) {
         duplicates++;
       }
     }
     return new NodeView.Replayed(count, duplicates, Math.max(from, to));
+  }
+
+  /** Appends the copy with as many of the replay headers as fit within the log's limits. */
+  private CompletableFuture<AppendResult> appendCopy(
+      String producer, long sequence, Letter letter) {
+    List<Map.Entry<String, String>> headers = new ArrayList<>();
+    if (audience == Audience.FAILED_GROUP) {
+      originalOffset(letter)
+          .ifPresent(offset -> headers.add(Map.entry(DeadLetter.REPLAY_OFFSET, offset)));
+      headers.add(Map.entry(DeadLetter.REPLAY_LOG, source.log()));
+      headers.add(Map.entry(DeadLetter.REPLAY_SUBSCRIPTION, source.subscription()));
+    }
+    Message original =
+        original(letter.content(), letter.description().offset() == letter.content().offset());
+    while (!headers.isEmpty()) {
+      try {
+        Message copy = original;
+        for (Map.Entry<String, String> header : headers) {
+          copy = copy.withHeader(header.getKey(), header.getValue().getBytes(UTF_8));
+        }
+        return log.append(producer, sequence, copy);
+      } catch (IllegalArgumentException tooLarge) {
+        headers.remove(headers.size() - 1);
+      }
+    }
+    return log.append(producer, sequence, original);
   }
 
   /** Finds the source's letters from one offset to another, exclusive. */
@@ -215,7 +291,7 @@ final class Replay {
         LogRecord described =
             following != null && describes(following, record) ? following : record;
         if (Source.of(described).equals(Optional.of(source))) {
-          return new Letter(original(record, described.offset() == record.offset()), described);
+          return new Letter(record, described);
         }
       }
       return null;
@@ -248,6 +324,7 @@ final class Replay {
 
   private static Message original(LogRecord letter, boolean hasAddedHeaders) {
     List<Header> headers = new ArrayList<>(letter.headers());
+    headers.removeIf(header -> REPLAY_HEADERS.contains(header.name()));
     if (hasAddedHeaders) {
       for (String name : ADDED_HEADERS) {
         int last = headers.stream().map(Header::name).toList().lastIndexOf(name);

@@ -98,7 +98,7 @@ final class RequestHandler implements HttpHandler {
     if (request.isChange() || isExport) {
       LOG.info("node={} admin request {} from={}", node, request, caller);
     }
-    int permits = isExport || request.route().matches(".*/(records|replay|replay/skip)") ? 1 : 0;
+    int permits = isExport || request.route().matches(".*/(records|replay(/.*)?)") ? 1 : 0;
     if (!dataRequests.tryAcquire(permits)) {
       request.discardBody();
       throw new ProblemException(

@@ -3,6 +3,7 @@ package io.raftlog.micrometer;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
 import io.raftlog.ConsumerStatus;
+import io.raftlog.DeadLetter;
 import io.raftlog.LogStatus;
 import io.raftlog.PeerStatus;
 import io.raftlog.RaftLog;
@@ -226,7 +227,11 @@ final class LogMeters implements LogObserver {
     if (status.isAlive()) { // a stopped replica keeps its last measurement
       status.disk().ifPresent(node::diskMeasured);
     }
-    show(status.peers(), isCurrent(status) ? log.subscriptions() : List.of(), log.consumers());
+    List<SubscriptionStatus> subscriptions =
+        log.subscriptions().stream()
+            .filter(each -> !DeadLetter.isReplayBookmark(each.name()))
+            .toList();
+    show(status.peers(), isCurrent(status) ? subscriptions : List.of(), log.consumers());
     machine.refresh();
   }
 

@@ -3,6 +3,7 @@ package io.raftlog.spring;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.ConsumerStatus;
+import io.raftlog.DeadLetter;
 import io.raftlog.LogRecord;
 import io.raftlog.NodeClosedException;
 import io.raftlog.OffsetTrimmedException;
@@ -303,7 +304,11 @@ final class ListenerLoop implements Runnable {
           log.read(offset < 0 ? log.status().startOffset() : offset, READ);
       try {
         ReadResult result = await(read);
-        deliver(result.records(), listener.maxRecords());
+        deliver(
+            result.records().stream()
+                .filter(record -> !DeadLetter.isReplayForOtherGroup(record, ""))
+                .toList(),
+            listener.maxRecords());
         if (offset >= 0 || result.nextOffset() > result.startOffset()) {
           offset = result.nextOffset();
         }

@@ -1,7 +1,16 @@
 package io.raftlog.admin.internal;
 
-/** Why a request has failed. */
-public record Problem(Kind error, String message) {
+import java.io.Serializable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why a request has failed.
+ *
+ * @param unknownOperation the method and path of a request that this node does not support; null
+ *     for other failures, and from older nodes
+ */
+public record Problem(Kind error, String message, @Nullable String unknownOperation)
+    implements Serializable {
   /** What the caller can conclude. */
   public enum Kind {
     BAD_REQUEST(400),
@@ -22,5 +31,18 @@ public record Problem(Kind error, String message) {
     Kind(int httpStatus) {
       this.httpStatus = httpStatus;
     }
+  }
+
+  public Problem(Kind error, String message) {
+    this(error, message, null);
+  }
+
+  public static Problem ofUnknownOperation(String route) {
+    return new Problem(Kind.NOT_FOUND, Protocol.NO_SUCH_OPERATION + route, route);
+  }
+
+  /** Whether the node lacks the route. Older nodes say so only in the message. */
+  public boolean isUnknownOperation() {
+    return unknownOperation != null || message.startsWith(Protocol.NO_SUCH_OPERATION);
   }
 }

@@ -4,14 +4,18 @@ package io.raftlog.admin.internal;
 public final class ProblemException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  private final Problem.Kind kind;
+  private final Problem problem;
 
   public ProblemException(Problem.Kind kind, String message) {
-    super(message);
-    this.kind = kind;
+    this(new Problem(kind, message));
+  }
+
+  public ProblemException(Problem problem) {
+    super(problem.message());
+    this.problem = problem;
   }
 
   public Problem problem() {
-    return new Problem(kind, String.valueOf(getMessage()));
+    return problem;
   }
 }

@@ -18,6 +18,7 @@ import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
 import io.raftlog.internal.backup.BackupTarget;
+import io.raftlog.internal.backup.LastSeek;
 import io.raftlog.internal.backup.LogExport;
 import io.raftlog.internal.backup.RunningBackup;
 import io.raftlog.internal.cluster.ClusterAgent;
@@ -276,6 +277,12 @@ public final class Node {
                 .map(this::source)
                 .toList(),
         out);
+  }
+
+  /** Reads a consumer group's last seek from the log, on the calling thread. */
+  public LastSeek lastSeek(String logId, String group) throws IOException {
+    NonBlockingThread.checkMayWait();
+    return LastSeek.find(source(logs.require(logId)), group);
   }
 
   private RunningBackup.Source source(LocalLog log) {

@@ -1,6 +1,7 @@
 package io.raftlog.internal.handles.consume;
 
 import io.raftlog.ConsumeOptions;
+import io.raftlog.DeadLetter;
 import io.raftlog.LogRecord;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
@@ -127,10 +128,13 @@ final class SliceReads {
 
   private void distribute(Read read, ReadResult result) {
     int count = slices.stream().mapToInt(slice -> slice.count).findAny().orElse(1);
+    String group = call.group().toString();
+    List<LogRecord> wanted = new ArrayList<>(result.records());
+    wanted.removeIf(record -> DeadLetter.isReplayForOtherGroup(record, group));
     Map<Integer, List<LogRecord>> bySlice =
         count == 1
-            ? Map.of(0, result.records())
-            : result.records().stream()
+            ? Map.of(0, wanted)
+            : wanted.stream()
                 .collect(
                     Collectors.groupingBy(
                         record -> Slice.of(record.key(), record.offset(), count)));
