@@ -1,7 +1,6 @@
 package io.raftlog.cli;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -12,13 +11,6 @@ abstract class Action implements Callable<Integer> {
   @CommandLine.Spec CommandLine.Model.@Nullable CommandSpec spec;
 
   abstract Exit run(Terminal terminal) throws IOException, InterruptedException;
-
-  /** Refuses operands that do not fit a form such as "remove ID". */
-  static void expect(String form, List<String> operands) {
-    if (operands.size() != form.split(" ", -1).length - 1) {
-      throw new Failure(Exit.USAGE, "expected: " + form);
-    }
-  }
 
   static void confirm(boolean yes, String consequence) {
     if (!yes) {

@@ -98,12 +98,18 @@ final class Blockages {
 
   private static String remedy(NodeView.Log log, NodeView.Consumer consumer, long offset) {
     String operands = Values.word(log.log()) + " " + Values.word(consumer.name());
+    if (hangsInBatch(consumer)) {
+      return "Any record of the batch may be the cause. Take a thread dump of the consumer, or restart it with a batch size of 1 to find the record";
+    }
+    String command = "raftlog subscriptions skip %s %s --yes".formatted(operands, offset);
     return offset < log.startOffset()
-        ? "To go on at the oldest record: raftlog subscriptions seek " + operands + " start --yes"
-        : "Correct the cause, or drop the record: raftlog subscriptions skip "
-            + operands
-            + " "
-            + offset
-            + " --yes";
+        ? "To accept the loss of the trimmed records and continue: " + command
+        : "Fix the cause, or drop the record: " + command;
+  }
+
+  /** Whether the consumer's offset is only the start of a batch, and not the offending record. */
+  static boolean hangsInBatch(NodeView.Consumer consumer) {
+    // The problem may also be the class name of an exception, such as batch.ImportException.
+    return consumer.problem().matches("(?s)batch(?![\\w.]).*");
   }
 }

@@ -133,7 +133,7 @@ final class Endpoint {
     }
     if (status != HttpURLConnection.HTTP_OK) {
       Problem problem = parse(http.getErrorStream(), Problem.class);
-      throw problem.message().startsWith(Protocol.NO_SUCH_OPERATION)
+      throw problem.isUnknownOperation()
           ? new Failure(
               Exit.UNAVAILABLE,
               this

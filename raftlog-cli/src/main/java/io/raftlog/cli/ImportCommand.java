@@ -27,6 +27,7 @@ final class ImportCommand extends Action {
         "Import the same file for every member. Then start them all with log(\""
             + backup.logId()
             + "\") in the builder.");
+    terminal.text(NewMember.OFFSET_WARNING);
     return Exit.OK;
   }
 }

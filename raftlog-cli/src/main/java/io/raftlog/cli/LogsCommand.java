@@ -8,82 +8,120 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "logs", description = "List, create or delete logs.")
-final class LogsCommand extends Action {
-  @Mixin final Connection connection = new Connection();
+@Command(
+    name = "logs",
+    description = "List, create or delete logs.",
+    subcommands = {LogsCommand.Show.class, LogsCommand.Create.class, LogsCommand.Delete.class})
+final class LogsCommand {
+  private LogsCommand() {}
 
-  @Parameters(
-      index = "0",
-      arity = "0..1",
-      paramLabel = "ACTION",
-      description = "list (default) | create LOG | delete LOG")
-  String action = "list";
-
-  @Parameters(index = "1..*", hidden = true)
-  List<String> operands = new ArrayList<>();
-
-  @Option(
-      names = "--keep-for",
-      paramLabel = "TIME",
-      description = "create: keep records this long, such as 7d. Default: for ever.")
-  @Nullable Duration age;
-
-  @Option(
-      names = {"--min-size", "--keep-size"},
-      paramLabel = "SIZE",
-      description = "create: keep at least this much, however old, such as 1GiB.")
-  @Nullable String minSize;
-
-  @Option(
-      names = "--max-size",
-      paramLabel = "SIZE",
-      description = "create: never keep more than this, however young, such as 50GiB.")
-  @Nullable String maxSize;
-
-  @Option(names = "--no-compression", description = "create: store the records as they are.")
-  boolean noCompression;
-
-  @Option(names = "--yes", description = "Confirm a deletion.")
-  boolean yes;
-
-  @Override
-  Exit run(Terminal terminal) throws IOException {
-    if ((age != null || minSize != null || maxSize != null) && !action.equals("create")) {
-      throw new Failure(Exit.USAGE, "--keep-for, --min-size and --max-size are only for create");
+  @Command(name = "list", description = "List the logs with their leaders and offsets (default).")
+  static final class Show extends Subcommand {
+    @Override
+    Exit run(Terminal terminal) throws IOException {
+      List<NodeView.Log> logs = connection.open(terminal).any(node -> node.status(null)).logs();
+      logs.forEach(terminal::data);
+      terminal.table(
+          "LOG LEADER START END SUBSCRIPTIONS",
+          logs.stream()
+              .map(
+                  log ->
+                      Arrays.asList(
+                          log.log(),
+                          log.leader(),
+                          log.startOffset(),
+                          log.endOffset(),
+                          log.subscriptions().size()))
+              .toList());
+      return Exit.OK;
     }
-    if (noCompression && !action.equals("create")) {
-      throw new Failure(Exit.USAGE, "--no-compression is only for create");
-    }
-    switch (action) {
-      case "list" -> list(terminal);
-      case "create" -> create(terminal);
-      case "delete" -> delete(terminal);
-      default ->
-          throw new Failure(Exit.USAGE, "expected list, create or delete, not '" + action + "'");
-    }
-    return Exit.OK;
   }
 
-  private void list(Terminal terminal) throws IOException {
-    expect("list", operands);
-    List<NodeView.Log> logs = connection.open(terminal).any(node -> node.status(null)).logs();
-    logs.forEach(terminal::data);
-    terminal.table(
-        "LOG LEADER START END SUBSCRIPTIONS",
-        logs.stream()
-            .map(
-                log ->
-                    Arrays.asList(
-                        log.log(),
-                        log.leader(),
-                        log.startOffset(),
-                        log.endOffset(),
-                        log.subscriptions().size()))
-            .toList());
+  @Command(name = "create", description = "Create a log on all members, unless it exists.")
+  static final class Create extends Subcommand {
+    @Parameters(index = "0", paramLabel = "LOG", description = "The name of the log.")
+    String log = "";
+
+    @Option(
+        names = "--keep-for",
+        paramLabel = "TIME",
+        description = "Retain records for this long, such as 7d. Default: forever.")
+    @Nullable Duration age;
+
+    @Option(
+        names = {"--min-size", "--keep-size"},
+        paramLabel = "SIZE",
+        description = "Minimum retained size, regardless of age, such as 1GiB.")
+    @Nullable String minSize;
+
+    @Option(
+        names = "--max-size",
+        paramLabel = "SIZE",
+        description = "Maximum retained size, regardless of age, such as 50GiB.")
+    @Nullable String maxSize;
+
+    @Option(names = "--no-compression", description = "Store the records uncompressed.")
+    boolean noCompression;
+
+    @Override
+    Exit run(Terminal terminal) throws IOException {
+      if (minSize != null && Values.lacksUnit(minSize)) { // earlier versions took it, so no refusal
+        terminal.note(
+            "--min-size "
+                + minSize
+                + " has no unit, so it means bytes; `raftlog retention` changes it");
+      }
+      NodeView.LogChange done =
+          send(
+              connection,
+              Endpoint.Query.of("logs/create")
+                  .with("log", log)
+                  .with("keepMillis", age == null ? null : positive("--keep-for", age.toMillis()))
+                  .with("noCompression", noCompression ? "true" : null)
+                  // Older nodes know minBytes only by this name.
+                  .with(
+                      "keepBytes",
+                      minSize == null ? null : positive("--min-size", Values.bytes(minSize)))
+                  .with(
+                      "maxBytes",
+                      maxSize == null
+                          ? null
+                          : positive("--max-size", Values.limit("--max-size", maxSize))),
+              terminal);
+      NodeView.Kept kept = done.retention();
+      if (maxSize != null && kept == null) {
+        throw new Failure(
+            Exit.FAILED,
+            "log "
+                + done.log()
+                + " exists now, but the node runs an older version and has ignored --max-size; update all nodes, then set it with `raftlog retention`");
+      }
+      terminal.text(
+          "Log "
+              + done.log()
+              + (done.existed() ? " exists already, and keeps its options." : " is created.")
+              + (kept == null ? "" : " " + describe(kept)));
+      return Exit.OK;
+    }
+  }
+
+  @Command(name = "delete", description = "Delete a log and all its records. Requires --yes.")
+  static final class Delete extends Subcommand {
+    @Parameters(index = "0", paramLabel = "LOG", description = "The name of the log.")
+    String log = "";
+
+    @Override
+    Exit run(Terminal terminal) throws IOException {
+      confirm(yes, "this deletes all records of %s on every node".formatted(log));
+      NodeView.LogChange done =
+          send(connection, Endpoint.Query.of("logs/delete").with("log", log), terminal);
+      terminal.text(
+          (done.existed() ? "Log %s is deleted." : "Log %s does not exist.").formatted(log));
+      return Exit.OK;
+    }
   }
 
   static long positive(String option, long value) {
@@ -91,44 +129,6 @@ final class LogsCommand extends Action {
       throw new Failure(Exit.USAGE, option + " must be more than 0");
     }
     return value;
-  }
-
-  private void create(Terminal terminal) throws IOException {
-    expect("create LOG", operands);
-    if (minSize != null && Values.lacksUnit(minSize)) { // earlier versions took it, so no refusal
-      terminal.note(
-          "--min-size "
-              + minSize
-              + " has no unit, so it means bytes; `raftlog retention` changes it");
-    }
-    NodeView.LogChange done =
-        send(
-            Endpoint.Query.of("logs/create")
-                .with("keepMillis", age == null ? null : positive("--keep-for", age.toMillis()))
-                .with("noCompression", noCompression ? "true" : null)
-                // Older nodes know minBytes only by this name.
-                .with(
-                    "keepBytes",
-                    minSize == null ? null : positive("--min-size", Values.bytes(minSize)))
-                .with(
-                    "maxBytes",
-                    maxSize == null
-                        ? null
-                        : positive("--max-size", Values.limit("--max-size", maxSize))),
-            terminal);
-    NodeView.Kept kept = done.retention();
-    if (maxSize != null && kept == null) {
-      throw new Failure(
-          Exit.FAILED,
-          "log "
-              + done.log()
-              + " exists now, but the node runs an older version and has ignored --max-size; update all nodes, then set it with `raftlog retention`");
-    }
-    terminal.text(
-        "Log "
-            + done.log()
-            + (done.existed() ? " exists already, and keeps its options." : " is created.")
-            + (kept == null ? "" : " " + describe(kept)));
   }
 
   private static String describe(NodeView.Kept kept) {
@@ -150,18 +150,10 @@ final class LogsCommand extends Action {
         + (maxBytes == null ? "." : ", but never more than " + Values.size(maxBytes) + ".");
   }
 
-  private void delete(Terminal terminal) throws IOException {
-    expect("delete LOG", operands);
-    confirm(yes, "this deletes all records of " + operands.get(0) + " on every node");
-    NodeView.LogChange done = send(Endpoint.Query.of("logs/delete"), terminal);
-    terminal.text("Log " + done.log() + (done.existed() ? " is deleted." : " does not exist."));
-  }
-
-  private NodeView.LogChange send(Endpoint.Query query, Terminal terminal) throws IOException {
+  private static NodeView.LogChange send(
+      Connection connection, Endpoint.Query query, Terminal terminal) throws IOException {
     NodeView.LogChange done =
-        connection
-            .open(terminal)
-            .any(node -> node.post(query.with("log", operands.get(0)), NodeView.LogChange.class));
+        connection.open(terminal).any(node -> node.post(query, NodeView.LogChange.class));
     terminal.data(done);
     return done;
   }

@@ -13,7 +13,6 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -21,76 +20,166 @@ import picocli.CommandLine.Parameters;
     name = "machine",
     description = {
       "Show state machines, write a snapshot, skip a command, or rebuild a state.",
-      "A change waits 60s unless --timeout is given, and goes on after that."
+      "A change continues in the cluster after --timeout, which is 60s by default."
+    },
+    subcommands = {
+      MachineCommand.Status.class,
+      MachineCommand.Snapshot.class,
+      MachineCommand.Skip.class,
+      MachineCommand.Rebuild.class
     })
-final class MachineCommand extends Action {
-  @Mixin final Connection connection = new Connection();
-
-  @Parameters(
-      index = "0",
-      arity = "0..1",
-      paramLabel = "ACTION",
-      description = {
-        "status [LOG] (default)",
-        "snapshot LOG",
-        "skip LOG OFFSET",
-        "rebuild LOG OFFSET"
-      })
-  String action = "status";
-
-  @Parameters(index = "1..*", hidden = true)
-  List<String> operands = new ArrayList<>();
-
-  @Option(
-      names = "--overrule",
-      paramLabel = "ID,...",
-      description =
-          "skip: members that need not confirm. Their answers since the command are lost.")
-  @Nullable String overruled;
-
-  @Option(names = "--yes", description = "Confirm a skip or rebuild.")
-  boolean yes;
+final class MachineCommand {
+  private MachineCommand() {}
 
   record Found(String log, String node, NodeView.Machine machine) {}
 
-  @Override
-  Exit run(Terminal terminal) throws IOException {
-    if (overruled != null && !action.equals("skip")) {
-      throw new Failure(Exit.USAGE, "--overrule is only for skip");
-    }
-    switch (action) {
-      case "status" -> {
-        return status(terminal);
+  @Command(name = "status", description = "Show the state machines on each node (default).")
+  static final class Status extends Subcommand {
+    @Parameters(
+        index = "0",
+        arity = "0..1",
+        paramLabel = "LOG",
+        description = "Show only this log. Default: all logs.")
+    @Nullable String onlyLog;
+
+    @Override
+    Exit run(Terminal terminal) throws IOException {
+      Cluster.Survey survey = connection.open(terminal).survey(onlyLog);
+      List<Found> all = survey.nodes().values().stream().flatMap(MachineCommand::machines).toList();
+      all.forEach(terminal::data);
+      terminal.table(
+          "LOG NODE PHASE READY NEXT LAG SNAPSHOT", all.stream().map(MachineCommand::row).toList());
+      List<String> problems = new ArrayList<>();
+      survey.failures().values().forEach(e -> problems.add(Failure.describe(e)));
+      for (Found found : all) {
+        NodeView.Machine machine = found.machine();
+        Stream.of(machine.failure(), machine.snapshotFailure(), machine.difference())
+            .filter(Objects::nonNull)
+            .forEach(
+                problem -> problems.add(found.node() + ": " + problem + " [" + found.log() + "]"));
       }
-      case "snapshot" -> snapshot(terminal);
-      case "skip" -> skip(terminal);
-      case "rebuild" -> rebuild(terminal);
-      default ->
-          throw new Failure(
-              Exit.USAGE, "expected status, snapshot, skip or rebuild, not '" + action + "'");
+      problems.forEach(problem -> terminal.text("PROBLEM: " + problem));
+      return problems.isEmpty() ? Exit.OK : Exit.PROBLEM_FOUND;
     }
-    return Exit.OK;
   }
 
-  private Exit status(Terminal terminal) throws IOException {
-    expect(operands.isEmpty() ? "status" : "status [LOG]", operands);
-    Cluster.Survey survey =
-        connection.open(terminal).survey(operands.isEmpty() ? null : operands.get(0));
-    List<Found> all = survey.nodes().values().stream().flatMap(MachineCommand::machines).toList();
-    all.forEach(terminal::data);
-    terminal.table(
-        "LOG NODE PHASE READY NEXT LAG SNAPSHOT", all.stream().map(MachineCommand::row).toList());
-    List<String> problems = new ArrayList<>();
-    survey.failures().values().forEach(e -> problems.add(Failure.describe(e)));
-    for (Found found : all) {
-      NodeView.Machine machine = found.machine();
-      Stream.of(machine.failure(), machine.snapshotFailure(), machine.difference())
-          .filter(Objects::nonNull)
-          .forEach(
-              problem -> problems.add(found.node() + ": " + problem + " [" + found.log() + "]"));
+  @Command(
+      name = "snapshot",
+      description = "Write a snapshot, so that earlier commands can be trimmed.")
+  static final class Snapshot extends Change {
+    @Override
+    Exit run(Terminal terminal) throws IOException {
+      Cluster nodes =
+          choose(
+              "is running",
+              machine ->
+                  machine.phase() == StateStatus.Phase.RUNNING
+                      || machine.phase() == StateStatus.Phase.SAVING,
+              terminal);
+      terminal.text(
+          "The snapshot covers the commands before offset %s."
+              .formatted(post(nodes, query(), terminal).offset()));
+      return Exit.OK;
     }
-    problems.forEach(problem -> terminal.text("PROBLEM: " + problem));
-    return problems.isEmpty() ? Exit.OK : Exit.PROBLEM_FOUND;
+  }
+
+  @Command(
+      name = "skip",
+      description = "Skip the command that stopped a state machine. Requires --yes.")
+  static final class Skip extends Change {
+    @Parameters(index = "1", paramLabel = "OFFSET", description = "The offset of the command.")
+    long offset;
+
+    @Option(
+        names = "--overrule",
+        paramLabel = "ID,...",
+        description =
+            "Members that need not confirm the skip. Their responses since the command become invalid.")
+    @Nullable String overruled;
+
+    @Override
+    Exit run(Terminal terminal) throws IOException {
+      Cluster nodes =
+          choose(
+              "has stopped at offset " + offset,
+              machine ->
+                  machine.phase() == StateStatus.Phase.STOPPED && machine.nextOffset() == offset,
+              terminal);
+      String consequence =
+          "this makes the state machine of %s permanently skip the command at offset %s on every node"
+              .formatted(log, offset);
+      if (overruled != null) {
+        consequence +=
+            ". It invalidates the responses that %s or an earlier release returned since that command"
+                .formatted(overruled);
+      }
+      announce(yes, consequence, terminal);
+      post(nodes, query().with("offset", offset).with("overrule", overruled), terminal);
+      terminal.text("Skipped offset %s.".formatted(offset));
+      return Exit.OK;
+    }
+  }
+
+  @Command(
+      name = "rebuild",
+      description = "Recompute the state from an earlier snapshot. Requires --yes.")
+  static final class Rebuild extends Change {
+    @Parameters(
+        index = "1",
+        paramLabel = "OFFSET",
+        description = "Start from the last snapshot at or before this offset.")
+    long offset;
+
+    @Override
+    Exit run(Terminal terminal) throws IOException {
+      Cluster nodes =
+          choose("was started", machine -> machine.phase() != StateStatus.Phase.CLOSED, terminal);
+      announce(
+          yes,
+          "this replaces the state of %s on every node. One node loads the last snapshot at or before offset %s, and applies the later commands with its current code"
+              .formatted(log, offset),
+          terminal);
+      terminal.text(
+          "The state is rebuilt, with a snapshot at offset %s."
+              .formatted(post(nodes, query().with("offset", offset), terminal).offset()));
+      return Exit.OK;
+    }
+  }
+
+  /** A subcommand that changes the state machine of one log. */
+  abstract static class Change extends Subcommand {
+    @Parameters(index = "0", paramLabel = "LOG", description = "The name of the log.")
+    String log = "";
+
+    /** The nodes whose machine can take the call. */
+    final Cluster choose(String condition, Predicate<NodeView.Machine> fits, Terminal terminal)
+        throws IOException {
+      Cluster.Survey survey = connection.open(terminal).survey(log);
+      // A refused skip takes 10 s by default, and its reason must not be lost to the timeout.
+      Duration timeout =
+          Objects.requireNonNull(spec).commandLine().getParseResult().hasMatchedOption("--timeout")
+              ? connection.timeout
+              : Duration.ofMillis(Protocol.MAX_TIMEOUT_MILLIS);
+      List<Endpoint> fitting =
+          survey.nodes().entrySet().stream()
+              .filter(node -> machines(node.getValue()).map(Found::machine).anyMatch(fits))
+              .map(node -> node.getKey().withTimeout(timeout))
+              .toList();
+      if (fitting.isEmpty()) {
+        throw new Failure(
+            Exit.FAILED,
+            "no asked node has a state machine of "
+                + log
+                + " that "
+                + condition
+                + "; see `raftlog machine`");
+      }
+      return new Cluster(terminal, fitting);
+    }
+
+    final Endpoint.Query query() {
+      return Endpoint.Query.of("machine").with("action", commandName()).with("log", log);
+    }
   }
 
   private static Stream<Found> machines(NodeView node) {
@@ -111,103 +200,5 @@ final class MachineCommand extends Action {
         machine.nextOffset(),
         machine.lag(),
         machine.snapshotOffset());
-  }
-
-  private void snapshot(Terminal terminal) throws IOException {
-    expect("snapshot LOG", operands);
-    Cluster nodes =
-        choose(
-            "runs",
-            machine ->
-                machine.phase() == StateStatus.Phase.RUNNING
-                    || machine.phase() == StateStatus.Phase.SAVING,
-            terminal);
-    terminal.text(
-        "The snapshot has the commands before offset "
-            + change(nodes, null, terminal).offset()
-            + ".");
-  }
-
-  private void skip(Terminal terminal) throws IOException {
-    expect("skip LOG OFFSET", operands);
-    long offset = Values.offset(operands.get(1));
-    Cluster nodes =
-        choose(
-            "has stopped at offset " + offset,
-            machine ->
-                machine.phase() == StateStatus.Phase.STOPPED && machine.nextOffset() == offset,
-            terminal);
-    announce(
-        yes,
-        "this makes the state machine of "
-            + operands.get(0)
-            + " leave out the command at offset "
-            + offset
-            + ", on every node and for good"
-            + (overruled == null
-                ? ""
-                : ". It takes back the answers that "
-                    + overruled
-                    + " or an earlier release gave since that command"),
-        terminal);
-    change(nodes, offset, terminal);
-    terminal.text("Skipped offset " + offset + ".");
-  }
-
-  private void rebuild(Terminal terminal) throws IOException {
-    expect("rebuild LOG OFFSET", operands);
-    long offset = Values.offset(operands.get(1));
-    Cluster nodes =
-        choose("was started", machine -> machine.phase() != StateStatus.Phase.CLOSED, terminal);
-    announce(
-        yes,
-        "this replaces the state of "
-            + operands.get(0)
-            + " on every node. One node loads the last snapshot at or before offset "
-            + offset
-            + ", and applies the later commands with its present code",
-        terminal);
-    terminal.text(
-        "The state is rebuilt, with a snapshot at offset "
-            + change(nodes, offset, terminal).offset()
-            + ".");
-  }
-
-  /** The nodes whose machine can take the call. */
-  private Cluster choose(String condition, Predicate<NodeView.Machine> fits, Terminal terminal)
-      throws IOException {
-    Cluster.Survey survey = connection.open(terminal).survey(operands.get(0));
-    // A refused skip takes 10 s by default, and its reason must not be lost to the timeout.
-    Duration timeout =
-        Objects.requireNonNull(spec).commandLine().getParseResult().hasMatchedOption("--timeout")
-            ? connection.timeout
-            : Duration.ofMillis(Protocol.MAX_TIMEOUT_MILLIS);
-    List<Endpoint> fitting =
-        survey.nodes().entrySet().stream()
-            .filter(node -> machines(node.getValue()).map(Found::machine).anyMatch(fits))
-            .map(node -> node.getKey().withTimeout(timeout))
-            .toList();
-    if (fitting.isEmpty()) {
-      throw new Failure(
-          Exit.FAILED,
-          "no asked node has a state machine of "
-              + operands.get(0)
-              + " that "
-              + condition
-              + "; see `raftlog machine`");
-    }
-    return new Cluster(terminal, fitting);
-  }
-
-  private NodeView.Done change(Cluster nodes, @Nullable Long offset, Terminal terminal) {
-    Endpoint.Query query =
-        Endpoint.Query.of("machine")
-            .with("action", action)
-            .with("log", operands.get(0))
-            .with("offset", offset)
-            .with("overrule", overruled);
-    NodeView.Done done = nodes.any(node -> node.post(query, NodeView.Done.class));
-    terminal.data(done);
-    return done;
   }
 }

@@ -111,7 +111,9 @@ public final class Main {
             (e, given) -> terminal.fail(new Failure(Exit.USAGE, explain(e))))
         .setExecutionExceptionHandler((e, command, parsed) -> terminal.fail(Failure.of(e)))
         .setExecutionStrategy(Main::executeIfMatched)
-        .execute(args.length == 0 || args[0].equals("help") ? asHelp(args) : args);
+        .execute(
+            SubcommandOrder.normalize(
+                line, args.length == 0 || args[0].equals("help") ? asHelp(args) : args));
   }
 
   /** With {@code --help}, picocli lets a mistyped command pass. */

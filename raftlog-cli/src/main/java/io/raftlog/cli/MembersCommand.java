@@ -4,16 +4,14 @@ import io.raftlog.admin.internal.MembersView;
 import io.raftlog.admin.internal.NodeView;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -21,78 +19,168 @@ import picocli.CommandLine.Parameters;
     name = "members",
     description = {
       "List, add, remove or replace members.",
-      "A change goes on if this command is ended; `members cancel` gives it up."
+      "A membership change continues if you interrupt this command; `members cancel` stops it."
+    },
+    subcommands = {
+      MembersCommand.Show.class,
+      MembersCommand.Add.class,
+      MembersCommand.AddLearner.class,
+      MembersCommand.Remove.class,
+      MembersCommand.Replace.class,
+      MembersCommand.Cancel.class
     })
-final class MembersCommand extends Action {
+final class MembersCommand {
   private static final Endpoint.Query MEMBERS = Endpoint.Query.of("members");
 
-  @Mixin final Connection connection = new Connection();
+  private MembersCommand() {}
 
-  @Parameters(
-      index = "0",
-      arity = "0..1",
-      paramLabel = "ACTION",
-      description = {
-        "list (default)",
-        "add ID ADDRESS",
-        "add-learner ID ADDRESS",
-        "remove ID",
-        "replace OLD-ID NEW-ID ADDRESS",
-        "cancel"
-      })
-  String action = "list";
+  @Command(name = "list", description = "List the members and any change in progress (default).")
+  static final class Show extends Subcommand {
+    /** Has no effect, but scripts may pass it to every subcommand. */
+    @Option(names = "--wait", hidden = true)
+    @Nullable Duration patience;
 
-  @Parameters(index = "1..*", hidden = true)
-  List<String> operands = new ArrayList<>();
+    @Override
+    Exit run(Terminal terminal) throws IOException {
+      Cluster cluster = connection.open(terminal);
+      MembersView view =
+          explained(cluster.any(node -> node.get(MEMBERS, MembersView.class)), cluster);
+      terminal.data(view);
+      terminal.table(
+          "NODE ADDRESS VOTES CONNECTED BEHIND LEADS PROBLEM",
+          view.members().stream()
+              .map(
+                  m ->
+                      Arrays.asList(
+                          m.node(),
+                          m.address(),
+                          m.voting(),
+                          m.connected(),
+                          m.behind(),
+                          m.leads(),
+                          m.problem()))
+              .toList());
+      MembersView.Change change = view.change();
+      if (change != null) {
+        terminal.text("Change under way: " + describe(change));
+      }
+      return Exit.OK;
+    }
+  }
 
-  @Option(names = "--yes", description = "Confirm a removal or replacement.")
-  boolean yes;
+  @Command(name = "add", description = "Add a voting member, or promote a learner.")
+  static class Add extends Change {
+    @Parameters(index = "0", paramLabel = "ID", description = "The node id.")
+    String id = "";
 
-  @Option(
-      names = "--wait",
-      paramLabel = "TIME",
-      description = "Stop waiting for a change after this long. Default: no limit.")
-  @Nullable Duration patience;
+    @Parameters(
+        index = "1",
+        paramLabel = "ADDRESS",
+        description = "The HOST:PORT on which the other members reach the node.")
+    String address = "";
 
-  @Override
-  Exit run(Terminal terminal) throws IOException {
-    if (action.equals("list")) {
-      list(terminal);
-    } else {
-      Endpoint.Query change = change().with("action", action);
+    @Override
+    Endpoint.Query request() {
+      return MEMBERS.with("id", id).with("address", address);
+    }
+  }
+
+  @Command(
+      name = "add-learner",
+      description = "Add a member that does not vote, or demote a voter.")
+  static final class AddLearner extends Add {}
+
+  @Command(name = "remove", description = "Remove a member. Requires --yes.")
+  static final class Remove extends Change {
+    @Parameters(index = "0", paramLabel = "ID", description = "The node id.")
+    String id = "";
+
+    @Override
+    Endpoint.Query request() {
+      confirm(yes, "this removes %s, which can rejoin only with an empty directory".formatted(id));
+      return MEMBERS.with("id", id);
+    }
+  }
+
+  @Command(
+      name = "replace",
+      description = "Replace a member (requires --yes), or change its address.")
+  static final class Replace extends Change {
+    @Parameters(index = "0", paramLabel = "OLD-ID", description = "The member to replace.")
+    String oldId = "";
+
+    @Parameters(
+        index = "1",
+        paramLabel = "NEW-ID",
+        description = "The new member, or OLD-ID to change only the address.")
+    String newId = "";
+
+    @Parameters(
+        index = "2",
+        paramLabel = "ADDRESS",
+        description = "The HOST:PORT on which the other members reach the node.")
+    String address = "";
+
+    @Override
+    Endpoint.Query request() {
+      confirm(yes || oldId.equals(newId), "this removes " + oldId);
+      return MEMBERS.with("old", oldId).with("id", newId).with("address", address);
+    }
+  }
+
+  @Command(name = "cancel", description = "Cancel the membership change in progress.")
+  static final class Cancel extends Change {
+    @Override
+    Endpoint.Query request() {
+      return MEMBERS;
+    }
+  }
+
+  /** A subcommand that starts a membership change and waits for it. */
+  abstract static class Change extends Subcommand {
+    @Option(
+        names = "--wait",
+        paramLabel = "TIME",
+        description = "Stop waiting for a change after this long. Default: no limit.")
+    @Nullable Duration patience;
+
+    abstract Endpoint.Query request();
+
+    @Override
+    Exit run(Terminal terminal) throws IOException {
+      Endpoint.Query change = request().with("action", commandName());
       MembersView.Progress done =
           connection
               .open(terminal)
               .any(node -> follow(node, node.post(change, MembersView.Progress.class), terminal));
       terminal.data(done);
-      terminal.text(("Done: " + action + " " + String.join(" ", operands)).strip());
+      String operands =
+          Objects.requireNonNull(spec).positionalParameters().stream()
+              .map(operand -> " " + operand.getValue())
+              .collect(Collectors.joining());
+      terminal.text("Done: " + commandName() + operands);
+      return Exit.OK;
     }
-    return Exit.OK;
-  }
 
-  private void list(Terminal terminal) throws IOException {
-    expect("list", operands);
-    Cluster cluster = connection.open(terminal);
-    MembersView view =
-        explained(cluster.any(node -> node.get(MEMBERS, MembersView.class)), cluster);
-    terminal.data(view);
-    terminal.table(
-        "NODE ADDRESS VOTES CONNECTED BEHIND LEADS PROBLEM",
-        view.members().stream()
-            .map(
-                m ->
-                    Arrays.asList(
-                        m.node(),
-                        m.address(),
-                        m.voting(),
-                        m.connected(),
-                        m.behind(),
-                        m.leads(),
-                        m.problem()))
-            .toList());
-    MembersView.Change change = view.change();
-    if (change != null) {
-      terminal.text("Change under way: " + describe(change));
+    private MembersView.Progress follow(
+        Endpoint node, MembersView.Progress first, Terminal terminal) {
+      long startNanos = System.nanoTime();
+      MembersView.Progress progress = first;
+      while (!progress.done()) {
+        if (patience != null && System.nanoTime() - startNanos >= patience.toNanos()) {
+          throw unfinished(state(node));
+        }
+        terminal.progress(state(node));
+        try {
+          progress =
+              node.get(
+                  Endpoint.Query.of("members/change").with("ticket", first.ticket()),
+                  MembersView.Progress.class);
+        } catch (Failure e) {
+          throw e.exit == Exit.FAILED ? e : unfinished(Failure.describe(e));
+        }
+      }
+      return progress;
     }
   }
 
@@ -124,56 +212,6 @@ final class MembersCommand extends Action {
                         m.leads()))
             .toList(),
         view.change());
-  }
-
-  private Endpoint.Query change() {
-    return switch (action) {
-      case "add", "add-learner" -> {
-        expect(action + " ID ADDRESS", operands);
-        yield MEMBERS.with("id", operands.get(0)).with("address", operands.get(1));
-      }
-      case "remove" -> {
-        expect("remove ID", operands);
-        confirm(yes, operands.get(0) + " can return only with an empty directory");
-        yield MEMBERS.with("id", operands.get(0));
-      }
-      case "replace" -> {
-        expect("replace OLD-ID NEW-ID ADDRESS", operands);
-        confirm(yes || operands.get(0).equals(operands.get(1)), "this removes " + operands.get(0));
-        yield MEMBERS
-            .with("old", operands.get(0))
-            .with("id", operands.get(1))
-            .with("address", operands.get(2));
-      }
-      case "cancel" -> {
-        expect("cancel", operands);
-        yield MEMBERS;
-      }
-      default ->
-          throw new Failure(
-              Exit.USAGE, "unknown action '" + action + "'; see `raftlog members --help`");
-    };
-  }
-
-  private MembersView.Progress follow(
-      Endpoint node, MembersView.Progress first, Terminal terminal) {
-    long startNanos = System.nanoTime();
-    MembersView.Progress progress = first;
-    while (!progress.done()) {
-      if (patience != null && System.nanoTime() - startNanos >= patience.toNanos()) {
-        throw unfinished(state(node));
-      }
-      terminal.progress(state(node));
-      try {
-        progress =
-            node.get(
-                Endpoint.Query.of("members/change").with("ticket", first.ticket()),
-                MembersView.Progress.class);
-      } catch (Failure e) {
-        throw e.exit == Exit.FAILED ? e : unfinished(Failure.describe(e));
-      }
-    }
-    return progress;
   }
 
   private static Failure unfinished(String reason) {

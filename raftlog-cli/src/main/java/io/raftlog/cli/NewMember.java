@@ -5,6 +5,9 @@ import picocli.CommandLine.Option;
 
 /** The options that name a member of a new cluster. picocli sets them. */
 final class NewMember {
+  static final String OFFSET_WARNING =
+      "WARNING: offsets will be reused. New records get the offsets from END on, which the old cluster may have given to other records. Before you start the service, lower every offset that is stored outside raftlog to COMMITTED, or its consumer will skip new records.";
+
   @Option(
       names = "--dir",
       required = true,

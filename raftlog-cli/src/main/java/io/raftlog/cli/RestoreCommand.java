@@ -25,6 +25,7 @@ final class RestoreCommand extends Action {
     BackupSummary.of(backup).print(terminal);
     terminal.text("Restored for node " + member.id + " of cluster " + member.cluster + ".");
     terminal.text("Restore the same file for every member. Then start them all.");
+    terminal.text(NewMember.OFFSET_WARNING);
     return Exit.OK;
   }
 }

@@ -1,5 +1,6 @@
 package io.raftlog.cli;
 
+import io.raftlog.DeadLetter;
 import io.raftlog.DiskSpace;
 import io.raftlog.LogStatus;
 import io.raftlog.StateStatus;
@@ -273,13 +274,15 @@ final class StatusCommand extends Action {
     terminal.table("LOG NODE ROLE TERM LEADER READY START END FREE PEERS", replicas);
     List<List<?>> subscriptions = new ArrayList<>();
     for (NodeView.Log log : newest.values()) {
-      log.subscriptions()
+      log.subscriptions().stream()
+          .filter(s -> !DeadLetter.isReplayBookmark(s.name()))
           .forEach(s -> subscriptions.add(List.of(log.log(), s.name(), s.position(), s.lag())));
     }
     if (!subscriptions.isEmpty()) {
       terminal.text("");
       terminal.table("LOG SUBSCRIPTION POSITION LAG", subscriptions);
     }
+    ReplayCommand.printBookmarks(newest.values(), terminal);
   }
 
   /** Of each node, the certificate that expires first. */

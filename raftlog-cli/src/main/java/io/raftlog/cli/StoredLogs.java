@@ -55,14 +55,12 @@ final class StoredLogs implements Closeable {
                           s.lastIndex,
                           s.lastTimestamp == 0 ? "-" : Values.time(s.lastTimestamp)))
               .toList());
-      logs.stream()
-          .filter(s -> s.checksum != null)
-          .forEach(s -> terminal.text("Checksum: " + s.checksum));
     }
 
     void print(Terminal terminal) {
       terminal.data(this);
       printTable(List.of(this), terminal);
+      terminal.text("Checksum: " + checksum);
     }
   }
 

@@ -12,6 +12,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -25,7 +26,14 @@ final class VerifyCommand extends Action {
   private final List<StoredLogs.Summary> intact = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
 
-  record Report(boolean intact, List<String> problems, List<StoredLogs.Summary> logs) {}
+  private @Nullable String checksum;
+
+  /** The checksum is the one that {@code backup} or {@code export} printed for the file. */
+  record Report(
+      boolean intact,
+      List<String> problems,
+      List<StoredLogs.Summary> logs,
+      @Nullable String checksum) {}
 
   @Override
   Exit run(Terminal terminal) throws IOException {
@@ -34,9 +42,12 @@ final class VerifyCommand extends Action {
     } else {
       verifyFile(terminal);
     }
-    terminal.data(new Report(problems.isEmpty(), problems, intact));
+    terminal.data(new Report(problems.isEmpty(), problems, intact, checksum));
     if (!intact.isEmpty()) {
       StoredLogs.Summary.printTable(intact, terminal);
+    }
+    if (checksum != null) {
+      terminal.text("Checksum: " + checksum);
     }
     problems.forEach(problem -> terminal.text("PROBLEM: " + problem));
     if (!problems.isEmpty()) {
@@ -50,10 +61,12 @@ final class VerifyCommand extends Action {
     try {
       if (ClusterArchive.isArchive(path)) {
         ClusterBackup backup = ClusterBackup.verify(path);
+        checksum = backup.checksum();
         backup.logs().forEach(log -> intact.add(StoredLogs.Summary.of(log.contents())));
         backup.omissions().forEach(omission -> terminal.note("LEFT OUT: " + omission));
       } else {
         intact.add(StoredLogs.Summary.of(LogBackup.verify(path)));
+        checksum = intact.get(0).checksum();
       }
     } catch (FileSystemException e) {
       throw e; // missing or forbidden, not damaged

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlog.ClusterBackup;
 import io.raftlog.Consistency;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
@@ -101,7 +102,10 @@ class BackupAndRestoreTest {
   }
 
   private String restore(String id) {
-    return shell.ok("restore --cluster test --id", id, "--dir", folder.resolve(id), file());
+    String output =
+        shell.ok("restore --cluster test --id", id, "--dir", folder.resolve(id), file());
+    assertThat(output).contains("offsets will be reused");
+    return output;
   }
 
   private static byte[] payload(int number) {
@@ -153,7 +157,10 @@ class BackupAndRestoreTest {
           .containsPattern("orders +builder")
           .containsPattern("topic +createLog");
     }
-    assertThat(shell.ok("verify", file())).contains("counter", "No damage");
+    assertThat(shell.ok("verify", file()))
+        .contains("counter", "No damage")
+        .containsOnlyOnce("Checksum")
+        .contains(ClusterBackup.verify(file()).checksum());
     stopAll();
     assertThat(
             shell.fails(

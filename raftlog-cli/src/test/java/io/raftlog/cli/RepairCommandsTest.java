@@ -23,6 +23,7 @@ import io.raftlog.StateStatus;
 import io.raftlog.SubscribeOptions;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.AdminServer;
+import io.raftlog.admin.internal.NodeView;
 import io.raftlog.admin.internal.Protocol;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
@@ -53,6 +54,8 @@ class RepairCommandsTest {
           .heartbeatInterval(Duration.ofMillis(10))
           .maxPayloadBytes(MAX_PAYLOAD)
           .build();
+  private static final ConsumeOptions ONE_ATTEMPT =
+      ConsumeOptions.DEFAULT.withAttempts(1).withDeadLetters("failed");
   private static final String REPLAY = "subscriptions replay orders mails failed";
 
   private final Shell shell = new Shell();
@@ -69,6 +72,7 @@ class RepairCommandsTest {
   private final RaftLog failed = node.log("failed");
   private final AdminServer server = endpoint().start();
   private final List<String> handled = new CopyOnWriteArrayList<>();
+  private volatile boolean isFixed;
 
   private AdminServer.Builder endpoint() {
     return AdminServer.builder(node).address("127.0.0.1:0").token(Shell.TOKEN);
@@ -167,7 +171,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldTrimAndAdviseASeekToAConsumerThatIsLeftBehind() {
+  void shouldTrimAndAdviseASkipToAConsumerThatIsLeftBehind() {
     shell.ok("append orders a b c");
     log.subscription("mails").join().close();
     assertThat(shell.fails(Exit.USAGE, "trim orders --before 2"))
@@ -179,8 +183,8 @@ class RepairCommandsTest {
     ConsumerFeed feed = consume(ConsumeOptions.DEFAULT);
     until(() -> feed.status().state() == ConsumerStatus.State.BLOCKED);
     assertThat(shell.fails(Exit.PROBLEM_FOUND, "status"))
-        .contains("raftlog subscriptions seek orders mails start --yes");
-    shell.ok("subscriptions seek orders mails start --yes");
+        .contains("raftlog subscriptions skip orders mails 0 --yes");
+    shell.ok("subscriptions skip orders mails 0 --yes");
     until(() -> handled.equals(List.of("c")));
   }
 
@@ -286,7 +290,7 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldReplayEachLetterOnceAlthoughItFailsAgain() {
+  void shouldReplayEachLetterToAllGroupsOnceAlthoughItFailsAgain() {
     String large = "bad" + "x".repeat(MAX_PAYLOAD - 3);
     shell.ok("append orders bad --key k -H a=b");
     shell.ok("append orders tea", large);
@@ -294,11 +298,11 @@ class RepairCommandsTest {
     until(() -> position() == 3);
     assertThat(records(failed, 0))
         .hasSize(3); // the large one has its headers in a record of their own
-    assertThat(shell.fails(Exit.USAGE, REPLAY))
+    assertThat(shell.fails(Exit.USAGE, REPLAY + " --all-groups"))
         .contains("2 dead letters", "Every reader", "[mails]");
     assertThat(failed.subscriptions()).noneMatch(each -> each.name().startsWith("replay"));
 
-    assertThat(shell.ok(REPLAY + " --yes")).contains("Replayed 2 dead letters");
+    assertThat(shell.ok(REPLAY + " --yes --all-groups")).contains("Replayed 2 dead letters");
 
     until(() -> position() == 5);
     assertThat(records(log, 3))
@@ -307,6 +311,141 @@ class RepairCommandsTest {
             List.of("bad", records(log, 0).get(0).headers(), true),
             List.of(large, List.of(), false));
     assertThat(shell.fails(Exit.USAGE, REPLAY)).contains("2 dead letters");
+  }
+
+  @Test
+  void shouldReplayOnlyForTheGroupThatFailed() {
+    String large = "bad" + "x".repeat(MAX_PAYLOAD - 3);
+    shell.ok("append orders tea bad", large);
+    List<Long> billed = new CopyOnWriteArrayList<>();
+    log.consume("payments", record -> billed.add(record.offset()));
+    consume(ONE_ATTEMPT.withSlices(4));
+    until(() -> log.subscriptions().size() == 2);
+    awaitAllAt(3);
+
+    assertThat(shell.ok(REPLAY + " --yes")).contains("Replayed 2");
+    awaitAllAt(5);
+    isFixed = true;
+    assertThat(shell.ok(REPLAY + " --yes")).contains("Replayed 2");
+    awaitAllAt(7);
+
+    assertThat(billed).containsExactly(0L, 1L, 2L);
+    assertThat(handled).containsExactlyInAnyOrder("tea", "bad", large);
+    LogRecord copy =
+        records(log, 5).stream()
+            .filter(record -> text(record).equals("bad"))
+            .findAny()
+            .orElseThrow();
+    assertThat(copy.headers()).hasSize(3);
+    assertThat(DeadLetter.header(copy, DeadLetter.REPLAY_OFFSET)).contains("1");
+  }
+
+  @Test
+  void shouldReplayARecordOnceThatFailedAgainAfterASeek() {
+    shell.ok("append orders bad0 bad1 bad2");
+    consume(ONE_ATTEMPT);
+    awaitAllAt(3);
+    log.seek("mails", StartAt.offset(1)).join();
+    awaitAllAt(3);
+    isFixed = true;
+
+    assertThat(shell.ok(REPLAY + " --yes")).contains("Replayed 3");
+
+    awaitAllAt(6);
+    assertThat(handled).containsExactly("bad0", "bad1", "bad2");
+  }
+
+  @Test
+  void shouldNotReplayARecordThatSucceededAfterASeek() {
+    shell.ok("append orders bad0 bad1");
+    consume(ONE_ATTEMPT);
+    awaitAllAt(2);
+    until(
+        () ->
+            failed.subscriptions().isEmpty()
+                && System.currentTimeMillis() > records(failed, 1).get(0).timestamp());
+    isFixed = true;
+    log.seek("mails", StartAt.offset(1)).join();
+    log.subscription("payments").join().close();
+    log.seek("payments", StartAt.earliest()).join();
+    assertThat(shell.fails(Exit.USAGE, REPLAY)).contains("skips 1 dead letter");
+    assertThat(shell.fails(Exit.USAGE, REPLAY + " --include-redelivered")).contains("appends 2");
+
+    assertThat(shell.ok(REPLAY + " --yes")).contains("Replayed 1");
+
+    until(() -> position() == 3);
+    assertThat(handled).containsExactly("bad1", "bad0");
+  }
+
+  @Test
+  void shouldReplayARecordThatASecondSeekHasPassed() {
+    shell.ok("append orders bad");
+    failed.append("p", 0, letterAt(0, "bad")).join();
+    log.subscription("mails").join().close();
+    shell.ok("subscriptions seek orders mails start --yes");
+    shell.ok("subscriptions seek orders mails end --yes");
+
+    assertThat(shell.ok(REPLAY + " --yes")).contains("Replayed 1");
+  }
+
+  @Test
+  void shouldNotShowAReplayBookmarkAsASubscription() {
+    failed.append("p", 0, letter("mails", "a")).join();
+    shell.ok(REPLAY + " --yes");
+    failed.append("p", 1, letter("other", "b")).join();
+
+    assertThat(shell.ok("status")).contains("REPLAY-BOOKMARK").doesNotContain("LAG");
+    assertThat(shell.fails(Exit.USAGE, "subscriptions remove failed replay/orders/mails"))
+        .contains("may then duplicate");
+  }
+
+  @Test
+  void shouldNotAdviseDroppingValidLettersTogetherWithStrays() {
+    shell.ok("append orders new");
+    failed.appendMessages("p", 0, List.of(letterAt(0, "new"), letterAt(7, "old"))).join();
+
+    assertThat(shell.fails(Exit.FAILED, REPLAY))
+        .contains("drop 1 valid dead letter")
+        .doesNotContain("--from 2");
+  }
+
+  @Test
+  void shouldNotAdviseASkipWhenABatchHangs() {
+    String status =
+        """
+        {"node": "n1", "logs": [{"log": "orders", "subscriptions": [], "consumers": [
+          {"name": "mails", "node": "n1", "state": "BLOCKED", "blockedOffset": 0,
+           "problem": "batch of 50 records has not returned"}]}]}
+        """;
+
+    assertThat(Blockages.of(List.of(Protocol.JSON.fromJson(status, NodeView.class))))
+        .singleElement()
+        .asString()
+        .doesNotContain("skip");
+  }
+
+  @Test
+  void shouldAcceptOptionsOnEitherSideOfASubcommand() {
+    assertThat(shell.ok("logs --keep-for 7d --timeout=20s create list --yes")).contains("7d");
+    assertThat(shell.ok("--json logs --timeout 20s")).contains("\"log\":\"list\"");
+    assertThat(shell.ok("logs --json --yes -- delete list")).contains("\"existed\":true");
+    shell.ok("members --wait 1s");
+    for (String wrong :
+        List.of(
+            "logs --keep-for 7d",
+            "logs drop a",
+            "logs create",
+            "machine status a b",
+            "logs --node")) {
+      shell.fails(Exit.USAGE, wrong);
+    }
+  }
+
+  private void awaitAllAt(long offset) {
+    until(
+        () ->
+            position() == offset
+                && log.subscriptions().stream().allMatch(each -> each.position() == offset));
   }
 
   @Test
@@ -444,7 +583,8 @@ class RepairCommandsTest {
   }
 
   private ConsumerFeed consume(ConsumeOptions options) {
-    return log.consume("mails", options, record -> handled.add(checked(record)));
+    return log.consume(
+        "mails", options, record -> handled.add(isFixed ? text(record) : checked(record)));
   }
 
   private static String checked(LogRecord record) {

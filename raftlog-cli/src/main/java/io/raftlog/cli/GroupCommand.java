@@ -1,0 +1,41 @@
+package io.raftlog.cli;
+
+import io.raftlog.SubscriptionStatus;
+import io.raftlog.admin.internal.NodeView;
+import picocli.CommandLine.Parameters;
+
+/** A subcommand that changes one subscription, also known as a consumer group. */
+abstract class GroupCommand extends Subcommand {
+  @Parameters(index = "0", paramLabel = "LOG", description = "The name of the log.")
+  String log = "";
+
+  @Parameters(
+      index = "1",
+      paramLabel = "NAME",
+      description = "The name of the subscription (consumer group).")
+  String name = "";
+
+  final String subject() {
+    return "subscription \"%s\" on log \"%s\"".formatted(name, log);
+  }
+
+  /** Fails if the log has no subscription of this name. */
+  final SubscriptionStatus subscription(NodeView.Log view) {
+    return view.subscriptions().stream()
+        .filter(each -> each.name().equals(name))
+        .findAny()
+        .orElseThrow(
+            () ->
+                new Failure(
+                    Exit.FAILED,
+                    "log %s has no subscription \"%s\"; see `raftlog subscriptions`"
+                        .formatted(log, name)));
+  }
+
+  final Endpoint.Query query() {
+    return Endpoint.Query.of("subscriptions")
+        .with("action", commandName())
+        .with("log", log)
+        .with("name", name);
+  }
+}

@@ -1,0 +1,51 @@
+package io.raftlog.cli;
+
+import io.raftlog.admin.internal.ReplayPlan;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Chooses the dead-letter records to replay, so that a consumer group handles each source record
+ * once. After a seek backwards, a record has either succeeded or been dead-lettered again.
+ */
+final class ReplaySelection {
+  /** Consecutive records of the dead-letter log, up to an exclusive offset. */
+  record Range(long until, boolean isSkipped) {}
+
+  private final List<ReplayPlan.Pending> pending;
+  private final Set<Long> skipped = new HashSet<>();
+
+  ReplaySelection(List<ReplayPlan.Pending> pending) {
+    this.pending = pending;
+    for (List<ReplayPlan.Pending> failures :
+        pending.stream().collect(Collectors.groupingBy(ReplayPlan.Pending::origin)).values()) {
+      // The last of several failures is always replayed. It may have come just after the seek,
+      // and a clock that is behind would make it look older.
+      boolean isSettled = failures.size() == 1 && failures.get(0).redelivered();
+      failures
+          .subList(0, isSettled ? 1 : failures.size() - 1)
+          .forEach(letter -> skipped.add(letter.offset()));
+    }
+  }
+
+  int skippedCount() {
+    return skipped.size();
+  }
+
+  /** Divides the dead-letter log up to an exclusive offset. Returns at least one range. */
+  List<Range> ranges(long until) {
+    List<Range> ranges = new ArrayList<>();
+    boolean isSkipped = !pending.isEmpty() && skipped.contains(pending.get(0).offset());
+    for (ReplayPlan.Pending letter : pending) {
+      if (skipped.contains(letter.offset()) != isSkipped) {
+        ranges.add(new Range(letter.offset(), isSkipped));
+        isSkipped = !isSkipped;
+      }
+    }
+    ranges.add(new Range(until, isSkipped));
+    return ranges;
+  }
+}

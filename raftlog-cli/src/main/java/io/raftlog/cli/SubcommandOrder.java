@@ -1,0 +1,45 @@
+package io.raftlog.cli;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import picocli.CommandLine;
+
+/**
+ * Moves a subcommand directly behind its command, where picocli expects it. This lets options
+ * precede the subcommand, as in {@code logs --keep-for 7d create orders}. If the arguments name no
+ * subcommand, the command's first one is the default.
+ */
+final class SubcommandOrder {
+  private SubcommandOrder() {}
+
+  static String[] normalize(CommandLine root, String... args) {
+    List<String> words = new ArrayList<>(List.of(args));
+    int at = nextOperand(words, 0, List.of(root));
+    CommandLine command = at < words.size() ? root.getSubcommands().get(words.get(at)) : null;
+    if (command == null || command.getSubcommands().isEmpty()) {
+      return args;
+    }
+    int subcommand = nextOperand(words, at + 1, command.getSubcommands().values());
+    if (subcommand < words.size()) {
+      words.add(at + 1, words.remove(subcommand));
+    } else if (!words.contains("--help") && !words.contains("-h")) {
+      words.add(at + 1, command.getSubcommands().keySet().iterator().next());
+    }
+    return words.toArray(String[]::new);
+  }
+
+  /** Skips the options of the given commands, with their values. */
+  private static int nextOperand(List<String> words, int from, Collection<CommandLine> commands) {
+    int at = from;
+    while (at < words.size() && words.get(at).startsWith("-")) {
+      String word = words.get(at);
+      boolean hasValue =
+          commands.stream()
+              .map(command -> command.getCommandSpec().optionsMap().get(word))
+              .anyMatch(option -> option != null && option.arity().min() > 0);
+      at += hasValue ? 2 : 1;
+    }
+    return at;
+  }
+}
