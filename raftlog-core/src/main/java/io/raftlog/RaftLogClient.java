@@ -3,6 +3,7 @@ package io.raftlog;
 import io.raftlog.internal.node.Client;
 import io.raftlog.spi.ClientDialer;
 import io.raftlog.spi.NodeObserver;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -33,10 +34,15 @@ import org.jspecify.annotations.Nullable;
  * client cannot change the retention or transfer the leadership.
  */
 public final class RaftLogClient implements RaftLogs {
-  private final Client client;
+  /** The default of {@link Builder#closeTimeout}: 10 seconds, which is enough for a failover. */
+  public static final Duration DEFAULT_CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-  private RaftLogClient(Client client) {
+  private final Client client;
+  private final Duration closeTimeout;
+
+  private RaftLogClient(Client client, Duration closeTimeout) {
     this.client = client;
+    this.closeTimeout = closeTimeout;
   }
 
   /**
@@ -133,12 +139,21 @@ public final class RaftLogClient implements RaftLogs {
   }
 
   /**
-   * Closes the client. It waits up to 3 seconds for its consumers, and up to a second for appends
-   * in flight. Then every pending future fails. May be called more than once.
+   * Flushes the client's records and closes it. Blocks, ignores interrupts, and may be called more
+   * than once.
+   *
+   * <p>The client first gives its consumers up to 3 seconds to finish and commit. It then rejects
+   * new appends and commands with {@link NodeClosedException}, and waits up to the {@linkplain
+   * Builder#closeTimeout close timeout} for the earlier ones. Meanwhile it connects, fails over and
+   * retries as usual. Finally, all futures that are still pending fail.
+   *
+   * <p>This method does not throw if records fail or have no outcome in time. It logs a warning
+   * with their number. To react in code, check the futures of the appends, or wait for {@link
+   * Producer#flush} first.
    */
   @Override
   public void close() {
-    client.close();
+    client.close(closeTimeout);
   }
 
   /** Collects the configuration of one client. Not thread-safe. */
@@ -148,6 +163,7 @@ public final class RaftLogClient implements RaftLogs {
     private @Nullable Supplier<String> token;
     private @Nullable ClientDialer transport;
     private @Nullable Executor callbacks;
+    private Duration closeTimeout = DEFAULT_CLOSE_TIMEOUT;
 
     private Builder() {}
 
@@ -219,6 +235,22 @@ public final class RaftLogClient implements RaftLogs {
     }
 
     /**
+     * Sets how long {@link RaftLogClient#close} waits for unacknowledged appends and commands. A
+     * client that has none does not wait.
+     *
+     * @param timeout zero to abandon them immediately; {@link #DEFAULT_CLOSE_TIMEOUT} by default
+     * @return this builder
+     * @throws IllegalArgumentException if the timeout is negative
+     */
+    public Builder closeTimeout(Duration timeout) {
+      if (Objects.requireNonNull(timeout, "closeTimeout must not be null").isNegative()) {
+        throw new IllegalArgumentException("closeTimeout must not be negative, but was " + timeout);
+      }
+      closeTimeout = timeout;
+      return this;
+    }
+
+    /**
      * Checks the configuration and starts the client. Does not wait for a member.
      *
      * @return the running client
@@ -239,7 +271,8 @@ public final class RaftLogClient implements RaftLogs {
       if (self == null || givenToken == null || dialer == null || !found.isEmpty()) {
         throw new IllegalArgumentException("client cannot start: " + String.join("; ", found));
       }
-      return new RaftLogClient(Client.start(self, clusterId, givenToken, dialer, callbacks));
+      return new RaftLogClient(
+          Client.start(self, clusterId, givenToken, dialer, callbacks), closeTimeout);
     }
   }
 }

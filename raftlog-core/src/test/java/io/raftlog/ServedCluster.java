@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -72,6 +73,7 @@ final class ServedCluster implements AutoCloseable {
             .id(id)
             .cluster("test")
             .token(token)
+            .closeTimeout(Duration.ofSeconds(1))
             .transport(network.dial(members))
             .start();
     clients.add(client);

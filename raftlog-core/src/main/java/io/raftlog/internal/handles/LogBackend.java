@@ -63,6 +63,14 @@ public interface LogBackend extends LogPort, AppendGate.Limits {
 
   Sizes sizes();
 
+  /**
+   * Returns what a client's close must flush; null on a member, whose replica drains its own
+   * appends.
+   */
+  default @Nullable UnflushedRecords unflushed() {
+    return null;
+  }
+
   long maxInFlightBytes();
 
   @Override

@@ -53,9 +53,12 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Implements the API of one log: checks arguments, then calls its backend. Any thread. */
 public final class NodeLog implements RaftLog, ProducerLog {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeLog.class);
 
   /** Pause before a producer repeats appends that were refused for want of room: 50 ms. */
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -144,11 +147,24 @@ public final class NodeLog implements RaftLog, ProducerLog {
   @Override
   public CompletableFuture<Producer> producer(String producerId) {
     ProducerId id = producerId(producerId);
-    return Futures.unwrapped(
-        offsets
-            .caughtUp()
-            .thenCompose(end -> ProducerHandle.register(this, id))
-            .thenApply(producers::add));
+    CompletableFuture<Producer> registered =
+        Futures.unwrapped(
+            offsets
+                .caughtUp()
+                .thenCompose(end -> ProducerHandle.register(this, id))
+                .thenApply(producers::add));
+    UnflushedRecords unflushed = unflushed();
+    return unflushed == null ? registered : unflushed.watchRegistration(registered);
+  }
+
+  @Override
+  public @Nullable UnflushedRecords unflushed() {
+    return log.unflushed();
+  }
+
+  @Override
+  public void warn(String problem) {
+    LOG.warn("node={} log={} {}", node, id, problem);
   }
 
   private static ProducerId producerId(String name) {
@@ -186,7 +202,10 @@ public final class NodeLog implements RaftLog, ProducerLog {
       String id, long firstSequence, RecordBodies records) {
     ProducerId producer = producerId(id);
     checkLimits(producer, firstSequence, records);
-    return appends.append(producer, firstSequence, records);
+    UnflushedRecords unflushed = unflushed();
+    return unflushed == null
+        ? appends.append(producer, firstSequence, records)
+        : unflushed.track(records.count(), () -> appends.append(producer, firstSequence, records));
   }
 
   @Override

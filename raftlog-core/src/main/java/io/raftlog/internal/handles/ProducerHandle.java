@@ -53,6 +53,7 @@ final class ProducerHandle implements Producer {
   private final ProducerId producer;
   private final ReentrantLock lock = new ReentrantLock();
   private final CapacityWaiters room;
+  private final ProducerTally tally;
 
   /** Appends without an outcome, in order. */
   private final ArrayDeque<Unsettled> window = new ArrayDeque<>();
@@ -124,6 +125,7 @@ final class ProducerHandle implements Producer {
 
   private ProducerHandle(ProducerLog log, ProducerId producer, ControlOutcome registered) {
     this.log = log;
+    this.tally = new ProducerTally(log, producer);
     this.producer = producer;
     this.registration = registered.inForce();
     this.nextSequence = registered.next();
@@ -252,7 +254,7 @@ final class ProducerHandle implements Producer {
     RaftLogException refusal = null;
     lock.lock();
     try {
-      RaftLogException over = ended == null ? closed : ended;
+      RaftLogException over = tally.rejection(ended == null ? closed : ended);
       if (over != null) {
         return refuse(over);
       }
@@ -276,6 +278,7 @@ final class ProducerHandle implements Producer {
       nextSequence = append.lastSequence() + 1;
       windowBytes += bytes;
       window.add(append);
+      tally.add(append.count);
     } finally {
       lock.unlock();
     }
@@ -337,7 +340,7 @@ final class ProducerHandle implements Producer {
     boolean othersWait;
     lock.lock();
     try {
-      remove(append);
+      remove(append, null);
       othersWait = waiting > 0;
       if (append.lastSequence() > lastSequence) {
         lastSequence = append.lastSequence();
@@ -385,7 +388,7 @@ final class ProducerHandle implements Producer {
             thrown instanceof SequenceReusedException // the log has something else in its place
                 ? thrown
                 : verdict(append, repeatable && ended != null ? ended : thrown);
-        remove(append);
+        remove(append, told);
       }
     } finally {
       lock.unlock();
@@ -467,8 +470,9 @@ final class ProducerHandle implements Producer {
           given.add(append);
         }
       }
-      given.forEach(this::remove);
+      given.forEach(append -> remove(append, first));
       waiting = 0;
+      tally.ended(first);
     } finally {
       lock.unlock();
     }
@@ -497,9 +501,10 @@ final class ProducerHandle implements Producer {
         : cause;
   }
 
-  private void remove(Unsettled append) {
+  private void remove(Unsettled append, @Nullable Throwable failure) {
     window.remove(append);
     windowBytes -= append.bytes;
+    tally.remove(append.count, failure);
   }
 
   @Override

@@ -35,6 +35,14 @@ interface ProducerLog {
   /** Returns a random number above 0, which identifies a registration or a claim. */
   long nonce();
 
+  /** See {@link LogBackend#unflushed}. */
+  default @Nullable UnflushedRecords unflushed() {
+    return null;
+  }
+
+  /** Logs a warning with the names of the node and the log. */
+  default void warn(String problem) {}
+
   long maxInFlightBytes();
 
   /** Most bytes that a producer may hold while the log has no room for them. */

@@ -190,7 +190,10 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   @Override
   public CompletableFuture<Void> commit(long nextOffset, List<Message> results) {
     checkNotNegative(nextOffset);
-    return submit(nextOffset, Objects.requireNonNull(results, "results must not be null"));
+    CompletableFuture<Void> call =
+        submit(nextOffset, Objects.requireNonNull(results, "results must not be null"));
+    UnflushedRecords unflushed = log.unflushed();
+    return unflushed == null ? call : unflushed.watch(results.size(), call);
   }
 
   private static void checkNotNegative(long nextOffset) {
@@ -409,6 +412,14 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     }
     log.room().freed();
     tell(wave, failure != null && wave.doubtful ? unknown(failure) : failure);
+    int abandoned =
+        (failure == null ? 0 : wave.calls.size())
+            + dropped.stream().mapToInt(unsent -> unsent.calls.size()).sum();
+    if (abandoned > 0 && over instanceof NodeClosedException) {
+      log.warn(
+          "subscription \"%s\" was closed and abandoned %s commits, so records from offset %s on may be redelivered; wait for the last commit before closing"
+              .formatted(id, abandoned, position));
+    }
     dropped.forEach(unsent -> tell(unsent, over));
     log.positions().moveSoon();
   }

@@ -441,6 +441,12 @@ final class Submissions {
       try {
         refusal = notAppended;
         collect();
+        if (!waiting.isEmpty() && log.isClosed() && log.config.isOfUser()) {
+          log.warn(
+              "closed with %s unanswered commands, which may not be applied; wait for their futures before closing"
+                  .formatted(waiting.size()),
+              null);
+        }
         failAll(notAppended, maybeAppended);
       } finally {
         lock.unlock();

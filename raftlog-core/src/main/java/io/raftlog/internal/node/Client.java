@@ -16,6 +16,7 @@ import io.raftlog.internal.support.NonBlockingThread;
 import io.raftlog.internal.support.threads.NodeThreads;
 import io.raftlog.spi.ClientDialer;
 import io.raftlog.spi.NodeObserver;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,17 +26,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a client: its link to a member, its threads, and the handles of its logs. Any thread. */
 public final class Client {
-  private static final long CLOSE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long CLOSE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   private record Open(NodeLog api, RemoteLog remote) {}
 
@@ -207,10 +204,10 @@ public final class Client {
   }
 
   /** See {@link io.raftlog.RaftLogClient#close}. */
-  public void close() {
+  public void close(Duration timeout) {
     if (isClosed.compareAndSet(false, true)) {
       try {
-        closeFirst();
+        closeFirst(timeout);
       } finally {
         released.countDown();
       }
@@ -220,13 +217,11 @@ public final class Client {
     threads.awaitCallbacks();
   }
 
-  private void closeFirst() {
+  private void closeFirst(Duration timeout) {
     NodeClosedException cause = new NodeClosedException("client " + id + " is closed");
+    link.unflushed.beginClose();
     threads.endConsumers(consumers, cause);
-    long deadline = System.nanoTime() + CLOSE_WAIT_NANOS;
-    while (link.awaitsWrites() && System.nanoTime() - deadline < 0) {
-      LockSupport.parkNanos(CLOSE_POLL_NANOS);
-    }
+    new ClientFlush(id, link, timeout).run(cause);
     consumers.close();
     link.close(cause);
     threads.release(cause, () -> logs.values().forEach(log -> log.api().closed()));

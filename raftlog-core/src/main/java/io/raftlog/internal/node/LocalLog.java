@@ -15,6 +15,7 @@ import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.log.ErasableLog;
 import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.CodecCalls;
+import io.raftlog.internal.support.threads.NodeThreads;
 import java.lang.ref.WeakReference;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -118,6 +119,23 @@ final class LocalLog {
     }
     lastState = new WeakReference<>(state);
     return state;
+  }
+
+  /**
+   * Lets a closing node wait one election timeout for appends that are held for a new consumer
+   * group.
+   */
+  void awaitHeldAppends(long beganNanos) {
+    NodeThreads.waitWhile(
+        () -> api.gate().waitingCalls() > 0,
+        beganNanos,
+        replica.config().core().electionTimeoutNanos());
+    int abandoned = api.gate().waitingCalls();
+    if (abandoned > 0) {
+      api.warn(
+          "is closing while %s appends wait for a new consumer group, so they may be missing from the log; wait for their futures before closing"
+              .formatted(abandoned));
+    }
   }
 
   Optional<MachineThreads> machine() {

@@ -364,6 +364,8 @@ public final class Node {
       Optional.ofNullable(endpoint.get()).ifPresent(Endpoint::close);
       threads.endConsumers(
           logs.consumers, new NodeClosedException("node " + config.id() + " is closed"));
+      long beganNanos = System.nanoTime();
+      logs.all().forEach(log -> log.awaitHeldAppends(beganNanos));
       NodeThreads.uninterruptibly(agentThread::stop);
       cluster().close();
       NodeThreads.uninterruptibly(reconcilerThread::stop);

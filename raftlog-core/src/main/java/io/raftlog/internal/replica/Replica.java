@@ -384,10 +384,10 @@ public final class Replica {
     trimming.writeLastCheckpoint(roundNanos);
     RaftLogException closed = failures.closed();
     refuse(LogStatus.Role.CLOSED, closed, Optional.empty());
-    pending.failClosed(closed);
+    long abandoned = pending.failClosed(closed);
     completions.flush();
     hasClosed = true; // if memory runs out before this, the replica fails instead
-    log.closed();
+    log.closed(abandoned);
   }
 
   /** Stops the replica for good. Appends in flight may be in the log; the other nodes go on. */

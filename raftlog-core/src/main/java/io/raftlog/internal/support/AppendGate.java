@@ -88,6 +88,16 @@ public final class AppendGate {
     return isOpen;
   }
 
+  /** Returns how many calls are being held. */
+  public int waitingCalls() {
+    lock.lock();
+    try {
+      return queue.size();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Holds all later calls until a future has completed, normally or not. */
   public void holdUntil(CompletableFuture<?> barrier) {
     if (barrier.isDone()) {

@@ -186,7 +186,8 @@ final class LogChannel {
       onFault(call, reply.getFault());
     } else {
       outbox.remove(call);
-      link.complete(() -> call.reply.complete(reply));
+      int records = call.isCommand ? 1 : call.about.count();
+      link.complete(link.unflushed.acknowledge(records, () -> call.reply.complete(reply)));
     }
     if (mirror.isAttached) {
       outbox.sendInOrder(sender, nowNanos);
@@ -352,6 +353,10 @@ final class LogChannel {
 
   boolean isBusy() {
     return (!mirror.isAttached && !isAbsent) || outbox.isBusy();
+  }
+
+  long pendingControls() {
+    return outbox.pendingControls();
   }
 
   boolean hasWrites() {

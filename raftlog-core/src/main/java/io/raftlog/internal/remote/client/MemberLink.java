@@ -3,6 +3,7 @@ package io.raftlog.internal.remote.client;
 import com.google.protobuf.ByteString;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLogException;
+import io.raftlog.internal.handles.UnflushedRecords;
 import io.raftlog.internal.handles.consume.Consumers;
 import io.raftlog.internal.remote.proto.Fault;
 import io.raftlog.internal.remote.proto.Hello;
@@ -81,6 +82,7 @@ public final class MemberLink {
   public record Config(
       NodeId client, String clusterId, Supplier<String> token, ClientDialer dialer) {}
 
+  public final UnflushedRecords unflushed = new UnflushedRecords();
   final NodeTimer timer;
   final ReadBudget readBudget;
 
@@ -366,6 +368,11 @@ public final class MemberLink {
   /** Whether a change of a log may still get its outcome from the present member. */
   public boolean awaitsWrites() {
     return ask(() -> isOpen() && logs.values().stream().anyMatch(LogChannel::hasWrites));
+  }
+
+  /** Returns how many commits, seeks, trims and registrations have no outcome. */
+  public long pendingControls() {
+    return ask(() -> logs.values().stream().mapToLong(LogChannel::pendingControls).sum());
   }
 
   /** Fails all calls, and closes the connection and the dialer. Blocks briefly. */

@@ -155,9 +155,11 @@ final class Outbox {
   }
 
   boolean hasWrites() {
-    return !sentInOrder.isEmpty()
-        || !unsentInOrder.isEmpty()
-        || others.values().stream().anyMatch(call -> call.kind != Call.Kind.READ);
+    return !sentInOrder.isEmpty() || !unsentInOrder.isEmpty() || pendingControls() > 0;
+  }
+
+  long pendingControls() {
+    return others.values().stream().filter(call -> call.kind != Call.Kind.READ).count();
   }
 
   /** Whether a reply is expected soon. */

@@ -17,6 +17,7 @@ import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.handles.LogBackend;
+import io.raftlog.internal.handles.UnflushedRecords;
 import io.raftlog.internal.remote.proto.Control;
 import io.raftlog.internal.remote.proto.Reply;
 import io.raftlog.internal.remote.proto.State;
@@ -65,6 +66,11 @@ public final class RemoteLog implements LogBackend, Commands {
 
   public void observe(@Nullable Probe probe) {
     appends.probe = probe;
+  }
+
+  @Override
+  public UnflushedRecords unflushed() {
+    return link.unflushed;
   }
 
   // ---- changes
@@ -153,13 +159,13 @@ public final class RemoteLog implements LogBackend, Commands {
 
   @Override
   public CompletableFuture<Answer> submit(byte[] command) {
-    return appends.submit(null, checked(command));
+    return link.unflushed.track(1, () -> appends.submit(null, checked(command)));
   }
 
   @Override
   public CompletableFuture<Answer> submit(String requestId, byte[] command) {
-    return appends.submit(
-        Objects.requireNonNull(requestId, "request id must not be null"), checked(command));
+    Objects.requireNonNull(requestId, "request id must not be null");
+    return link.unflushed.track(1, () -> appends.submit(requestId, checked(command)));
   }
 
   private byte[] checked(byte[] command) {

@@ -138,6 +138,16 @@ public abstract sealed class PendingAppend {
   /** Keeps its result from the committed tables; returns false if they have none. */
   abstract boolean takeResult(ReplicatedTables committed);
 
+  /** Returns the number of records, without those that a state machine writes for itself. */
+  int applicationRecords() {
+    if (this instanceof Records records) {
+      return records.producer.isInternal() ? 0 : records.payloadCrcs.length;
+    }
+    return this instanceof Control control && control.run instanceof ControlRun.Position commit
+        ? commit.count()
+        : 0;
+  }
+
   /** An append of records. */
   static final class Records extends PendingAppend {
     final long firstSequence;

@@ -471,9 +471,17 @@ public final class PendingAppends implements CommitListener {
   /**
    * Ends all appends because the node is closed. Those that were never handed to a leader are not
    * in the log, and fail with {@code neverHanded}.
+   *
+   * @return how many of the application's records had no outcome
    */
-  public void failClosed(RaftLogException neverHanded) {
-    failAll(append -> append.attempts == 0 ? neverHanded : failures.unknown(append));
+  public long failClosed(RaftLogException neverHanded) {
+    long[] abandoned = {0};
+    failAll(
+        append -> {
+          abandoned[0] += append.applicationRecords();
+          return append.attempts == 0 ? neverHanded : failures.unknown(append);
+        });
+    return abandoned[0];
   }
 
   private void remove(PendingAppend append) {

@@ -198,7 +198,7 @@ public final class ReplicaLogger {
    */
   public void failed(Throwable cause) {
     if (cause instanceof LogDroppedException) {
-      closed();
+      closed(0);
       return;
     }
     try {
@@ -215,8 +215,15 @@ public final class ReplicaLogger {
   }
 
   /** Logs that the replica is closed. Never throws. */
-  public void closed() {
+  public void closed(long abandonedRecords) {
     try {
+      if (abandonedRecords > 0) {
+        LOG.warn(
+            "node={} log={} closed with {} records that have no outcome, and may be missing from the log; wait for their futures before closing",
+            node,
+            logId,
+            abandonedRecords);
+      }
       LOG.info("node={} log={} closed", node, logId);
     } catch (Throwable e) {
       // The node logs that it is closed, too.

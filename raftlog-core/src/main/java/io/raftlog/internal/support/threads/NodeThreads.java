@@ -10,6 +10,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 
 /** Makes a node's executors. They start their threads when they are first used. */
 public final class NodeThreads {
@@ -209,5 +210,12 @@ public final class NodeThreads {
   private static ThreadFactory numbered(String name, BiFunction<Runnable, String, Thread> make) {
     AtomicInteger number = new AtomicInteger();
     return task -> make.apply(task, name + "-" + number.incrementAndGet());
+  }
+
+  /** Polls a condition until it is false or a time limit has passed, ignoring interrupts. */
+  public static void waitWhile(BooleanSupplier condition, long beganNanos, long limitNanos) {
+    while (condition.getAsBoolean() && System.nanoTime() - beganNanos < limitNanos) {
+      uninterruptibly(() -> TimeUnit.MILLISECONDS.sleep(2));
+    }
   }
 }

@@ -1,0 +1,69 @@
+package io.raftlog.internal.handles;
+
+import io.raftlog.NodeClosedException;
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.format.entry.ProducerId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts one producer's records for a client's flush, and logs those that a close abandons. Guarded
+ * by the producer's lock.
+ */
+final class ProducerTally {
+  private final ProducerLog log;
+  private final ProducerId producer;
+  private final @Nullable UnflushedRecords unflushed;
+  private long pending;
+  private long abandoned;
+  private boolean isClosed;
+
+  ProducerTally(ProducerLog log, ProducerId producer) {
+    this.log = log;
+    this.producer = producer;
+    this.unflushed = log.unflushed();
+  }
+
+  /**
+   * Returns the given cause if there is one, or else the rejection of a closing client, or null.
+   */
+  @Nullable RaftLogException rejection(@Nullable RaftLogException cause) {
+    return cause != null || unflushed == null ? cause : unflushed.rejection();
+  }
+
+  void add(int records) {
+    pending += records;
+    if (unflushed != null) {
+      unflushed.add(records);
+    }
+  }
+
+  void remove(int records, @Nullable Throwable failure) {
+    pending -= records;
+    if (unflushed != null) {
+      unflushed.remove(records, failure);
+    }
+    if (failure != null && (isClosed || failure instanceof NodeClosedException)) {
+      abandoned += records;
+    }
+    if (pending == 0) {
+      logAbandoned();
+    }
+  }
+
+  /** Called when the producer ends. After a close, every further failure counts as abandoned. */
+  void ended(RaftLogException cause) {
+    if (!isClosed && cause instanceof NodeClosedException) {
+      isClosed = true;
+      logAbandoned();
+    }
+  }
+
+  private void logAbandoned() {
+    if (abandoned > 0) {
+      log.warn(
+          "producer \"%s\" was closed and abandoned %s unacknowledged records, which may be missing from the log; wait for flush() before closing"
+              .formatted(producer, abandoned));
+      abandoned = 0;
+    }
+  }
+}

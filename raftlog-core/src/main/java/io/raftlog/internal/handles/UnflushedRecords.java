@@ -1,0 +1,126 @@
+package io.raftlog.internal.handles;
+
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.support.Futures;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the records that a client has accepted from its application and that have no outcome yet,
+ * so that {@code close} can flush them and report the rest. Records are counted at the API, so it
+ * does not matter in which queue they wait. Any thread.
+ */
+public final class UnflushedRecords {
+  private final AtomicLong pending = new AtomicLong();
+
+  /**
+   * The part of {@link #pending} that is acknowledged, and only waits for the callback executor.
+   */
+  private final AtomicLong acknowledged = new AtomicLong();
+
+  private final AtomicInteger registrations = new AtomicInteger();
+  private final AtomicLong failed = new AtomicLong();
+  private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
+  private volatile boolean isClosing;
+  private volatile @Nullable RaftLogException rejection;
+
+  /** Makes a call and counts its records, unless the client no longer accepts any. */
+  public <T> CompletableFuture<T> track(int records, Supplier<CompletableFuture<T>> call) {
+    RaftLogException closed = rejection;
+    return closed == null ? watch(records, call.get()) : CompletableFuture.failedFuture(closed);
+  }
+
+  /**
+   * Counts the records of a call. Returns a new future, whose cancellation does not affect the
+   * count.
+   */
+  <T> CompletableFuture<T> watch(int records, CompletableFuture<T> call) {
+    if (call.isDone() || rejection != null) {
+      return call;
+    }
+    add(records);
+    return Futures.unwrapped(call.whenComplete((value, thrown) -> remove(records, thrown)));
+  }
+
+  /** Counts a producer's registration until its dependent stages, which may append, have run. */
+  <T> CompletableFuture<T> watchRegistration(CompletableFuture<T> call) {
+    if (isClosing) {
+      return call;
+    }
+    registrations.incrementAndGet();
+    CompletableFuture<T> result = new CompletableFuture<>();
+    var unused =
+        call.whenComplete(
+            (value, thrown) -> {
+              if (thrown == null) {
+                result.complete(value);
+              } else {
+                remove(0, thrown);
+                result.completeExceptionally(thrown);
+              }
+              registrations.decrementAndGet();
+            });
+    return result;
+  }
+
+  void add(int records) {
+    pending.addAndGet(records);
+  }
+
+  void remove(int records, @Nullable Throwable failure) {
+    if (failure != null && isClosing) {
+      firstFailure.compareAndSet(null, Futures.cause(failure));
+      failed.addAndGet(records);
+    }
+    pending.addAndGet(-records);
+  }
+
+  /**
+   * Counts records as flushed although their callback has not run: {@code close} may occupy the
+   * callback thread.
+   *
+   * @return the task to run in place of the callback
+   */
+  public Runnable acknowledge(int records, Runnable callback) {
+    acknowledged.addAndGet(records);
+    return () -> {
+      acknowledged.addAndGet(-records);
+      callback.run();
+    };
+  }
+
+  /** Counts failed records from now on. */
+  public void beginClose() {
+    isClosing = true;
+  }
+
+  /** Rejects new records from now on, so that a busy thread cannot prolong the flush. */
+  public void rejectNew(RaftLogException cause) {
+    rejection = cause;
+  }
+
+  @Nullable RaftLogException rejection() {
+    return rejection;
+  }
+
+  public int registrations() {
+    return registrations.get();
+  }
+
+  public long withoutOutcome() {
+    return Math.max(0, pending.get() - acknowledged.get());
+  }
+
+  /** Returns how many records have failed since {@link #beginClose}. */
+  public long failed() {
+    return failed.get();
+  }
+
+  public @Nullable Throwable firstFailure() {
+    return firstFailure.get();
+  }
+}

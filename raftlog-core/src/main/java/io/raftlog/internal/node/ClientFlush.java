@@ -1,0 +1,67 @@
+package io.raftlog.internal.node;
+
+import io.raftlog.NodeClosedException;
+import io.raftlog.NodeId;
+import io.raftlog.internal.handles.UnflushedRecords;
+import io.raftlog.internal.remote.client.MemberLink;
+import io.raftlog.internal.replica.read.LogReader;
+import io.raftlog.internal.support.NonBlockingThread;
+import io.raftlog.internal.support.threads.NodeThreads;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Flushes a closing client's records, and logs those that it abandons. Runs on the closing thread.
+ */
+record ClientFlush(NodeId id, MemberLink link, Duration timeout) {
+  private static final Logger LOG = LoggerFactory.getLogger(ClientFlush.class);
+
+  /** The wait for writes without records, such as commits. Subscribers may keep making new ones. */
+  private static final long CONTROL_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  void run(NodeClosedException cause) {
+    UnflushedRecords records = link.unflushed;
+    long beganNanos = System.nanoTime();
+    long timeoutNanos = LogReader.nanos(timeout);
+    // A registration advances on the callback thread, so that thread must not wait for one.
+    boolean awaitsProducers = !NonBlockingThread.isCurrent();
+    NodeThreads.waitWhile(
+        () -> awaitsProducers && records.registrations() > 0, beganNanos, timeoutNanos);
+    records.rejectNew(cause);
+    NodeThreads.waitWhile(() -> records.withoutOutcome() > 0, beganNanos, timeoutNanos);
+    NodeThreads.waitWhile(
+        link::awaitsWrites, beganNanos, Math.min(timeoutNanos, CONTROL_WAIT_NANOS));
+    report(records);
+  }
+
+  private void report(UnflushedRecords records) {
+    long withoutOutcome = records.withoutOutcome();
+    String state = link.problem().orElse("the client was connected");
+    if (withoutOutcome > 0) {
+      LOG.warn(
+          "client={} closed with {} records that have no outcome after {} ms, and may be missing from the log ({}); wait for their futures before closing, or raise closeTimeout",
+          id,
+          withoutOutcome,
+          TimeUnit.MILLISECONDS.convert(timeout),
+          state);
+    }
+    if (records.registrations() > 0 || link.pendingControls() > 0) {
+      LOG.warn(
+          "client={} closed before a producer registration, commit, seek or trim had an outcome ({}); wait for its future before closing",
+          id,
+          state);
+    }
+    Throwable failure = records.firstFailure();
+    if (failure != null && records.failed() == 0) {
+      LOG.warn("client={} could not register a producer while closing: {}", id, failure.toString());
+    } else if (failure != null) {
+      LOG.warn(
+          "client={} could not flush {} records while closing, so they may be missing from the log; the first failure was {}",
+          id,
+          records.failed(),
+          failure.toString());
+    }
+  }
+}

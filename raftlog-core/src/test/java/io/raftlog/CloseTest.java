@@ -1,0 +1,183 @@
+package io.raftlog;
+
+import static io.raftlog.ServedCluster.LOG;
+import static io.raftlog.TestCluster.SOON;
+import static io.raftlog.TestCluster.bytes;
+import static io.raftlog.TestCluster.failure;
+import static io.raftlog.TestCluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.raftlog.internal.support.threads.ErrorOutput;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** Closing flushes unacknowledged records, or logs how many it abandons. */
+@Isolated("replaces System.err")
+class CloseTest {
+  private static final byte[] RECORD = bytes("1");
+
+  private final ErrorOutput output = new ErrorOutput();
+  private final ServedCluster cluster = new ServedCluster(TestCluster.CALM);
+
+  @AfterEach
+  void close() {
+    output.close();
+    cluster.close();
+  }
+
+  @Test
+  void shouldFlushEveryKindOfAppendBeforeTheFirstConnection() {
+    cluster.node("n1").replicatedTyped(LOG, TypedMachineTest.Sum::new);
+    cluster.stopServing("n1");
+    RaftLogClient client = client(SOON);
+    RaftLog log = client.log(LOG);
+    log.consume("new-group", record -> {});
+    List<CompletableFuture<?>> calls =
+        List.of(
+            log.append("plain", 0, RECORD),
+            log.producer("registered").thenCompose(producer -> producer.append(RECORD)),
+            client.commands(LOG).submit(RECORD));
+
+    CompletableFuture<Void> closed = beginClose(client);
+    cluster.serve("n1");
+    get(closed);
+
+    calls.forEach(TestCluster::get);
+    assertThat(cluster.payloads("n1")).hasSize(3);
+    assertThat(output.text()).doesNotContain("missing from the log");
+  }
+
+  @Test
+  void shouldFlushAcrossAReconnectAndRejectNewAppends() {
+    RaftLogClient client = client(SOON);
+    Producer producer = get(client.log(LOG).producer("p"));
+    cluster.stopServing("n1");
+    producer.append(RECORD).cancel(false);
+
+    CompletableFuture<Void> closed = beginClose(client);
+    await().atMost(SOON).until(() -> producer.append(RECORD).isCompletedExceptionally());
+    failure(client.log(LOG).append("plain", 0, RECORD), NodeClosedException.class);
+    cluster.serve("n1");
+    get(closed);
+
+    assertThat(cluster.payloads("n1")).isNotEmpty();
+    assertThat(output.text()).doesNotContain("missing from the log");
+  }
+
+  @Test
+  void shouldFlushWhenACallbackClosesTheClient() {
+    cluster.stopServing("n1");
+    RaftLogClient client = client(Duration.ofSeconds(Long.MAX_VALUE));
+    CompletableFuture<Void> closed =
+        client
+            .log(LOG)
+            .append("p", 0, RECORD)
+            .thenRun(
+                () -> {
+                  var unused = client.log(LOG).append("p", 1, RECORD);
+                  client.close();
+                });
+
+    cluster.serve("n1");
+    get(closed);
+
+    assertThat(cluster.payloads("n1")).hasSize(2);
+  }
+
+  @Test
+  void shouldLogHowManyRecordsHaveNoOutcomeAfterTheTimeout() {
+    RaftLogClient client = client(Duration.ofMillis(50));
+    Producer producer = get(client.log(LOG).producer("p"));
+    cluster.stopServing("n1");
+    var list = producer.append(List.of(RECORD, RECORD));
+    client.log(LOG).append("plain", 0, RECORD).cancel(false);
+
+    producer.close();
+    client.close();
+
+    failure(list, RaftLogException.class);
+    assertThat(output.text())
+        .contains(
+            "client=job closed with 3 records that have no outcome",
+            "producer \"p\" was closed and abandoned 2 unacknowledged records");
+  }
+
+  @Test
+  void shouldLogRecordsThatAreRejectedDuringTheFlush() {
+    cluster.stopServing("n1");
+    RaftLogClient client = client(SOON);
+    var unused = client.log("misspelled").append("p", 0, List.of(RECORD, RECORD));
+
+    CompletableFuture<Void> closed = beginClose(client);
+    cluster.serve("n1");
+    get(closed);
+
+    assertThat(output.text()).contains("client=job could not flush 2 records");
+  }
+
+  @Test
+  void shouldLogWhatAPartitionedMemberAbandons() {
+    RaftLogNode node = cluster.node("n1");
+    var sum = node.replicatedTyped(LOG, TypedMachineTest.Sum::new);
+    get(sum.submit(1L));
+    get(sum.submit(1L));
+    Subscription subscription = get(node.log(LOG).subscription("s"));
+    cluster.network.isolate(node.id());
+    List<CompletableFuture<?>> calls =
+        List.of(
+            sum.submit(1L),
+            node.log(LOG).append("p", 0, List.of(RECORD, RECORD)),
+            subscription.commit(1),
+            subscription.commit(2));
+
+    subscription.close();
+    sum.close();
+    node.close();
+
+    calls.forEach(call -> failure(call, RaftLogException.class));
+    assertThat(output.text())
+        .contains(
+            "closed with 1 unanswered commands",
+            "node=n1 log=orders closed with 3 records",
+            "subscription \"s\" was closed and abandoned 2 commits");
+  }
+
+  @Test
+  void shouldFlushAMembersAppendThatWaitsForANewConsumerGroup() {
+    RaftLog log = cluster.node("n1").log(LOG);
+    log.consume("new-group", record -> {});
+    var appended = log.append("p", 0, RECORD);
+
+    cluster.node("n1").close();
+
+    get(appended);
+  }
+
+  private RaftLogClient client(Duration closeTimeout) {
+    return RaftLogClient.builder()
+        .id("job")
+        .cluster("test")
+        .token(ServedCluster.TOKEN)
+        .transport(cluster.network.dial("n1"))
+        .closeTimeout(closeTimeout)
+        .start();
+  }
+
+  private static CompletableFuture<Void> beginClose(RaftLogClient client) {
+    CompletableFuture<Void> closed = new CompletableFuture<>();
+    Thread closer =
+        new Thread(
+            () -> {
+              client.close();
+              closed.complete(null);
+            });
+    closer.start();
+    await().atMost(SOON).until(() -> closer.getState() == Thread.State.TIMED_WAITING);
+    return closed;
+  }
+}
