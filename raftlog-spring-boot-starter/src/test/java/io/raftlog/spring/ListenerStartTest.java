@@ -1,0 +1,75 @@
+package io.raftlog.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogs;
+import io.raftlog.Retention;
+import io.raftlog.junit.RaftLogCluster;
+import io.raftlog.junit.TestCluster;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A listener receives the very first record that is appended after its start. */
+@RaftLogCluster(nodes = 1)
+class ListenerStartTest {
+  private final List<String> calls = new CopyOnWriteArrayList<>();
+
+  final class Group {
+    @RaftLogListener(
+        log = "${LOG:test}",
+        subscription = "s",
+        start = RaftLogListener.Start.LATEST,
+        deadLetterLog = "${DEAD:}")
+    void take(String text) {
+      calls.add(text);
+    }
+  }
+
+  final class Everywhere {
+    @RaftLogListener(log = "test", start = RaftLogListener.Start.LATEST)
+    void take(String text) {
+      calls.add(text);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void shouldDeliverTheFirstAppendAfterTheStart(
+      boolean isClient, boolean isGroup, TestCluster cluster) {
+    cluster.await(cluster.log().append("p", 0, new byte[] {'a'}));
+    RaftLogs logs = isClient ? cluster.addClient() : cluster.leader();
+    try (var context =
+        Contexts.on(
+            logs, isGroup ? new Group() : new Everywhere(), "listener.auto-startup=false")) {
+      context.getBean(RaftLogListeners.class).start();
+      cluster.await(logs.log("test").append("p", 1, new byte[] {'b'}));
+      cluster.await(() -> calls.contains("b"));
+    }
+    assertThat(calls).containsExactly("b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldDeliverTheFirstAppendToALogThatIsCreatedLater(boolean isClient, TestCluster cluster) {
+    RaftLogs logs = isClient ? cluster.addClient() : cluster.leader();
+    try (var context = Contexts.on(logs, new Group(), "LOG=queue", "DEAD=dead")) {
+      RaftLog queue =
+          cluster.await(
+              cluster
+                  .leader()
+                  .createLog(
+                      "queue", TestCluster.quickOptions().retention(Retention.NEEDED).build()));
+      cluster.await(
+          isClient
+              ? context.getBean(RaftLogTemplate.class).append("queue", "a")
+              : queue.append("p", 0, new byte[] {'a'}));
+      cluster.await(cluster.leader().createLog("dead", TestCluster.quickOptions().build()));
+
+      cluster.await(() -> calls.contains("a"));
+    }
+  }
+}
