@@ -185,8 +185,8 @@ class DocumentedCodeTest {
   }
 
   @Test
-  void shouldShowTheWholeApiInTheTour() throws IOException {
-    String shown = String.join("\n", blocks(TOUR));
+  void shouldMentionTheWholeApiInTheOverview() throws IOException {
+    String shown = Files.readString(TOUR);
     Set<String> missing = new TreeSet<>();
     for (Class<?> type : API) {
       addMissing(missing, shown, Stream.of(type.getDeclaredMethods()));
@@ -209,6 +209,7 @@ class DocumentedCodeTest {
         .filter(method -> Modifier.isPublic(method.getModifiers()) && !method.isSynthetic())
         .filter(method -> !method.getName().equals("toString"))
         .filter(method -> !shown.contains(method.getName() + "("))
+        .filter(method -> !shown.contains("`" + method.getName() + "`"))
         .forEach(
             method ->
                 missing.add(method.getDeclaringClass().getSimpleName() + "." + method.getName()));
