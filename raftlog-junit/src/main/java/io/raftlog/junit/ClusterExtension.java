@@ -25,7 +25,7 @@ final class ClusterExtension implements ParameterResolver, AfterEachCallback {
   public TestCluster resolveParameter(ParameterContext parameter, ExtensionContext context) {
     if (context.getTestMethod().isEmpty()) {
       throw new ParameterResolutionException(
-          "each test has its own TestCluster: take it in the test, @BeforeEach or @AfterEach."
+          "each test has its own TestCluster: declare it as a parameter of the test, @BeforeEach or @AfterEach."
               + " For a cluster that tests share, use TestCluster.builder()");
     }
     ExtensionContext.Store store = context.getStore(NAMESPACE);

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * {@code @BeforeEach} and {@code @AfterEach} methods get the same cluster. It is ready when it is
  * passed, and closed after the test.
  *
- * <p>The annotation of a method replaces that of its class, which replaces that of an enclosing
- * class.
+ * <p>An annotation on a method overrides the annotation on its class, which in turn overrides the
+ * annotation on an enclosing class.
  */
 @Documented
 @Inherited

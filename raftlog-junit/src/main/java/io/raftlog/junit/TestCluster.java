@@ -38,9 +38,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs real nodes with a network and disks in memory, and injects faults. Clusters share nothing,
- * so tests may run in parallel. Any thread may look at the cluster and wait; one thread at a time
- * may start and stop nodes.
+ * A cluster of real nodes with an in-memory network and in-memory disks, into which a test can
+ * inject faults. Clusters share nothing, so tests may run in parallel. Any thread may inspect the
+ * cluster and wait for it, but only one thread at a time may start and stop nodes.
  *
  * <p>A wait that exceeds the timeout throws an {@link AssertionError} with the status of every
  * node.
@@ -108,7 +108,7 @@ public final class TestCluster implements AutoCloseable {
     return ids.stream().map(this::host).filter(Host::isRunning).map(Host::node).toList();
   }
 
-  /** {@return the latest node with this id, which is closed if it was killed or stopped} */
+  /** {@return the most recently started node with this id, even if it was killed or stopped} */
   public RaftLogNode node(String id) {
     return host(id).node();
   }
@@ -116,7 +116,8 @@ public final class TestCluster implements AutoCloseable {
   private Host host(String id) {
     Host host = hosts.get(id);
     if (host == null) {
-      throw new IllegalArgumentException("node \"" + id + "\" is not among " + ids);
+      throw new IllegalArgumentException(
+          "node \"%s\" is not among the nodes %s".formatted(id, ids));
     }
     return host;
   }
@@ -125,7 +126,8 @@ public final class TestCluster implements AutoCloseable {
     Host host = host(node.id().value());
     if (host.node() != node) {
       throw new IllegalArgumentException(
-          "node " + node.id() + " belongs to another cluster, or was restarted: use node(id)");
+          "node %s belongs to another cluster, or was restarted: use node(id) to get the current instance"
+              .formatted(node.id()));
     }
     return host;
   }
@@ -146,8 +148,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Waits for a leader that a majority confirms during this call, so never returns one that is cut
-   * off.
+   * Waits for a log's leader and returns it. A majority confirms the leader during this call, so a
+   * partitioned former leader is never returned.
    */
   public RaftLogNode leader(String logId) {
     return poll(
@@ -204,8 +206,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Ends a node as a crash does: its connections break, and it hands nothing over. Its disk stays.
-   * Blocks until the node is closed.
+   * Stops a node as a crash would: its connections break, and it does not hand over leadership. Its
+   * disk is kept. Blocks until the node is closed.
    */
   public void kill(RaftLogNode node) {
     host(node).transport().close();
@@ -213,21 +215,24 @@ public final class TestCluster implements AutoCloseable {
     node.close();
   }
 
-  /** Closes a node in order: a leader hands over first. Blocks until the node is closed. */
+  /**
+   * Closes a node gracefully, so a leader hands over its leadership first. Blocks until the node is
+   * closed.
+   */
   public void stop(RaftLogNode node) {
     host(node).node().close();
   }
 
   /**
-   * Kills a node if it runs, and returns a new node with the same id and disk. Does not wait until
-   * that is ready.
+   * Kills a node if it is running, and returns a new node with the same id and disk. Does not wait
+   * until the new node is ready.
    */
   public RaftLogNode restart(RaftLogNode node) {
     kill(node);
     return start(node.id().value(), host(node).disk().reopened());
   }
 
-  /** Does the same as {@link #restart}, but with an empty disk. */
+  /** Kills a node if it is running, and returns a new node with the same id and a wiped disk. */
   public RaftLogNode restartEmpty(RaftLogNode node) {
     kill(node);
     return start(node.id().value(), new MemoryStorage());
@@ -243,7 +248,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Starts a client with all rights, and waits until a node serves it. It closes with the cluster.
+   * Starts a client with all permissions, and waits until it is ready. The client is closed with
+   * the cluster.
    */
   public RaftLogClient addClient() {
     checkOpen();
@@ -266,7 +272,7 @@ public final class TestCluster implements AutoCloseable {
         () -> client.member().map(id -> node(id.value())).filter(nodes()::contains));
   }
 
-  /** Cuts a client off from all nodes until {@link #heal}. */
+  /** Disconnects a client from all nodes until {@link #heal} is called. */
   public void isolate(RaftLogClient client) {
     network.isolate(client.id());
   }
@@ -299,8 +305,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Cuts the given nodes off from all others until {@link #heal}, also across restarts. Partitions
-   * add up.
+   * Partitions the given nodes from all other nodes until {@link #heal} is called, even across
+   * restarts. Earlier partitions stay in effect.
    */
   public void partition(RaftLogNode... side) {
     List<Host> inside = Stream.of(side).map(this::host).toList();
@@ -319,7 +325,10 @@ public final class TestCluster implements AutoCloseable {
     network.cut(host(from).node().id(), host(to).node().id());
   }
 
-  /** Ends all partitions and cuts. Restarts no node, and does not wait. */
+  /**
+   * Restores all network connections. Does not restart any node, and does not wait for the cluster
+   * to recover.
+   */
   public void heal() {
     network.heal();
   }
@@ -341,12 +350,15 @@ public final class TestCluster implements AutoCloseable {
     await("the condition", condition);
   }
 
-  /** Does the same as {@link #await(BooleanSupplier)}, with a description for the failure. */
+  /** Waits until a condition holds, and includes the description in the message of a timeout. */
   public void await(String description, BooleanSupplier condition) {
     poll(description, () -> condition.getAsBoolean() ? Optional.of(true) : Optional.empty());
   }
 
-  /** Waits for a future, and returns its result. Throws an unchecked failure without a wrapper. */
+  /**
+   * Waits for a future, and returns its result. If the future fails with an unchecked exception,
+   * that exception is thrown unwrapped.
+   */
   public <T> T await(Future<T> future) {
     try {
       return future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
@@ -370,7 +382,10 @@ public final class TestCluster implements AutoCloseable {
     return status.isReady() && status.endOffset() >= end;
   }
 
-  /** Repeats assertions until they pass. The last failure is the cause of a timeout. */
+  /**
+   * Retries assertions until they pass. On a timeout, the last assertion failure is attached as the
+   * cause.
+   */
   public void awaitAsserted(Runnable assertions) {
     await(
         "the assertions",
@@ -403,7 +418,7 @@ public final class TestCluster implements AutoCloseable {
 
   private AssertionError timedOut(String description, @Nullable Throwable cause) {
     return new AssertionError(
-        "timed out after " + timeout.toMillis() + " ms waiting for " + description + "\n" + this,
+        "timed out after %s ms waiting for %s\n%s".formatted(timeout.toMillis(), description, this),
         cause);
   }
 
@@ -455,10 +470,10 @@ public final class TestCluster implements AutoCloseable {
 
     private Builder() {}
 
-    /** Sets the number of nodes, from 1 to the limit of a cluster; default 3. */
+    /** Sets the number of nodes, from 1 to the maximum cluster size. The default is 3. */
     public Builder nodes(int count) {
       if (count < 1) {
-        throw new IllegalArgumentException("nodes must be at least 1, is " + count);
+        throw new IllegalArgumentException("nodes must be at least 1, but was " + count);
       }
       nodes = count;
       return this;
@@ -469,7 +484,9 @@ public final class TestCluster implements AutoCloseable {
       return log(logId, quickOptions().build());
     }
 
-    /** Adds a log, best with options that are built from {@link #quickOptions}. */
+    /**
+     * Adds a log with custom options. Build them from {@link #quickOptions} to keep elections fast.
+     */
     public Builder log(String logId, LogOptions options) {
       if (logs.putIfAbsent(logId, options) != null) {
         throw new IllegalArgumentException("log \"" + logId + "\" is given twice");
@@ -480,15 +497,15 @@ public final class TestCluster implements AutoCloseable {
     /** Sets how long each wait may take; default 20 seconds. */
     public Builder timeout(Duration limit) {
       if (limit.isNegative() || limit.isZero()) {
-        throw new IllegalArgumentException("timeout must be positive, is " + limit);
+        throw new IllegalArgumentException("timeout must be positive, but was " + limit);
       }
       timeout = limit;
       return this;
     }
 
     /**
-     * Adds an action that gets a node's id and builder before each start. Transport and storage
-     * stay the cluster's.
+     * Adds an action that can adjust a node's builder before each start. It receives the node's id
+     * and the builder, and cannot replace the transport or the storage.
      */
     public Builder customize(BiConsumer<String, RaftLogNode.Builder> action) {
       customizer = customizer.andThen(action);

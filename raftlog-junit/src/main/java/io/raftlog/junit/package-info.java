@@ -1,5 +1,5 @@
 /**
- * Clusters in memory for an application's tests: start with {@link
+ * In-memory clusters for an application's tests: start with {@link
  * io.raftlog.junit.RaftLogCluster}.
  */
 @NullMarked

@@ -65,13 +65,13 @@ final class FailureCounters {
     return new FailureCounters(
         meters,
         "raftlog.append.failures",
-        "Attempts to append that were refused or failed",
+        "Append attempts that were rejected or failed",
         OF_APPENDS);
   }
 
   static FailureCounters ofReads(MeterGroup meters) {
     return new FailureCounters(
-        meters, "raftlog.read.failures", "Reads that were refused or failed", OF_READS);
+        meters, "raftlog.read.failures", "Reads that were rejected or failed", OF_READS);
   }
 
   void count(Throwable cause) {

@@ -62,7 +62,7 @@ final class LogMeters implements LogObserver {
     newAppends = appends(meters, "appended");
     duplicateAppends = appends(meters, "duplicate");
     appendedRecords =
-        meters.counter("raftlog.append.records", "Records that this node's appends added");
+        meters.counter("raftlog.append.records", "Records appended through this node");
     appendedBytes = meters.byteCounter("raftlog.append.size", "Size of the appended records");
     MeterGroup ofMember = meters.onlyIf(node.isMember);
     storedBytes =
@@ -71,13 +71,15 @@ final class LogMeters implements LogObserver {
         ofMember.byteCounter(
             "raftlog.stored.uncompressed", "Size of the stored entries without compression");
     appendDuration =
-        meters.timer("raftlog.append.duration", "Time from call to acknowledgement, of a sample");
+        meters.timer(
+            "raftlog.append.duration",
+            "Time from call to acknowledgement, for a sample of the appends");
     appendFailures = FailureCounters.ofAppends(meters);
     node.appendFailures.put(log.id(), appendFailures);
-    reads = meters.counter("raftlog.reads", "Successful reads, also those of subscriptions");
+    reads = meters.counter("raftlog.reads", "Successful reads, including consumers' reads");
     readRecords = meters.counter("raftlog.read.records", "Records that reads returned");
     leaderChanges =
-        meters.counter("raftlog.leader.changes", "Leaders that followed an earlier one");
+        meters.counter("raftlog.leader.changes", "Successful elections after the first");
     connections =
         new KeyedGauges(meters, "raftlog.peer.connected", "1 if the peer can be reached", "peer");
     followerLags =
@@ -85,16 +87,19 @@ final class LogMeters implements LogObserver {
             meters, "raftlog.follower.lag", "Committed records that a follower lacks", "peer");
     subscriptionLags =
         new KeyedGauges(
-            meters, "raftlog.subscription.lag", "Records that are not done", "subscription");
+            meters,
+            "raftlog.subscription.lag",
+            "Records after the committed offset",
+            "subscription");
     subscriptionPositions =
         new KeyedGauges(
-            meters,
-            "raftlog.subscription.position",
-            "First offset that is not done",
-            "subscription");
+            meters, "raftlog.subscription.position", "The committed offset", "subscription");
     blockedSubscriptions =
         new KeyedGauges(
-            meters, "raftlog.subscription.blocked", "1 if a consumer cannot go on", "subscription");
+            meters,
+            "raftlog.subscription.blocked",
+            "1 if a consumer cannot make progress",
+            "subscription");
     machine = new MachineMeters(state, meters.another());
     registerStatus();
     registerUsage(usage);
@@ -110,7 +115,7 @@ final class LogMeters implements LogObserver {
     MeterGroup ofMember = meters.onlyIf(node.isMember);
     ofMember.flag(
         "raftlog.leader",
-        "1 if this node leads",
+        "1 if this node is the leader",
         () -> log.status().role() == LogStatus.Role.LEADER);
     meters.flag(
         "raftlog.leader.known",
@@ -149,18 +154,18 @@ final class LogMeters implements LogObserver {
         "raftlog.log.size",
         "Size of the retained entries",
         () -> orNaN(usage.get().retainedBytes()));
-    String cached = "Entries in memory";
+    String cached = "Size of the cached entries";
     ofMember.bytes(
         "raftlog.cache.size", cached, () -> usage.get().tailCacheBytes(), "cache", "tail");
     ofMember.bytes(
         "raftlog.cache.size", cached, () -> usage.get().readCacheBytes(), "cache", "read");
     meters.gauge(
         "raftlog.inflight.appends",
-        "Appends without an outcome",
+        "Appends that have not completed",
         () -> usage.get().inFlightAppends());
     meters.bytes(
         "raftlog.inflight.size",
-        "Size of the appends without an outcome",
+        "Size of the appends that have not completed",
         () -> usage.get().inFlightBytes());
   }
 

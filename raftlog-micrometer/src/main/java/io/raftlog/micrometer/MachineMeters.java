@@ -31,7 +31,9 @@ final class MachineMeters {
   private void register() {
     registered = true;
     flag(
-        "raftlog.state.ready", "1 if the state machine answers and keeps up", StateStatus::isReady);
+        "raftlog.state.ready",
+        "1 if the state machine responds and keeps up with its log",
+        StateStatus::isReady);
     flag(
         "raftlog.state.stopped",
         "1 if a failure has stopped the state machine",

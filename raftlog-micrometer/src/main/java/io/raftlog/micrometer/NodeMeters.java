@@ -55,37 +55,40 @@ final class NodeMeters {
 
   private void registerMember(RaftLogNode node, MeterGroup meters) {
     meters.bytes(
-        "raftlog.disk.free", "Room on the storage's disk", () -> ofDisk(DiskSpace::freeBytes));
+        "raftlog.disk.free",
+        "Free space on the storage's disk",
+        () -> ofDisk(DiskSpace::freeBytes));
     meters.bytes(
         "raftlog.disk.used",
-        "Size of the storage's disk, less the room on it",
+        "Used space on the storage's disk",
         () -> ofDisk(known -> known.totalBytes() - known.freeBytes()));
     meters.gauge(
         "raftlog.disk.level", "0 ok, 1 low, 2 full, 3 exhausted", () -> ofDisk(NodeMeters::level));
     if (!node.certificates().isEmpty()) {
       meters.seconds(
           "raftlog.certificate.expiry",
-          "When the first certificate or authority expires, since 1970",
+          "Earliest expiry of a certificate or CA certificate, as Unix time",
           () -> node.certificates().get(0).expiresAt().getEpochSecond());
       meters.flag(
           "raftlog.certificate.due",
-          "1 if a certificate or authority expires soon, or has expired",
+          "1 if a certificate or CA certificate expires soon, or has expired",
           () -> node.certificates().stream().anyMatch(status -> status.isDue(Instant.now())));
       meters.flag(
           "raftlog.certificate.refused",
-          "1 if the node refuses a renewal, and must not be restarted",
+          "1 if the node rejects a renewed certificate, and must not be restarted",
           () -> node.certificates().stream().anyMatch(status -> status.refusal().isPresent()));
     }
   }
 
   private static Timer phase(MeterGroup meters, String phase) {
-    return meters.timer("raftlog.append.phase", "Parts of raftlog.append.duration", "phase", phase);
+    return meters.timer(
+        "raftlog.append.phase", "Phases of raftlog.append.duration", "phase", phase);
   }
 
   private static Timer reads(MeterGroup meters, String consistency) {
     return meters.timer(
         "raftlog.read.duration",
-        "Time of reads that do not wait for new records",
+        "Duration of reads that do not wait for new records",
         "consistency",
         consistency);
   }

@@ -26,8 +26,8 @@ import java.util.concurrent.locks.ReentrantLock;
  * member}. The meters of logs, peers, subscriptions and state machines are added and removed with
  * them, within about a second. All meters are removed when the node or this binder is closed.
  *
- * <p>A client has no meters of a replica, a disk or a state machine. Its term and offsets are NaN,
- * and its subscriptions have no meters, while no member serves it.
+ * <p>A client has no meters for replicas, disks or state machines. While it is not connected to a
+ * member, its term and offsets are NaN, and its subscriptions have no meters.
  */
 public final class RaftLogMetrics implements MeterBinder, AutoCloseable {
   private final RaftLogs node;
@@ -49,7 +49,7 @@ public final class RaftLogMetrics implements MeterBinder, AutoCloseable {
    * Creates a binder for a member.
    *
    * @param node a started node
-   * @param tags see {@link #RaftLogMetrics(RaftLogs, Iterable)}
+   * @param tags additional tags for every meter
    */
   public RaftLogMetrics(RaftLogNode node, Iterable<Tag> tags) {
     this((RaftLogs) node, tags);
@@ -68,7 +68,8 @@ public final class RaftLogMetrics implements MeterBinder, AutoCloseable {
    * Creates a binder.
    *
    * @param node a started node or client
-   * @param tags added to every meter. They must tell apart nodes with the same id in one registry
+   * @param tags additional tags for every meter. Use them to distinguish nodes with the same id in
+   *     one registry
    */
   public RaftLogMetrics(RaftLogs node, Iterable<Tag> tags) {
     this.node = Objects.requireNonNull(node, "node must not be null");
@@ -79,7 +80,7 @@ public final class RaftLogMetrics implements MeterBinder, AutoCloseable {
    * Registers the meters, which count from now on. Does nothing if this binder is bound to that
    * registry already, or if the node is closed.
    *
-   * @param registry gets the meters
+   * @param registry the registry to publish to
    */
   @Override
   public void bindTo(MeterRegistry registry) {

@@ -39,9 +39,8 @@ final class BundleCertificates {
     BundleKeys keys = keys(name);
     Assert.notNull(
         keys.get().trusted(),
-        "the SSL bundle \""
-            + name
-            + "\" of a client needs a truststore with the members' authority");
+        "the SSL bundle \"%s\" of a client needs a truststore with the members' CA certificate"
+            .formatted(name));
     beans.getBean(SslBundles.class).addBundleUpdateHandler(name, bundle -> {}); // see follow
     return new BundleTrust(keys);
   }

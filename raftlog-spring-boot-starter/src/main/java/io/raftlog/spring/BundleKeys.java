@@ -75,7 +75,9 @@ final class BundleKeys implements Supplier<TlsKeys> {
           new TlsKeys(
               bundle.getManagers().getKeyManagerFactory(),
               trusts ? bundle.getManagers().getTrustManagerFactory() : null);
-      Assert.state(keys == null || found.equals(versions.get()), "the files are being written");
+      Assert.state(
+          keys == null || found.equals(versions.get()),
+          "the SSL bundle's files changed while they were being read");
       keys = loaded;
       version = found;
     }
@@ -98,7 +100,9 @@ final class BundleKeys implements Supplier<TlsKeys> {
     long begun = BEGIN.matcher(text).results().count();
     Assert.isTrue(
         begun <= 1 || begun <= Objects.requireNonNull(PemContent.of(text)).getCertificates().size(),
-        () -> store.getCertificate() + " is incomplete: a CERTIFICATE has no end, or is damaged");
+        () ->
+            store.getCertificate()
+                + " is incomplete: a CERTIFICATE block has no END line, or is corrupt");
     return text;
   }
 

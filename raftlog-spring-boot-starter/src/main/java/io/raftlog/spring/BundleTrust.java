@@ -25,7 +25,7 @@ final class BundleTrust extends X509ExtendedTrustManager {
       return (X509ExtendedTrustManager)
           Objects.requireNonNull(keys.get().trusted()).getTrustManagers()[0];
     } catch (RuntimeException e) {
-      throw new CertificateException("cannot load the authorities: " + e.getMessage(), e);
+      throw new CertificateException("cannot load the CA certificates: " + e.getMessage(), e);
     }
   }
 

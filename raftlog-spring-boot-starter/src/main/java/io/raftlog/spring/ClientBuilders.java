@@ -39,9 +39,8 @@ final class ClientBuilders {
       RaftLogProperties properties, Environment environment, BundleCertificates bundles) {
     Assert.isTrue(
         !StringUtils.hasText(properties.id()),
-        "raftlog.servers makes this instance a client, and raftlog.id="
-            + properties.id()
-            + " a member; remove one of them, or leave it empty");
+        "raftlog.servers makes this instance a client, but raftlog.id=%s makes it a member; remove one of them, or leave it empty"
+            .formatted(properties.id()));
     RaftLogProperties.Client own = properties.client();
     List<String> missing = new ArrayList<>();
     String servers =
@@ -117,7 +116,7 @@ final class ClientBuilders {
             name -> {
               Assert.notNull(
                   bundles.bundle(name).getStores().getKeyStore(),
-                  "to serve clients, the SSL bundle \"" + name + "\" needs a keystore");
+                  "to serve clients, the SSL bundle \"%s\" needs a keystore".formatted(name));
               acceptor.tls(bundles.of(name), NodeBuilders.tlsOptions(bundles.bundle(name)));
             });
     return acceptor;
@@ -147,7 +146,7 @@ final class ClientBuilders {
       String prefix, @Nullable String own, boolean withoutTls, RaftLogProperties properties) {
     Assert.isTrue(
         own == null || !withoutTls,
-        "set only one of " + prefix + ".tls-bundle and " + prefix + ".without-tls");
+        "set only one of %s.tls-bundle and %s.without-tls".formatted(prefix, prefix));
     return Optional.ofNullable(
         own != null || withoutTls || properties.inMemory() ? own : properties.tls().bundle());
   }
@@ -156,11 +155,14 @@ final class ClientBuilders {
   private static Supplier<String> token(
       String prefix, @Nullable String token, @Nullable String file) {
     if (token != null && !token.isBlank()) {
-      Assert.isTrue(!token.contains("${"), "set the placeholder in " + prefix + ".token");
+      Assert.isTrue(
+          !token.contains("${"),
+          "cannot resolve the placeholder in %s.token; define its variable".formatted(prefix));
       return () -> token;
     }
     Path path = Path.of(Objects.requireNonNull(file));
-    Assert.isTrue(!read(prefix, path).isEmpty(), prefix + ".token-file " + path + " is empty");
+    Assert.isTrue(
+        !read(prefix, path).isEmpty(), "%s.token-file %s is empty".formatted(prefix, path));
     return () -> read(prefix, path);
   }
 
@@ -168,7 +170,7 @@ final class ClientBuilders {
     try {
       return Files.readString(tokenFile).replace("\uFEFF", "").strip();
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot read " + prefix + ".token-file: " + e, e);
+      throw new UncheckedIOException("cannot read %s.token-file: %s".formatted(prefix, e), e);
     }
   }
 }

@@ -8,8 +8,9 @@ import java.lang.annotation.Target;
 import org.springframework.context.annotation.Conditional;
 
 /**
- * Leaves a bean out on a client, which is an instance with {@code raftlog.servers}. It is for state
- * machines, and for beans that take the {@link io.raftlog.RaftLogNode}.
+ * Registers a bean only on members, and not on clients (instances that set {@code
+ * raftlog.servers}). Use it for state machines, and for beans that depend on the {@link
+ * io.raftlog.RaftLogNode}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -27,7 +27,7 @@ final class Conditions {
     ConditionOutcome outcome(Binder properties) {
       return isClient(properties)
           ? ConditionOutcome.noMatch(
-              "raftlog.servers makes this instance a client. Take RaftLogs in place of RaftLogNode, or add @ConditionalOnRaftLogMember to your bean")
+              "raftlog.servers makes this instance a client. Inject RaftLogs instead of RaftLogNode, or add @ConditionalOnRaftLogMember to your bean")
           : ConditionOutcome.match();
     }
   }
@@ -38,7 +38,7 @@ final class Conditions {
       return isClient(properties)
           ? ConditionOutcome.match()
           : ConditionOutcome.noMatch(
-              "this instance is a member. Take RaftLogs in place of RaftLogClient");
+              "this instance is a member. Inject RaftLogs instead of RaftLogClient");
     }
   }
 

@@ -84,7 +84,8 @@ final class ListenerArguments {
     Class<?> target = (isOptional ? declared.getGeneric() : declared).toClass();
     Assert.isTrue(
         target == ByteBuffer.class || TEXT.canConvert(String.class, target),
-        "the " + what + " cannot become a " + type.getTypeName() + "; take it as String or byte[]");
+        "the %s cannot be converted to %s; declare the parameter as String or byte[]"
+            .formatted(what, type.getTypeName()));
     return record -> {
       ByteBuffer bytes = part.of(record);
       Object value = bytes == null ? null : convert(bytes, target);
@@ -149,7 +150,8 @@ final class ListenerArguments {
         return null;
       }
       if (payload == null && payloadIndex >= 0 && isBatch) {
-        throw new Payloads.MismatchException("the payload is null, which no batch has", null);
+        throw new Payloads.MismatchException(
+            "the payload is null, which is not allowed in a batch", null);
       }
       for (int index = 0; index < readers.size(); index++) {
         row.add(index == payloadIndex ? payload : readers.get(index).read(record));

@@ -81,7 +81,7 @@ record ListenerMethod(
     int slices = text.strip().matches("[0-9]{1,3}") ? Integer.parseInt(text.strip()) : 0;
     Assert.isTrue(
         slices >= 1 && slices <= ConsumeOptions.MAX_SLICES,
-        "concurrency must be from 1 to " + ConsumeOptions.MAX_SLICES + ", is " + text);
+        "concurrency must be from 1 to %s, but was %s".formatted(ConsumeOptions.MAX_SLICES, text));
     return slices;
   }
 
@@ -94,8 +94,11 @@ record ListenerMethod(
     Assert.isTrue(annotation.batch() || annotation.maxBatch() == 0, "maxBatch needs batch = true");
     Assert.isTrue(
         annotation.maxBatch() >= 0 && annotation.maxBatch() <= ConsumeOptions.MAX_BATCH,
-        "maxBatch must be from 1 to " + ConsumeOptions.MAX_BATCH);
-    Assert.isTrue(annotation.attempts() >= 0, "attempts must not be negative");
+        "maxBatch must be from 1 to %s, but was %s"
+            .formatted(ConsumeOptions.MAX_BATCH, annotation.maxBatch()));
+    Assert.isTrue(
+        annotation.attempts() >= 0,
+        "attempts must not be negative, but was " + annotation.attempts());
     Names.checkLog("log", log);
     if (!annotation.subscription().isEmpty()) {
       Names.check("subscription", subscription);
@@ -104,23 +107,22 @@ record ListenerMethod(
       Assert.isTrue(!subscription.isEmpty(), "concurrency needs a subscription");
       Assert.isTrue(
           subscription.getBytes(UTF_8).length <= MAX_SHARED_NAME_BYTES,
-          "with concurrency, a subscription has at most "
-              + MAX_SHARED_NAME_BYTES
-              + " bytes of UTF-8");
+          "with concurrency, the subscription name must be at most %s bytes of UTF-8"
+              .formatted(MAX_SHARED_NAME_BYTES));
     }
     if (deadLetterLog.isEmpty()) {
       Assert.isTrue(
           annotation.attempts() == 0
               && annotation.retryOn().length == 0
               && annotation.noRetryOn().length == 0,
-          "each of attempts, retryOn and noRetryOn needs a deadLetterLog: without one, a record is repeated until it succeeds");
+          "each of attempts, retryOn and noRetryOn needs a deadLetterLog: without one, a record is retried indefinitely");
     } else {
       Names.checkLog("deadLetterLog", deadLetterLog);
       Assert.isTrue(!subscription.isEmpty(), "deadLetterLog needs a subscription");
       Assert.isTrue(!deadLetterLog.equals(log), "deadLetterLog must differ from log");
       String slice = concurrency == 1 ? "" : "-" + (concurrency - 1);
       Names.check(
-          "the producer of dead letters", "dead-letters" + slice + "/" + log + "/" + subscription);
+          "the dead-letter producer id", "dead-letters" + slice + "/" + log + "/" + subscription);
     }
   }
 

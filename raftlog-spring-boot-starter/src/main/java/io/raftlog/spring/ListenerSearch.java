@@ -89,7 +89,8 @@ final class ListenerSearch {
       // A method names an absent type, so reflection lists none. The class file still does.
       for (Class<?> part = type; part != null; part = part.getSuperclass()) {
         if (declaresListener(part)) {
-          throw StartFailure.ofListener(beanName, "its class names a type that is absent", e);
+          throw StartFailure.ofListener(
+              beanName, "its class refers to a type that is absent from the class path", e);
         }
       }
       return Map.of();
@@ -146,7 +147,7 @@ final class ListenerSearch {
       }
     } catch (IOException e) {
       LOG.warn(
-          "cannot search {} for listeners; those of lazy beans start when their bean is created",
+          "cannot search {} for listeners; the listener of a lazy bean will start only when that bean is created",
           files,
           e);
     }

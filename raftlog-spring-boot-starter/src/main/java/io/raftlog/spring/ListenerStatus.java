@@ -1,16 +1,20 @@
 package io.raftlog.spring;
 
 /**
- * The state of a {@link RaftLogListener} in this process.
+ * The status of a {@link RaftLogListener} in this process. The counts begin when the process
+ * starts.
  *
- * @param name the bean's name and the method's
+ * @param name the listener's name, as {@code bean.method}
  * @param log the id of the log
- * @param subscription the subscription's name; empty without one
- * @param state what the listener does
- * @param handled the records that it has handled or passed over since the process started
- * @param failures its failed attempts since then
- * @param deadLetters its dead letters since then
- * @param problem why it is retrying; empty in other states
+ * @param subscription the name of the consumer group; empty if the listener has none
+ * @param state what the listener is doing
+ * @param handled the number of records that the listener has processed, or ignored because they
+ *     belong to another listener or {@link RaftLogType} excludes them. {@link
+ *     RaftLogListeners#skipped} counts skipped records of unknown types separately
+ * @param failures the number of failed delivery attempts
+ * @param deadLetters the number of records sent to the dead-letter log
+ * @param problem why the listener is retrying, or which records it has skipped without being
+ *     configured to; otherwise empty
  */
 public record ListenerStatus(
     String name,
@@ -23,16 +27,18 @@ public record ListenerStatus(
     String problem) {
   /** What a listener does. */
   public enum State {
-    /** Waits while another instance has the subscription, or until the log has a leader. */
+    /**
+     * The listener is idle, because other instances receive the records or the log has no leader.
+     */
     STANDBY,
-    /** Handles records, or waits for the next. */
+    /** The listener is processing records, or waiting for the next record. */
     ACTIVE,
     /**
-     * Repeats a record or a call of the log that has failed, waits for a missing log, or has been
-     * in one call for a minute.
+     * The listener is retrying a record or a log operation, is waiting for a missing log, or has
+     * been in one call for over a minute.
      */
     RETRYING,
-    /** Does not run. */
+    /** The listener has not been started, or has been stopped. */
     STOPPED
   }
 }

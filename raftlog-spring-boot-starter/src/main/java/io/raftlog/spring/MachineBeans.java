@@ -39,7 +39,10 @@ final class MachineBeans implements BeanFactoryPostProcessor {
             ClassUtils.resolveClassName(
                 state.getMetadata().getClassName(), beans.getBeanClassLoader());
         check(StateMachine.class.isAssignableFrom(type), name, "it must implement StateMachine");
-        check(state.isPrototype(), name, "it must be a prototype: the node needs empty states");
+        check(
+            state.isPrototype(),
+            name,
+            "it must be a prototype bean, because the node needs a new instance for each empty state");
         state.setAutowireCandidate(false); // An injected instance would stay empty for ever.
         ((BeanDefinitionRegistry) beans)
             .registerBeanDefinition(name + ".replicated", definition(beans, name, type));
@@ -70,18 +73,16 @@ final class MachineBeans implements BeanFactoryPostProcessor {
     NamedBeanHolder<RaftLogs> holder = beans.resolveNamedBean(RaftLogs.class);
     if (!(holder.getBeanInstance() instanceof RaftLogNode node)) {
       throw new StartFailure(
-          "@RaftLogStateMachine "
-              + name
-              + ": this instance is a client, and only members run state machines",
-          "Add @ConditionalOnRaftLogMember to it, and to the beans that take its Replicated. RaftLogs.commands(\""
-              + log
-              + "\") reaches the machine in both roles.",
+          "@RaftLogStateMachine %s: this instance is a client, and only members run state machines"
+              .formatted(name),
+          "Add @ConditionalOnRaftLogMember to the class, and to the beans that inject its Replicated. RaftLogs.commands(\"%s\") reaches the state machine from members and clients."
+              .formatted(log),
           null);
     }
     check(
         node.findLog(log).isPresent(),
         name,
-        "add its log \"" + log + "\" to raftlog.logs; this node has " + node.logs());
+        "add its log \"%s\" to raftlog.logs; this node has %s".formatted(log, node.logs()));
     StateOptions options =
         annotation.options().isEmpty()
             ? StateOptions.DEFAULT

@@ -12,14 +12,16 @@ final class Names {
     int bytes = name.getBytes(UTF_8).length;
     if (bytes == 0 || bytes > MAX_BYTES) {
       throw new IllegalArgumentException(
-          what + " \"" + name + "\" must have 1 to " + MAX_BYTES + " bytes of UTF-8, has " + bytes);
+          "%s \"%s\" must be 1 to %s bytes of UTF-8, but was %s"
+              .formatted(what, name, MAX_BYTES, bytes));
     }
   }
 
   static void checkLog(String what, String id) {
     if (!id.matches("[A-Za-z0-9._-]{1,64}")) {
       throw new IllegalArgumentException(
-          what + " \"" + id + "\" must be one id of 1 to 64 letters, digits, '.', '_' or '-'");
+          "%s \"%s\" must be one id of 1 to 64 letters, digits, '.', '_' or '-'"
+              .formatted(what, id));
     }
   }
 }

@@ -49,9 +49,8 @@ final class NodeBuilders {
       }
       Assert.isTrue(
           missing.isEmpty(),
-          "set "
-              + String.join(", ", missing)
-              + "; or raftlog.servers for a client, or raftlog.in-memory=true for a test");
+          "a member must set %s; alternatively, set raftlog.servers for a client, or raftlog.in-memory=true for a test"
+              .formatted(String.join(", ", missing)));
       Assert.isTrue(
           Stream.of("io.raftlog.rocksdb.RocksDbStorage", "org.rocksdb.RocksDB")
               .allMatch(name -> ClassUtils.isPresent(name, NodeBuilders.class.getClassLoader())),
@@ -64,7 +63,8 @@ final class NodeBuilders {
     for (String log : properties.options().keySet()) {
       Assert.isTrue(
           properties.logs().contains(log),
-          "raftlog.options." + log + " is not among raftlog.logs " + properties.logs());
+          "raftlog.options.%s is not among raftlog.logs %s; add the log, or correct its id"
+              .formatted(log, properties.logs()));
     }
     properties.logs().forEach(log -> node.log(log, options(log, properties)));
     return node.leadsOnlyIfItMust(properties.leadsOnlyIfItMust());
@@ -100,7 +100,7 @@ final class NodeBuilders {
         "set either raftlog.admin.token or raftlog.admin.token-file");
     Assert.isTrue(
         admin.token() == null || !admin.token().contains("${"),
-        "set the placeholder in raftlog.admin.token");
+        "cannot resolve the placeholder in raftlog.admin.token; define its variable");
     AdminServer.Builder builder = AdminServer.builder(node).readOnly(admin.readOnly());
     set(admin.address(), builder::address);
     set(admin.token(), builder::token);
@@ -122,7 +122,7 @@ final class NodeBuilders {
       set(kept, given -> options.retention(retention(given)));
       if (kept != null && Duration.ZERO.equals(kept.age()) && kept.minBytes() == null) {
         LOG.warn(
-            "log={} has a retention with an age of 0, so it keeps only what durable subscriptions need. Set retention=forever for no limit, or retention=needed if that is meant",
+            "log={} has a retention with an age of 0, so it keeps only what durable subscriptions need. Set retention=forever for no limit, or retention=needed if this is intended",
             log);
       }
       return options.build();
@@ -148,7 +148,10 @@ final class NodeBuilders {
   }
 
   private static int asInt(long bytes) {
-    Assert.isTrue(bytes == (int) bytes, bytes + " bytes are too many for a payload or batch");
+    Assert.isTrue(
+        bytes == (int) bytes,
+        "max-payload-bytes and max-batch-bytes must be below 2 GiB, but one was %s bytes"
+            .formatted(bytes));
     return (int) bytes;
   }
 
@@ -187,7 +190,7 @@ final class NodeBuilders {
     // Without a trust store, every holder of a public authority's certificate could be a member.
     Assert.isTrue(
         bundle.getStores().getKeyStore() != null && bundle.getStores().getTrustStore() != null,
-        "raftlog.tls.bundle \"" + name + "\" needs a keystore and a truststore");
+        "raftlog.tls.bundle \"%s\" needs a keystore and a truststore".formatted(name));
     transport.tls(bundles.of(name), tlsOptions(bundle));
   }
 

@@ -7,12 +7,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts between objects and payloads. The default uses the application's Jackson; a bean of this
  * type replaces it. A {@code String} (as UTF-8), a {@code byte[]} and a {@code ByteBuffer} bypass
- * the converter. Called by many threads at once.
+ * the converter. Implementations must be thread-safe.
  */
 public interface PayloadConverter {
   /** {@return the payload for an object} */
   byte[] write(Object value) throws IOException;
 
-  /** {@return the object in a payload, of the generic type of a listener's parameter} */
+  /**
+   * {@return the payload converted to the given type, which is the generic type of a listener's
+   * parameter}
+   */
   @Nullable Object read(byte[] payload, Type type) throws IOException;
 }

@@ -41,7 +41,9 @@ final class Payloads {
       return value instanceof String text ? text.getBytes(UTF_8) : converter.write(value);
     } catch (IOException | RuntimeException e) {
       throw new IllegalArgumentException(
-          "cannot convert " + value.getClass().getName() + " to a payload: " + e.getMessage(), e);
+          "cannot convert %s to a payload: %s"
+              .formatted(value.getClass().getName(), e.getMessage()),
+          e);
     }
   }
 
@@ -54,9 +56,8 @@ final class Payloads {
     }
     Assert.isTrue(
         !namesRecord(ResolvableType.forType(type), new HashSet<>()),
-        "it cannot take "
-            + type.getTypeName()
-            + ": a listener gets one record at a time, as its payload, as a LogRecord, or both; for a List of several records, set batch = true");
+        "it cannot take %s: a listener gets one record at a time, as its payload, as a LogRecord, or both; for a List of several records, set batch = true"
+            .formatted(type.getTypeName()));
     if (converter instanceof JsonConverters.Json json) {
       json.checkReadable(type);
     }
@@ -95,9 +96,8 @@ final class Payloads {
           && (raw.isArray() || Iterable.class.isAssignableFrom(raw))
           && !new String(payload, UTF_8).stripLeading().startsWith("[")) {
         throw new MismatchException(
-            "the parameter "
-                + type.getTypeName()
-                + " means one record with a JSON array, not a batch of records; the payload is no array. For batches, set batch = true",
+            "the payload is not a JSON array, but the parameter %s means one record with an array, not a batch of records; for batches, set batch = true"
+                .formatted(type.getTypeName()),
             e);
       }
       throw e;

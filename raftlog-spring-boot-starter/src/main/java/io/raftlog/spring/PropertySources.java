@@ -192,20 +192,14 @@ final class PropertySources {
         known.stream().filter(id -> !named.contains(id) && !id.equals(nodeId)).toList();
     if (areOfLowerSource && !added.isEmpty() && !kept.isEmpty()) {
       doubts.add(
-          "variables add the members "
-              + added
-              + ", and "
-              + kept
-              + " of the file stay members; RAFTLOG_MEMBERS=id=host:port,... replaces them");
+          "environment variables add the members %s, and the members %s from the configuration file remain; to replace them, set RAFTLOG_MEMBERS=id=host:port,..."
+              .formatted(added, kept));
     }
     List<String> guessed = added.stream().filter(id -> !id.equals(nodeId)).toList();
     if (!guessed.isEmpty() && nodeId.chars().anyMatch(Character::isUpperCase)) {
       doubts.add(
-          "variables name the members "
-              + guessed
-              + " in lower case, unlike raftlog.id="
-              + nodeId
-              + "; RAFTLOG_MEMBERS=id=host:port,... keeps capitals");
+          "environment variables define the members %s in lower case, unlike raftlog.id=%s; to preserve upper case, set RAFTLOG_MEMBERS=id=host:port,..."
+              .formatted(guessed, nodeId));
     }
   }
 
@@ -264,10 +258,8 @@ final class PropertySources {
     Assert.isTrue(
         sources.get(position).containsDescendantOf(word) != ConfigurationPropertyState.PRESENT
             && options.stream().anyMatch(this::isFloor),
-        word
-            + " is a word, and also has the option "
-            + options.get(0).getName()
-            + "; replace the word by age or min-bytes");
+        "%s is set to forever or needed, and also has the option %s; set age or min-bytes instead of forever or needed"
+            .formatted(word, options.get(0).getName()));
     hide(position, word::equals);
   }
 

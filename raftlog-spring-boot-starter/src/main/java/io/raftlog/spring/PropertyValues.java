@@ -42,9 +42,8 @@ final class PropertyValues {
       case "needed" -> RaftLogProperties.Log.Retention.NEEDED;
       default ->
           throw new IllegalArgumentException(
-              "a retention is forever or needed, or has options such as retention.age=7d; is \""
-                  + word
-                  + "\"");
+              "a retention must be forever or needed, or have options such as retention.age=7d, but was \"%s\""
+                  .formatted(word));
     };
   }
 
@@ -54,18 +53,19 @@ final class PropertyValues {
    * @param option the last element of the property's name, in Spring's uniform form
    */
   static void checkRetention(String property, String option, String value) {
-    String refusal = property + " is \"" + value + "\"";
     if (option.equals("age")) {
       Assert.isTrue(
           !value.matches("[0-9]+M"),
-          refusal
-              + ", which Spring reads as minutes; write months as days, such as 180d, and minutes with m");
+          "%s is \"%s\", which Spring reads as minutes; write months as days, such as 180d, and minutes with m"
+              .formatted(property, value));
       Assert.isTrue(
           !value.equalsIgnoreCase("forever"),
-          refusal + "; write retention=forever, without an age");
+          "%s is \"%s\", which is not a duration; write retention=forever, without an age"
+              .formatted(property, value));
     } else if (option.equals("maxbytes")) {
       Assert.isTrue(
-          !value.matches("[1-9][0-9]{0,2}"), refusal + ", which is bytes; add a unit, such as GB");
+          !value.matches("[1-9][0-9]{0,2}"),
+          "%s is \"%s\", which means bytes; add a unit, such as GB".formatted(property, value));
     }
   }
 
@@ -83,7 +83,7 @@ final class PropertyValues {
       String[] parts = entry.split("=", 2);
       Assert.isTrue(
           parts.length == 2 && !parts[0].isBlank() && !parts[1].isBlank(),
-          "raftlog.members: a member must be id=host:port, is \"" + entry + "\"");
+          "raftlog.members: a member must be id=host:port, but was \"%s\"".formatted(entry));
       String other = members.put(parts[0].strip(), parts[1].strip());
       Assert.isNull(other, "raftlog.members has \"" + parts[0].strip() + "\" twice");
     }

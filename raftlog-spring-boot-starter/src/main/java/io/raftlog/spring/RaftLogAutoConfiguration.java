@@ -35,8 +35,8 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Starts a node or a client from {@link RaftLogProperties}, without waiting for the other members.
- * At a shutdown the listeners stop first. Spring then destroys each bean before those that it uses:
- * the application's, the template, the node.
+ * On shutdown the listeners stop first. Spring then closes the application's beans, the template
+ * and the node, in dependency order.
  */
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @ConditionalOnProperty(name = "raftlog.enabled", matchIfMissing = true)
@@ -158,7 +158,8 @@ public final class RaftLogAutoConfiguration {
           // Instances with the same unresolved placeholder would fence each other.
           Assert.isTrue(
               !producerId.contains("${"),
-              "set the placeholder in raftlog.producer-id=" + producerId);
+              "cannot resolve the placeholder in raftlog.producer-id=%s; define its variable"
+                  .formatted(producerId));
           return new RaftLogTemplate(
               node, producerId, mayChangeId, converter, properties.shutdownTimeout(), observations);
         });

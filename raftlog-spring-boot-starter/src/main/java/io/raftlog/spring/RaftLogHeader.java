@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Gives a parameter of a {@link RaftLogListener} the record's last header with a name. Types and
- * missing values are as for {@link RaftLogKey}.
+ * Binds a parameter of a {@link RaftLogListener} to a record header. If the header occurs more than
+ * once, the last value is used. Conversion and missing values work as for {@link RaftLogKey}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

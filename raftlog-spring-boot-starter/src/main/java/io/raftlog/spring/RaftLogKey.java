@@ -7,12 +7,12 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Gives a parameter of a {@link RaftLogListener} the record's key. A {@code byte[]} or {@code
- * ByteBuffer} gets the bytes. Other types, such as {@code String}, {@code long}, {@code UUID} or an
- * enum, are converted from UTF-8 text.
+ * Binds a parameter of a {@link RaftLogListener} to the record's key. A {@code byte[]} or {@code
+ * ByteBuffer} receives the raw bytes. Other types, such as {@code String}, {@code long}, {@code
+ * UUID} or an enum, are converted from UTF-8 text.
  *
- * <p>Without a key, the parameter is null or an empty {@code Optional}. For a primitive type, such
- * a record cannot be converted.
+ * <p>If the record has no key, the parameter is null or an empty {@code Optional}. For a primitive
+ * parameter, the conversion fails.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

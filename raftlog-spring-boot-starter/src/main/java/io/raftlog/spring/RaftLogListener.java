@@ -8,80 +8,87 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Calls a method of a singleton bean with each record of a log, in order. The method may block.
+ * Marks a method of a singleton bean as a listener, which receives the records of a log in order.
+ * The method may block.
  *
  * <pre>
- * &#64;RaftLogListener(log = "orders", subscription = "billing", deadLetterLog = "failed")
+ * &#64;RaftLogListener(log = "orders", subscription = "billing", deadLetterLog = "failed",
+ *     unknownTypes = UnknownTypes.FAIL)
  * void bill(Order order) { ... }
  * </pre>
  *
- * <p>The method takes the payload, as the {@link PayloadConverter} reads it, or the {@link
- * io.raftlog.LogRecord}, or both, and may take the {@link RaftLogKey} and any {@link
- * RaftLogHeader}. It returns nothing, or a {@link java.util.concurrent.CompletionStage}, which is
- * awaited. When it fails, it is called again with the same record. All strings may have <code>
- * ${placeholders}</code> and <code>#{expressions}
- * </code>.
+ * <p>The method takes the payload, converted by the {@link PayloadConverter}, or the {@link
+ * io.raftlog.LogRecord}, or both. Further parameters need {@link RaftLogKey} or {@link
+ * RaftLogHeader}. It returns {@code void}, or a {@link java.util.concurrent.CompletionStage} that
+ * the starter waits for. If the method fails, the record is redelivered.
+ *
+ * <p>String attributes may contain <code>${placeholders}</code> and <code>#{expressions}</code>.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 public @interface RaftLogListener {
-  /** {@return the id of the log, for which the listener waits while this node does not have it} */
+  /**
+   * {@return the id of the log to consume} If the log does not exist yet, the listener waits for
+   * it.
+   */
   String log();
 
   /**
-   * The name of a durable subscription. The method runs in one of the instances that have it, and
-   * gets each record at least once. Without a name it runs in every instance, and begins anew with
-   * each process.
+   * The name of the consumer group. Instances with the same name share the records, and each record
+   * is delivered at least once. Without a name, every instance receives all records, commits no
+   * offset, and begins at {@link #start} after each restart.
    */
   String subscription() default "";
 
-  /** {@return where a new subscription begins, or a listener without one} */
+  /** {@return where the listener begins if it has no committed offset} */
   Start start() default Start.EARLIEST;
 
   /**
-   * The log that gets a record, exactly once, when all attempts have failed or the payload cannot
-   * be converted. Needs a subscription. Without this log, a record is repeated until it succeeds.
+   * The dead-letter log. It receives a record, exactly once, when all delivery attempts have failed
+   * or the payload cannot be converted. Without this log, a failing record is retried indefinitely.
+   * Requires a {@link #subscription}.
    */
   String deadLetterLog() default "";
 
   /**
-   * {@return the calls before a record becomes a dead letter; 0 for {@code
-   * raftlog.listener.attempts}}
+   * {@return the number of delivery attempts before a record goes to the dead-letter log, or 0 to
+   * use {@code raftlog.listener.attempts}}
    */
   int attempts() default 0;
 
   /**
-   * {@return what to do when the next record was trimmed; {@code FAIL} logs errors and skips
-   * nothing}
+   * {@return what to do if retention has deleted the next record} With {@code FAIL}, the listener
+   * blocks and logs errors.
    */
   OnTrimmed onTrimmed() default OnTrimmed.FAIL;
 
   /**
-   * Whether the method gets several records in one call. Each parameter is then a {@code List} with
-   * one element for each record. A batch never waits to fill. After a failure its records come in
-   * batches of one, so that only a bad record blocks or becomes a dead letter.
+   * Whether the method receives several records per call. Each parameter is then a {@code List}
+   * with one element per record. The listener never waits for a batch to fill. If a batch fails,
+   * its records are redelivered one by one, so that only a bad record blocks or goes to the
+   * dead-letter log.
    */
   boolean batch() default false;
 
-  /** {@return the most records in a batch, up to 1,024; 0 for 256} */
+  /** {@return the maximum number of records per batch, up to 1,024, or 0 for the default of 256} */
   int maxBatch() default 0;
 
   /**
-   * How many calls may run at once in all instances together, from 1 to 256. Needs a subscription.
-   * The records are {@linkplain io.raftlog.ConsumeOptions#withSlices shared by key}, and only those
-   * of one key stay in order.
+   * The maximum number of concurrent calls across all instances, from 1 to 256. The records are
+   * divided by key into this many {@linkplain io.raftlog.ConsumeOptions#withSlices slices}, and
+   * only records with the same key stay in order. Requires a {@link #subscription}.
    */
   String concurrency() default "1";
 
   /**
-   * The only failures that get further attempts; empty for all. After any other, the record becomes
-   * a dead letter at once. A class matches its subclasses, and the causes of a failure too. Needs a
-   * dead letter log.
+   * The exceptions that are retried; empty to retry all. After any other exception, the record goes
+   * to the dead-letter log immediately. Subclasses and causes match too. Requires a {@link
+   * #deadLetterLog}.
    */
   Class<? extends Throwable>[] retryOn() default {};
 
-  /** {@return failures that get no further attempt, even if {@link #retryOn} matches them} */
+  /** {@return the exceptions that are never retried, even if {@link #retryOn} matches them} */
   Class<? extends Throwable>[] noRetryOn() default {};
 
   /**

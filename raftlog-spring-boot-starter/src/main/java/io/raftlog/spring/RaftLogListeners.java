@@ -32,13 +32,13 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.Assert;
 
 /**
- * Finds the methods with {@link RaftLogListener}, and runs them. Thread-safe: starts and stops take
- * a lock.
+ * Finds the {@link RaftLogListener} methods of the application, starts and stops them, and reports
+ * their status. Thread-safe.
  */
 public final class RaftLogListeners implements SmartInitializingSingleton, SmartLifecycle {
   /**
-   * Below the web server's phases: listeners start before the first request, and stop after the
-   * last.
+   * The lifecycle phase. It precedes the web server's phases, so listeners start before the first
+   * request and stop after the last.
    */
   public static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 4096;
 
@@ -161,7 +161,9 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
         boolean same =
             other.log().equals(listener.log())
                 && other.subscription().equals(listener.subscription());
-        Assert.isTrue(!same || !listener.isDurable(), other.name() + " has the same subscription");
+        Assert.isTrue(
+            !same || !listener.isDurable(),
+            other.name() + " has the same subscription; give each listener on a log its own name");
       }
       ListenerCalls calls = new ListenerCalls(listener, observations, beans.getBeanClassLoader());
       ListenerLoop loop = new ListenerLoop(node, listener, calls, properties.listener());
@@ -189,7 +191,8 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
     if (value instanceof CharSequence || value instanceof Number || value instanceof Enum) {
       return value.toString();
     }
-    throw new IllegalArgumentException(text + " must give one name, gives " + value);
+    throw new IllegalArgumentException(
+        "%s must evaluate to a single name, but was %s".formatted(text, value));
   }
 
   /**
@@ -206,7 +209,9 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
       }
       threads.values().removeIf(thread -> !thread.isAlive());
       Assert.state(
-          threads.isEmpty(), "listeners have not ended since the last stop: " + threads.values());
+          threads.isEmpty(),
+          "cannot start the listeners while these threads are still stopping:  "
+              + threads.values());
       running = true;
       run(loops);
     } finally {
@@ -250,8 +255,8 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
   }
 
   /**
-   * Blocks until each listener has finished its record. Interrupts those that exceed {@code
-   * raftlog.shutdown-timeout}.
+   * Stops the listeners, and blocks until each has finished its current record. A listener that
+   * exceeds {@code raftlog.shutdown-timeout} is interrupted.
    */
   @Override
   public void stop() {
@@ -282,7 +287,7 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
     TimeUnit.NANOSECONDS.timedJoin(thread, deadlineNanos - System.nanoTime());
     if (thread.isAlive()) {
       LOG.warn(
-          "node={} interrupts {} after {}",
+          "node={} is interrupting {}, which exceeded raftlog.shutdown-timeout ({})",
           node.id(),
           thread.getName(),
           properties.shutdownTimeout());

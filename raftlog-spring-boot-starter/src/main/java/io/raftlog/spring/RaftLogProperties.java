@@ -15,36 +15,38 @@ import org.springframework.util.Assert;
 import org.springframework.util.unit.DataSize;
 
 /**
- * The properties under {@code raftlog}. An unknown one fails the start, so that a typing error
- * cannot turn TLS off. An unknown environment variable or system property is named in a warning.
+ * The properties under {@code raftlog}. An unknown property fails the startup, so that a typo
+ * cannot turn TLS off. An unknown environment variable or system property only causes a warning.
  *
  * @param enabled Whether to configure raftlog.
  * @param id Id of the member that this process is.
- * @param cluster Name of the cluster, which never changes. Defaults to spring.application.name.
- * @param data Directory of this node's records, on a local disk that outlives the process.
- * @param members Address (host:port) of each member by its id, including this node. One text,
- *     a=host:port,b=host:port, replaces all members of sources with a lower precedence.
- * @param logs Ids of the logs, the same in each process.
+ * @param cluster Name of the cluster. Cannot be changed later. Defaults to spring.application.name.
+ * @param data Data directory of this node, on a persistent local disk.
+ * @param members Address (host:port) of each member by its id, including this node. A single
+ *     string, a=host:port,b=host:port, replaces all members from property sources with a lower
+ *     precedence.
+ * @param logs Ids of the statically configured logs. Must be the same on all members.
  * @param inMemory Whether to run a single node without network and disk, for tests. Ignores id,
- *     members, data, servers and TLS, and has endpoints only on port 0.
+ *     members, data, servers and TLS. The admin and client endpoints start only if their port is 0.
  * @param producerId Producer id of the RaftLogTemplate, different in each process. Defaults to
  *     "spring/" and the node's id; on a client to "spring/", spring.application.name, an at sign
  *     and the client's id.
  * @param probes Whether the application's liveness and readiness include those of the node.
- * @param shutdownTimeout Time that a shutdown waits for listeners, and then again for appends.
- * @param defaults Options of all logs.
- * @param options Options of single logs by their ids, which override the defaults option by option.
- * @param listener Start and retries of listeners.
+ * @param shutdownTimeout Maximum time that a shutdown waits for listeners, and then again for the
+ *     template's pending appends.
+ * @param defaults Default options of all logs.
+ * @param options Options of individual logs, by log id. Each option overrides its default.
+ * @param listener Startup and retry settings of listeners.
  * @param transport Connections between nodes.
- * @param tls Encryption between nodes.
- * @param storage Files of this node.
+ * @param tls Mutual TLS between members.
+ * @param storage Storage settings of this node.
  * @param admin Endpoint for the command line.
- * @param leadsOnlyIfItMust Whether this node leads a log only while no other voter can, for
- *     instance because it is far away.
+ * @param leadsOnlyIfItMust Whether this node becomes leader only if no other voter can. Useful for
+ *     a high-latency node.
  * @param servers Addresses (host:port) at which the members serve clients. Makes this process a
  *     client, which has no id and ignores the settings of members.
- * @param client This process as a client.
- * @param serve Endpoint of a member for clients.
+ * @param client Settings that apply if this process is a client.
+ * @param serve Endpoint on which a member accepts clients.
  */
 @ConfigurationProperties(prefix = "raftlog", ignoreUnknownFields = false)
 public record RaftLogProperties(
@@ -70,7 +72,7 @@ public record RaftLogProperties(
     @DefaultValue Client client,
     @DefaultValue Serve serve) {
 
-  /** Takes all properties. */
+  /** Creates the properties from all their values. */
   @ConstructorBinding
   public RaftLogProperties {}
 
@@ -118,7 +120,7 @@ public record RaftLogProperties(
         new Serve(null, null, null, null, null, false, false));
   }
 
-  /** Creates the properties of a node that leads like any other. */
+  /** Creates the properties of a member that serves no clients and has normal leader priority. */
   public RaftLogProperties(
       boolean enabled,
       @Nullable String id,
@@ -161,20 +163,22 @@ public record RaftLogProperties(
   /**
    * The options of a log; see {@link io.raftlog.LogOptions} for their defaults.
    *
-   * @param electionTimeout Time without a leader's message after which a follower calls for an
+   * @param electionTimeout Time without a message from the leader after which a follower starts an
    *     election.
    * @param heartbeatInterval Time between the heartbeats of an idle leader.
-   * @param appendTimeout Time limit of one attempt to append.
-   * @param maxPayloadBytes Largest payload, with key and headers.
-   * @param maxBatchBytes Largest atomic list of records.
-   * @param maxInFlightBytes Most bytes of appends without an outcome.
-   * @param maxInFlightAppends Most appends without an outcome.
-   * @param maxWaitingReads Most reads that wait.
+   * @param appendTimeout Timeout of one append attempt.
+   * @param maxPayloadBytes Maximum size of a record, including its key and headers.
+   * @param maxBatchBytes Maximum size of an atomic list of records.
+   * @param maxInFlightBytes Maximum total size of unacknowledged appends.
+   * @param maxInFlightAppends Maximum number of unacknowledged appends.
+   * @param maxWaitingReads Maximum number of waiting reads.
    * @param cacheBytes Size of the cache of the newest entries.
-   * @param maxProducers Most producers that the log remembers. Fixed when the log is formed.
-   * @param producerExpiry Time for which the log remembers an idle producer. Fixed when the log is
-   *     formed.
-   * @param retention Records that the log keeps: forever, which is the default, needed, or options.
+   * @param maxProducers Maximum number of producer ids that the log remembers. Fixed when the log
+   *     is bootstrapped.
+   * @param producerExpiry Time after which an idle producer id expires. Fixed when the log is
+   *     bootstrapped.
+   * @param retention Which records the log retains: "forever" (the default), "needed" (until all
+   *     subscriptions have committed them), or nested age and size limits.
    * @param compression Whether records are compressed: on, off, or auto, which compresses only new
    *     logs and is the default.
    */
@@ -230,12 +234,15 @@ public record RaftLogProperties(
     /**
      * What a log keeps; see {@link io.raftlog.Retention}.
      *
-     * @param age Age up to which records stay. A number without a unit is days.
-     * @param bytes Older name of min-bytes. It is no ceiling.
-     * @param heldBytes Most bytes that stay only because a subscription has not committed them.
-     * @param minBytes Floor: size of the newest records that stay, however old they are.
-     * @param maxBytes Ceiling: size beyond which records are trimmed, however young they are, and
-     *     even if a subscription has not committed them.
+     * @param age Time for which records are retained. A number without a unit means days.
+     * @param bytes Former name of min-bytes. This is a minimum; use max-bytes to limit the size.
+     * @param heldBytes Maximum size of the records that are retained only because a subscription
+     *     has not committed them.
+     * @param minBytes Minimum retained size. This amount of the newest records is kept regardless
+     *     of age.
+     * @param maxBytes Maximum retained size. Beyond it, the oldest records are deleted regardless
+     *     of age, even if a subscription has not committed them. A number without a unit means
+     *     bytes.
      */
     public record Retention(
         @DurationUnit(ChronoUnit.DAYS) @Nullable Duration age,
@@ -249,7 +256,7 @@ public record RaftLogProperties(
           new Retention(io.raftlog.Retention.FOREVER.age(), null, UNLIMITED, UNLIMITED, UNLIMITED);
       static final Retention NEEDED = new Retention(Duration.ZERO, DataSize.ofBytes(0), null);
 
-      /** Gives both names of the floor the same value. */
+      /** Sets {@code bytes} and {@code minBytes} to the same value. */
       @ConstructorBinding
       public Retention {
         Assert.isTrue(
@@ -259,7 +266,7 @@ public record RaftLogProperties(
         bytes = minBytes;
       }
 
-      /** Creates a retention without a ceiling. */
+      /** Creates a retention without a maximum size. */
       public Retention(
           @Nullable Duration age, @Nullable DataSize bytes, @Nullable DataSize heldBytes) {
         this(age, bytes, heldBytes, null, null);
@@ -291,10 +298,11 @@ public record RaftLogProperties(
    * The start and retries of listeners.
    *
    * @param autoStartup Whether listeners start with the application.
-   * @param attempts Calls of a listener with a dead letter log before it gives a record up.
-   * @param backoff Pause after the first failure. Doubles with each further one.
-   * @param maxBackoff Longest pause after a failure.
-   * @param lease Time after which another instance takes over from a silent one. From 500ms to 5m.
+   * @param attempts Number of delivery attempts before a record goes to the dead-letter log.
+   * @param backoff Backoff after the first failure. Doubles with each further failure.
+   * @param maxBackoff Maximum backoff after a failure.
+   * @param lease Time after which another instance takes over from an unresponsive instance. From
+   *     500ms to 5m.
    */
   public record Listener(
       @DefaultValue("true") boolean autoStartup,
@@ -305,10 +313,11 @@ public record RaftLogProperties(
     /** Checks the ranges. */
     @ConstructorBinding
     public Listener {
-      Assert.isTrue(attempts >= 1, "attempts must be at least 1, is " + attempts);
+      Assert.isTrue(attempts >= 1, "attempts must be at least 1, but was " + attempts);
       Assert.isTrue(
           backoff.toMillis() >= 1 && backoff.compareTo(maxBackoff) <= 0,
-          "backoff " + backoff + " must be from 1 ms to max-backoff " + maxBackoff);
+          "backoff must be from 1 ms to max-backoff (%s), but was %s"
+              .formatted(maxBackoff, backoff));
       var unused = ConsumeOptions.DEFAULT.withLease(lease);
     }
 
@@ -329,8 +338,8 @@ public record RaftLogProperties(
    * @param bindAddress Address (host:port) to listen on. Defaults to this node's address among the
    *     members.
    * @param eventLoopThreads Threads that serve the connections.
-   * @param connectTimeout Time limit of one attempt to connect.
-   * @param maxOutboundBytesPerPeer Most bytes that wait for one peer.
+   * @param connectTimeout Timeout of one connection attempt.
+   * @param maxOutboundBytesPerPeer Maximum size of the send queue for each peer.
    */
   public record Transport(
       @Nullable String bindAddress,
@@ -348,11 +357,11 @@ public record RaftLogProperties(
   /**
    * The files of a node; see {@link io.raftlog.rocksdb.RocksDbStorage.Builder}.
    *
-   * @param replaceIfDamaged Whether a start that finds damage fetches the logs from the other
-   *     members.
-   * @param logFileBytes Size at which a file of the write-ahead log is full.
-   * @param blockCacheBytes Size of the cache of the index.
-   * @param maxOpenFiles Most open files of the index.
+   * @param replaceIfDamaged Whether a node that finds corrupt data at startup fetches the logs
+   *     again from the other members.
+   * @param logFileBytes Size at which the write-ahead log starts a new file.
+   * @param blockCacheBytes Size of the index's block cache.
+   * @param maxOpenFiles Maximum number of open index files.
    * @param diskReserveBytes Free space below which the disk counts as full.
    * @param diskWarningBytes Free space below which warnings are logged.
    */
@@ -370,10 +379,10 @@ public record RaftLogProperties(
    * @param enabled Whether to serve the command line. Needs a token or a token file.
    * @param address Address (host:port) to listen on. Defaults to 127.0.0.1:7500. Beyond loopback it
    *     needs TLS.
-   * @param token Secret that gives access to all records.
+   * @param token Admin token, which grants access to all records.
    * @param tokenFile File that holds the token.
    * @param tlsBundle Name of an SSL bundle with a key store. Turns HTTPS on.
-   * @param readOnly Whether to refuse all changes.
+   * @param readOnly Whether to reject all requests that change anything.
    */
   public record Admin(
       @DefaultValue("false") boolean enabled,
@@ -382,7 +391,7 @@ public record RaftLogProperties(
       @Nullable String tokenFile,
       @Nullable String tlsBundle,
       @DefaultValue("false") boolean readOnly) {
-    /** Leaves out the token. */
+    /** Returns a description that omits the token. */
     @Override
     public String toString() {
       return "Admin[enabled=" + enabled + ", address=" + address + "]";
@@ -393,10 +402,10 @@ public record RaftLogProperties(
    * This process as a client; see {@link io.raftlog.RaftLogClient.Builder}. A member ignores it.
    *
    * @param id Name in log lines, metrics and the producer id. Defaults to the host's name.
-   * @param token Secret that the members know.
+   * @param token Token with which this client authenticates.
    * @param tokenFile File that holds the token. It is read for each connection.
    * @param tlsBundle Name of an SSL bundle with a trust store. Defaults to raftlog.tls.bundle.
-   * @param withoutTls Whether to use plain TCP, also beyond loopback.
+   * @param withoutTls Whether to use plain TCP, even on addresses other than loopback.
    */
   public record Client(
       @Nullable String id,
@@ -404,7 +413,7 @@ public record RaftLogProperties(
       @Nullable String tokenFile,
       @Nullable String tlsBundle,
       @DefaultValue("false") boolean withoutTls) {
-    /** Leaves out the token. */
+    /** Returns a description that omits the token. */
     @Override
     public String toString() {
       return "Client[id=" + id + "]";
@@ -416,13 +425,14 @@ public record RaftLogProperties(
    *
    * @param address Address (host:port) to listen on. Turns the endpoint on. It needs a rules file,
    *     a token, a token file or a ClientAccess bean, and beyond loopback TLS.
-   * @param rulesFile File with the tokens and rights of the clients. Changes need no restart.
-   * @param token Secret that gives a client all rights on all logs.
-   * @param tokenFile File that holds that token. It is read at the start.
+   * @param rulesFile ACL file with the clients' tokens and permissions. Changes take effect without
+   *     a restart.
+   * @param token Token that grants a client all permissions on all logs.
+   * @param tokenFile File that holds the token with all permissions. It is read at startup.
    * @param tlsBundle Name of an SSL bundle with a key store. Defaults to raftlog.tls.bundle.
-   * @param withoutTls Whether to use plain TCP, also beyond loopback.
-   * @param membersAreShielded Whether a firewall keeps clients from the members' own port, if that
-   *     has no TLS.
+   * @param withoutTls Whether to use plain TCP, even on addresses other than loopback.
+   * @param membersAreShielded Whether a firewall blocks clients from the port between members.
+   *     Required if that port is reachable beyond loopback without TLS.
    */
   public record Serve(
       @Nullable String address,
@@ -432,7 +442,7 @@ public record RaftLogProperties(
       @Nullable String tlsBundle,
       @DefaultValue("false") boolean withoutTls,
       @DefaultValue("false") boolean membersAreShielded) {
-    /** Leaves out the token. */
+    /** Returns a description that omits the token. */
     @Override
     public String toString() {
       return "Serve[address=" + address + "]";

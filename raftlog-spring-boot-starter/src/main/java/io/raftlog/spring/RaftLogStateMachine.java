@@ -10,17 +10,17 @@ import org.springframework.context.annotation.Scope;
 import org.springframework.stereotype.Component;
 
 /**
- * Runs a {@link io.raftlog.StateMachine} on a log for as long as the application runs. The class is
- * a component, of which Spring creates a new instance whenever the node needs an empty state.
+ * Runs a {@link io.raftlog.StateMachine} on a log while the application is running. The class
+ * becomes a prototype bean, which Spring instantiates whenever the node needs an empty state.
  *
  * <pre>
  * &#64;RaftLogStateMachine(log = "shop")
  * class Shop extends TypedStateMachine&lt;Command, String&gt; { ... }
  * </pre>
  *
- * <p>Inject {@code TypedReplicated<Shop, Command, String>}, or {@code Replicated<Shop>} for a
- * machine that is not typed. The class itself cannot be injected: only the machine's thread may
- * touch the state.
+ * <p>To use it, inject {@code TypedReplicated<Shop, Command, String>}, or {@code Replicated<Shop>}
+ * if it is not typed. The class itself cannot be injected, because only the state machine's thread
+ * may access the state.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -28,7 +28,9 @@ import org.springframework.stereotype.Component;
 @Component
 @Scope(BeanDefinition.SCOPE_PROTOTYPE)
 public @interface RaftLogStateMachine {
-  /** {@return the id of a log that the node has at its start; may have placeholders} */
+  /**
+   * {@return the id of the log, which must exist when the node starts; may contain placeholders}
+   */
   String log();
 
   /** {@return the name of a {@link io.raftlog.StateOptions} bean; empty for the default options} */

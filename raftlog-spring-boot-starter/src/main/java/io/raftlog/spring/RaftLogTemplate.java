@@ -21,12 +21,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends objects to the logs of a node or client, each call exactly once and in the order of the
- * calls. Thread-safe; only {@link #close} blocks.
+ * Appends objects to the logs of a node or client, as an idempotent producer: the records of each
+ * call are stored once, in the order of the calls. Thread-safe; only {@link #close} blocks.
  *
- * <p>The first append to a log registers a producer. Appends wait for that, however long the
- * cluster takes to form, unless they have a time limit. A producer that the log has forgotten is
- * registered again.
+ * <p>The first append to a log registers a producer. Appends without a timeout wait for that
+ * registration, however long the cluster is unavailable. An expired producer id is registered again
+ * automatically.
+ *
+ * <p>Failed appends are logged as errors, even if the caller ignores the future.
  */
 public final class RaftLogTemplate implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftLogTemplate.class);
@@ -43,7 +45,7 @@ public final class RaftLogTemplate implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * Creates a template; the starter has one as a bean.
+   * Creates a template. Most applications inject the starter's template bean instead.
    *
    * @param node the node or client, which must be closed after this template
    * @param producerId an id that no other writer uses, 1 to 255 bytes of UTF-8
@@ -93,34 +95,34 @@ public final class RaftLogTemplate implements AutoCloseable {
   }
 
   /**
-   * Appends one record. The future completes and fails like that of {@link
-   * io.raftlog.Producer#append(byte[])}, and has no timeout. It fails with {@link
-   * IllegalArgumentException} when the record is too large.
+   * Appends one record, without a timeout. The future completes like the future of {@link
+   * io.raftlog.Producer#append(byte[])}. It fails with {@link IllegalArgumentException} if the
+   * record is too large.
    *
-   * @param logId one of the node's logs
-   * @param value see {@link #typedMessage}
-   * @return the record's offset
-   * @throws IllegalArgumentException when the node has no such log, or the value cannot be
-   *     converted. On a client, the future fails for a missing log
+   * @param logId the id of the log
+   * @param value the value, which is converted as by {@link #typedMessage}
+   * @return a future that completes with the record's offset when a majority has stored it
+   * @throws IllegalArgumentException if the value cannot be converted, or if this member has no
+   *     such log. On a client, a missing log fails the future instead
    */
   public CompletableFuture<AppendResult> append(String logId, Object value) {
     return appendAll(logId, Collections.singletonList(value));
   }
 
   /**
-   * Appends one record with a time limit; see {@link #append(String, Object)}. After the limit the
-   * future fails with one of two exceptions:
+   * Appends one record like {@link #append(String, Object)}, but with a timeout. When the timeout
+   * expires, the future fails with one of two exceptions:
    *
    * <ul>
    *   <li>{@link io.raftlog.NoLeaderException}: the record is not in the log, and never will be.
    *   <li>{@link io.raftlog.AppendOutcomeUnknownException}: the record was sent, and the template
-   *       keeps trying. A repeated call may append it twice.
+   *       keeps trying. Retrying the call may append the record twice.
    * </ul>
    *
-   * @param logId one of the node's logs
-   * @param value see {@link #typedMessage}
-   * @param timeout positive
-   * @return the record's offset
+   * @param logId the id of the log
+   * @param value the value, which is converted as by {@link #typedMessage}
+   * @param timeout how long to wait for the acknowledgement; must be positive
+   * @return a future that completes with the record's offset when a majority has stored it
    */
   public CompletableFuture<AppendResult> append(String logId, Object value, Duration timeout) {
     return appendAll(logId, Collections.singletonList(value), timeout);
@@ -137,7 +139,7 @@ public final class RaftLogTemplate implements AutoCloseable {
    */
   public CompletableFuture<AppendResult> appendAll(String logId, List<?> values, Duration timeout) {
     if (timeout.isNegative() || timeout.isZero()) {
-      throw new IllegalArgumentException("timeout must be positive, is " + timeout);
+      throw new IllegalArgumentException("timeout must be positive, but was " + timeout);
     }
     return send(logId, values, timeout);
   }
@@ -175,13 +177,13 @@ public final class RaftLogTemplate implements AutoCloseable {
   }
 
   /**
-   * Converts a value to a message, to which a key and headers can be added. It has no header, so a
-   * sequence that an earlier release appended can be repeated with the same bytes.
+   * Converts a value to a message without a type header. Prefer {@link #typedMessage}, unless
+   * callers may retry sequence numbers that were first appended without that header.
    *
    * @param value a {@code String}, {@code byte[]}, {@code ByteBuffer}, {@link Message}, or an
    *     object for the {@link PayloadConverter}
    * @return a message with a copy of the value
-   * @throws IllegalArgumentException when the value cannot be converted
+   * @throws IllegalArgumentException if the value cannot be converted
    */
   public Message message(Object value) {
     Objects.requireNonNull(value, "value must not be null");
@@ -191,17 +193,22 @@ public final class RaftLogTemplate implements AutoCloseable {
   }
 
   /**
-   * The same as {@link #message}, but an object of the application gets the header of {@link
-   * RaftLogType}.
+   * Converts a value to a message, to which you can add a key and headers. For an object of an
+   * application class, the message has the {@linkplain RaftLogType type header}.
    *
-   * @param value see {@link #message}
+   * @param value a {@code String}, {@code byte[]}, {@code ByteBuffer}, {@link Message}, or an
+   *     object for the {@link PayloadConverter}
    * @return a message with a copy of the value
+   * @throws IllegalArgumentException if the value cannot be converted
    */
   public Message typedMessage(Object value) {
     return value instanceof Message message ? message : TypeNames.withTypeOf(value, message(value));
   }
 
-  /** Waits for the appends in flight, at most for the timeout, and refuses later ones. */
+  /**
+   * Waits up to the close timeout for pending appends, and logs how many remain unacknowledged.
+   * Later appends fail.
+   */
   @Override
   public void close() {
     closed = true;

@@ -7,12 +7,13 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Names a class of payloads, and its subclasses that have no name of their own. The {@link
- * RaftLogTemplate} writes the name into the header {@value #HEADER}; without this annotation it
- * writes the simple name of the class.
+ * Gives a payload class a stable type name. Subclasses inherit the name unless they declare their
+ * own. The {@link RaftLogTemplate} writes the name into the header {@value #HEADER}; without this
+ * annotation it writes the simple class name.
  *
- * <p>A {@link RaftLogListener} that takes such a class passes over records of other types. It still
- * gets records without the header.
+ * <p>A {@link RaftLogListener} for an annotated class never receives records of other types, but it
+ * does receive records without the header. See {@link RaftLogListener.UnknownTypes} for types that
+ * no listener accepts.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -24,6 +25,9 @@ public @interface RaftLogType {
   /** {@return the name to write; empty for the simple name of the annotated class} */
   String value() default "";
 
-  /** {@return further names to read, such as earlier ones. The simple name is always read} */
+  /**
+   * {@return additional type names that listeners accept, such as former names} The simple class
+   * name is always accepted.
+   */
   String[] aliases() default {};
 }

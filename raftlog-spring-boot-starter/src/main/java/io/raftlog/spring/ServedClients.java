@@ -35,7 +35,7 @@ final class ServedClients implements ClientEndpoint, SmartLifecycle {
     } catch (IllegalArgumentException e) {
       throw new StartFailure(
           String.valueOf(e.getMessage()),
-          "Set raftlog.tls.bundle. Or see tls-bundle, without-tls and members-are-shielded under raftlog.serve.",
+          "Set raftlog.tls.bundle to enable TLS. For other setups, see tls-bundle, without-tls and members-are-shielded under raftlog.serve.",
           e);
     }
   }
@@ -63,7 +63,8 @@ final class ServedClients implements ClientEndpoint, SmartLifecycle {
   public String address() {
     ClientEndpoint present = endpoint;
     if (present == null) {
-      throw new IllegalStateException("clients are served only while the context runs");
+      throw new IllegalStateException(
+          "the client endpoint has no address, because the application context is not running");
     }
     return present.address();
   }

@@ -42,7 +42,7 @@ final class StartFailureAnalyzer implements FailureAnalyzer {
     return switch (reason) {
       case BAD_ADDRESS, MEMBERS_DIFFER -> "Check raftlog.members.";
       case ADDRESS_IN_USE ->
-          "Check raftlog.id, raftlog.members and raftlog.transport.bind-address, or stop the process that has the address. In a test, set raftlog.in-memory=true.";
+          "Check raftlog.id, raftlog.members and raftlog.transport.bind-address, or stop the process that is using the address. In a test, set raftlog.in-memory=true.";
       case DIRECTORY_LOCKED ->
           "Give each node its own raftlog.data, or stop the other process. In a test, set raftlog.in-memory=true.";
       case WRONG_NODE -> "Check raftlog.id and raftlog.data.";
@@ -50,7 +50,7 @@ final class StartFailureAnalyzer implements FailureAnalyzer {
           "Check raftlog.data and raftlog.cluster, which defaults to spring.application.name.";
       case DIRECTORY_UNUSABLE -> "Check raftlog.data.";
       case COPIED_DIRECTORY, NEWER_FORMAT, CORRUPTED, OTHER ->
-          "Follow the description. The directory is that of raftlog.data.";
+          "Follow the description above. It refers to the directory in raftlog.data.";
     };
   }
 }

@@ -102,11 +102,8 @@ final class VariableNames {
           found.stream().filter(property -> words(property).equals(words(given))).toList();
       Assert.isTrue(
           exact.size() == 1,
-          "the variable "
-              + words(given)
-              + " may mean any of "
-              + found
-              + "; set the property by its name");
+          "the environment variable %s may mean any of %s; set the property by its exact name instead"
+              .formatted(words(given), found));
       return Optional.of(exact.get(0));
     }
     if (!found.isEmpty() || !isElement(variable)) {

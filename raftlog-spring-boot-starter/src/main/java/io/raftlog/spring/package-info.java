@@ -1,6 +1,6 @@
 /**
- * What a Spring application uses: start with {@link io.raftlog.spring.RaftLogTemplate} and {@link
- * io.raftlog.spring.RaftLogListener}.
+ * Spring Boot support. Append with {@link io.raftlog.spring.RaftLogTemplate}, and consume with
+ * {@link io.raftlog.spring.RaftLogListener}.
  */
 @NullMarked
 package io.raftlog.spring;

@@ -197,7 +197,7 @@ class ListenerFeaturesTest {
         });
     assertRefused(
         cluster,
-        "from 1 to 256, is 3-10",
+        "from 1 to 256, but was 3-10",
         new Object() {
           @RaftLogListener(log = "test", subscription = "s", concurrency = "3-10")
           void take(String text) {}
@@ -243,7 +243,7 @@ class ListenerFeaturesTest {
   void shouldRefuseAKeyThatNoTextCanBecome(TestCluster cluster) {
     assertRefused(
         cluster,
-        "the key cannot become a java.lang.Runnable",
+        "the key cannot be converted to java.lang.Runnable",
         new Object() {
           @RaftLogListener(log = "test")
           void take(@RaftLogKey Runnable key) {}

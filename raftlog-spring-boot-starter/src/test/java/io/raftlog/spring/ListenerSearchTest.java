@@ -194,7 +194,7 @@ class ListenerSearchTest {
     startWithoutAbsent(Integration.class);
 
     assertThatThrownBy(() -> startWithoutAbsent(ListeningIntegration.class))
-        .hasMessageContaining("names a type that is absent");
+        .hasMessageContaining("refers to a type that is absent");
   }
 
   @Test

@@ -317,7 +317,7 @@ class PropertiesBindingTest {
     assertThatThrownBy(
             () -> retention("defaults.retention.age=7d", "options.a.retention=forever", option))
         .rootCause()
-        .hasMessageContaining("is a word, and also has");
+        .hasMessageContaining("forever or needed, and also has");
   }
 
   @Test

@@ -6,7 +6,7 @@ import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 
-/** Serves {@code /actuator/raftlog}. It changes nothing, and shows no record. */
+/** Serves {@code /actuator/raftlog}. The endpoint is read-only, and exposes no record contents. */
 @Endpoint(id = "raftlog")
 public final class RaftLogEndpoint {
   private final NodeReport report;
@@ -21,7 +21,7 @@ public final class RaftLogEndpoint {
     return report.details();
   }
 
-  /** {@return the state of one log; null, which is 404, when the instance uses no such log} */
+  /** {@return the status of one log, or null (HTTP 404) if this instance does not use that log} */
   @ReadOperation
   public @Nullable Map<String, Object> log(@Selector String id) {
     return report.findLog(id).map(report::detailsOf).orElse(null);

@@ -75,7 +75,7 @@ public final class InstanceHealth implements SmartInitializingSingleton {
   private List<String> endedLogs() {
     return neededLogs.stream()
         .flatMap(log -> log.status().failure().stream())
-        .map(failure -> failure + "; only a restart replaces its RaftLog bean")
+        .map(failure -> failure + "; restart the application to replace its RaftLog bean")
         .toList();
   }
 
@@ -88,9 +88,8 @@ public final class InstanceHealth implements SmartInitializingSingleton {
         .filter(log -> !log.status().isReady() && !client.logs().contains(log.id()))
         .map(
             log ->
-                "the cluster lacks log \""
-                    + log.id()
-                    + "\", or this client has no right on it; check raftlog.logs and the rules of access")
+                "the cluster lacks log \"%s\", or this client has no permission for it; check raftlog.logs and the members' ACL"
+                    .formatted(log.id()))
         .toList();
   }
 
