@@ -36,7 +36,10 @@ final class ClientBuilders {
   private ClientBuilders() {}
 
   static RaftLogClient start(
-      RaftLogProperties properties, Environment environment, BundleCertificates bundles) {
+      RaftLogProperties properties,
+      AddedProperties.Client added,
+      Environment environment,
+      BundleCertificates bundles) {
     Assert.isTrue(
         !StringUtils.hasText(properties.id()),
         "raftlog.servers makes this instance a client, but raftlog.id=%s makes it a member; remove one of them, or leave it empty"
@@ -56,6 +59,8 @@ final class ClientBuilders {
     RaftLogClient.Builder client =
         RaftLogClient.builder()
             .cluster(cluster)
+            .closeTimeout(
+                Objects.requireNonNullElse(added.closeTimeout(), properties.shutdownTimeout()))
             .id(id.isBlank() ? hostName(environment) : id)
             .token(token("raftlog.client", own.token(), own.tokenFile()));
     NettyDialer dialer = NettyClients.dial(servers);

@@ -85,13 +85,17 @@ public final class RaftLogAutoConfiguration {
   @Conditional(Conditions.Client.class)
   @ConditionalOnMissingBean
   RaftLogClient raftLogClient(
-      RaftLogProperties properties, ApplicationContext context, BundleCertificates bundles) {
+      RaftLogProperties properties,
+      AddedProperties added,
+      ApplicationContext context,
+      BundleCertificates bundles) {
     return StartFailure.ofProperties(
         () -> {
           Assert.isTrue(
               context.getBeanNamesForType(RaftLogNode.class, true, false).length == 0,
               "raftlog.servers makes this instance a client, but it has a RaftLogNode bean; add @ConditionalOnRaftLogMember to that bean");
-          return ClientBuilders.start(properties, context.getEnvironment(), bundles);
+          return ClientBuilders.start(
+              properties, added.client(), context.getEnvironment(), bundles);
         });
   }
 
@@ -103,6 +107,7 @@ public final class RaftLogAutoConfiguration {
       RaftLogs logs,
       ObjectProvider<RaftLogNode> nodes,
       RaftLogProperties properties,
+      AddedProperties added,
       BundleCertificates bundles,
       ObjectProvider<ClientAccess> accessBean) {
     RaftLogNode node = logs instanceof RaftLogNode member ? member : nodes.getIfAvailable();
@@ -110,10 +115,14 @@ public final class RaftLogAutoConfiguration {
       return null; // The application has its own client bean, and clients ignore raftlog.serve.
     }
     ClientAccess own = accessBean.getIfAvailable();
+    ClientAccess access =
+        StartFailure.ofProperties(() -> ClientBuilders.access(properties.serve(), own));
     return new ServedClients(
         node,
         () -> ClientBuilders.acceptor(properties, bundles),
-        StartFailure.ofProperties(() -> ClientBuilders.access(properties.serve(), own)));
+        added.serve().scopedRequestIds()
+            ? token -> access.authenticate(token).map(rights -> rights.withScopedRequestIds(true))
+            : access);
   }
 
   @Bean

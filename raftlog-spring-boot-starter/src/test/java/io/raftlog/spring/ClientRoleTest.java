@@ -348,6 +348,31 @@ class ClientRoleTest {
         .hasMessageContaining("only members run state machines");
   }
 
+  @Test
+  void shouldScopeTheRequestIdsOfAllPrincipals() {
+    ClientAccess access = token -> Optional.of(ClientRights.of(token).allowAll("*"));
+    var member =
+        start(
+            context -> {
+              context.register(Echo.class);
+              context.registerBean(ClientAccess.class, () -> access);
+            },
+            "in-memory=true",
+            "serve.scoped-request-ids=true");
+
+    for (byte team = 0; team < 2; team++) {
+      var client = start(context -> {}, serversOf(member), "client.token=team-" + team);
+      assertThat(
+              client
+                  .getBean(RaftLogs.class)
+                  .commands("orders")
+                  .submit("order-17", new byte[] {team})
+                  .join()
+                  .value())
+          .containsExactly(team);
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({
     "RAFTLOG_ID=n1, remove one of them",
@@ -356,6 +381,7 @@ class ClientRoleTest {
     "client.token= client.token-file=missing, cannot read raftlog.client.token-file",
     "client.token=${UNSET}, placeholder in raftlog.client.token",
     "client.tls-bundle=a client.without-tls=true, set only one of",
+    "RAFTLOG_CLIENT_CLOSE_TIMEOUT=-1s, closeTimeout must not be negative",
     "admin.enabled=true, only members have an admin endpoint",
     "in-memory=true, needs exactly one of raftlog.serve.rules-file",
     "in-memory=true serve.token=short, at least 16 characters",

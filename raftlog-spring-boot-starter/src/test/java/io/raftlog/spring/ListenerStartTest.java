@@ -53,6 +53,22 @@ class ListenerStartTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  @RaftLogCluster(nodes = 2)
+  void shouldDeliverTheFirstAppendAfterAStartWithoutALeader(
+      boolean isClient, boolean isGroup, TestCluster cluster) {
+    RaftLogs logs = isClient ? cluster.addClient() : cluster.node("n1");
+    cluster.kill(cluster.node("n2"));
+    try (var context = Contexts.on(logs, isGroup ? new Group() : new Everywhere())) {
+      var appended = context.getBean(RaftLogs.class).log("test").append("p", 0, new byte[] {'a'});
+      cluster.restart(cluster.node("n2"));
+
+      cluster.await(appended);
+      cluster.await(() -> calls.contains("a"));
+    }
+  }
+
+  @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void shouldDeliverTheFirstAppendToALogThatIsCreatedLater(boolean isClient, TestCluster cluster) {
     RaftLogs logs = isClient ? cluster.addClient() : cluster.leader();

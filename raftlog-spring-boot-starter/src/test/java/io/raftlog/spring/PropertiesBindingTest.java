@@ -121,7 +121,7 @@ class PropertiesBindingTest {
     assertThat(doubts("members.dev=h:1", "RAFTLOG_ID=a", "RAFTLOG_MEMBERS_A=h:2"))
         .singleElement()
         .asString()
-        .contains("[dev] of the file stay");
+        .contains("[dev] from the configuration file remain");
     assertThat(
             doubts(
                 "RAFTLOG_ID=Orders-A",
