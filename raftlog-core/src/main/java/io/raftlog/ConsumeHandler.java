@@ -1,18 +1,19 @@
 package io.raftlog;
 
 /**
- * The application's work on a record, or on a batch of records. It runs on a thread of the node,
- * and may block.
+ * Processes the records of a consumer group. It runs on one of raftlog's threads, and may block.
  *
- * @param <T> a record, or a list of them
+ * @param <T> a record, or a list of records
  */
 @FunctionalInterface
 public interface ConsumeHandler<T> {
   /**
-   * Does the work. The position is committed afterwards, so the effect must be durable on return.
+   * Processes a record or a batch. The offset is committed afterwards, so the effect must be
+   * durable when this method returns.
    *
-   * @param input what to work on; it may have been handled before, here or on another instance
-   * @throws Exception to get the same input again after a pause
+   * @param input the record or batch, which may have been delivered before, here or on another
+   *     instance
+   * @throws Exception if processing failed; the input is redelivered after a backoff
    */
   void handle(T input) throws Exception;
 }

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Options of {@link RaftLog#consume}. Immutable; begin with {@link #DEFAULT}. */
 public final class ConsumeOptions {
-  /** The most slices of a subscription. Each counts towards the log's 1,000 subscriptions. */
+  /** The maximum slice count. Each slice counts towards a log's limit of 1,000 subscriptions. */
   public static final int MAX_SLICES = 256;
 
-  /** The most records in a batch. */
+  /** The maximum number of records in a batch. */
   public static final int MAX_BATCH = 1_024;
 
-  /** One active instance, from the earliest record on. A record is retried until it is handled. */
+  /** One slice that starts at the earliest record. A failing record is retried indefinitely. */
   public static final ConsumeOptions DEFAULT = new ConsumeOptions(new Values());
 
   /** Never changed once options have it. */
@@ -56,9 +56,10 @@ public final class ConsumeOptions {
   }
 
   /**
-   * Shares the records by key. Each slice has one owner, and keeps the order of its records. A
-   * record without a key belongs to the slice of its offset. When all consumers ask for another
-   * number, the subscription is divided anew.
+   * Sets the number of slices, which are like partitions that belong to the group. Records are
+   * assigned to slices by key, or by offset if they have no key. Each slice has one owner and
+   * delivers its records in order. A new count takes effect when no running consumer uses the old
+   * count.
    *
    * @param newSlices from 1 to {@value #MAX_SLICES}; 1 by default
    * @return the changed options
@@ -72,7 +73,8 @@ public final class ConsumeOptions {
   }
 
   /**
-   * Limits the calls of the handler that run at once on this instance. A slice has at most one.
+   * Sets the maximum number of concurrent handler calls of this consumer. Each slice has at most
+   * one call at a time.
    *
    * @param newThreads at least 1; 16 by default
    * @return the changed options
@@ -83,8 +85,8 @@ public final class ConsumeOptions {
   }
 
   /**
-   * Limits the records in a call of a batch handler, which also has at most 4 MiB or one record. A
-   * batch never waits to fill.
+   * Sets the maximum number of records in a batch. A batch is also limited to 4 MiB, unless a
+   * single record is larger. The consumer never waits for a batch to fill.
    *
    * @param newMaxBatch from 1 to {@value #MAX_BATCH}; 256 by default
    * @return the changed options
@@ -98,9 +100,9 @@ public final class ConsumeOptions {
   }
 
   /**
-   * Sets where a subscription begins that does not exist yet. Its first owner creates it.
+   * Sets where a new group starts. An existing group continues at its committed offset.
    *
-   * @param newStart the earliest record by default
+   * @param newStart the earliest retained record by default
    * @return the changed options
    */
   public ConsumeOptions withStart(StartAt newStart) {
@@ -109,10 +111,11 @@ public final class ConsumeOptions {
   }
 
   /**
-   * Sets what happens when the next record was trimmed. A gap is logged.
+   * Sets what the consumer does when its next record has been trimmed. Skipped ranges are always
+   * logged.
    *
-   * @param newOnTrimmed by default {@link OnTrimmed#FAIL}, which blocks the consumer until a {@link
-   *     RaftLog#seek}
+   * @param newOnTrimmed by default {@link OnTrimmed#FAIL}, which blocks the slice until {@link
+   *     RaftLog#skip} or {@link RaftLog#seek} moves it
    * @return the changed options
    */
   public ConsumeOptions withOnTrimmed(OnTrimmed newOnTrimmed) {
@@ -121,8 +124,9 @@ public final class ConsumeOptions {
   }
 
   /**
-   * Sets how often the handler gets a record before that becomes a dead letter. Without dead
-   * letters there is no limit. A new owner counts anew.
+   * Sets the maximum number of delivery attempts before a record goes to the dead-letter log.
+   * Without such a log, the record is retried indefinitely. The count resets when the slice is
+   * reassigned.
    *
    * @param newAttempts at least 1; 5 by default
    * @return the changed options
@@ -133,10 +137,10 @@ public final class ConsumeOptions {
   }
 
   /**
-   * Sets which failures are worth another attempt. After any other, the record becomes a dead
-   * letter at once. Without dead letters, every failure is retried.
+   * Selects the exceptions that are retried. After any other exception, the record goes to the
+   * dead-letter log immediately. Without such a log, every failure is retried.
    *
-   * @param newRetryIf gets what the handler has thrown; true for all by default
+   * @param newRetryIf tests the exception of the handler; by default every exception is retried
    * @return the changed options
    */
   public ConsumeOptions withRetryIf(Predicate<? super Throwable> newRetryIf) {
@@ -161,18 +165,20 @@ public final class ConsumeOptions {
   }
 
   /**
-   * Sets the pauses before a record is tried again. Each is twice as long as the one before.
+   * Sets the backoff before a failed record is retried. It doubles after each attempt.
    *
-   * @param first at least 1 ms; 200 ms by default
-   * @param longest from the first to a day; 30 seconds by default
+   * @param first the initial backoff, at least 1 ms; 200 ms by default
+   * @param longest the maximum backoff, at most a day; 30 seconds by default
    * @return the changed options
    */
   public ConsumeOptions withBackoff(Duration first, Duration longest) {
     check(
-        first.compareTo(Duration.ofMillis(1)) >= 0, "the first pause must be at least 1 ms", first);
+        first.compareTo(Duration.ofMillis(1)) >= 0,
+        "the initial backoff must be at least 1 ms",
+        first);
     check(
         longest.compareTo(first) >= 0 && longest.compareTo(Duration.ofDays(1)) <= 0,
-        "the longest pause must be from the first, " + first + ", to a day",
+        "the maximum backoff must be between the initial backoff of %s and a day".formatted(first),
         longest);
     return with(
         copy -> {
@@ -182,10 +188,11 @@ public final class ConsumeOptions {
   }
 
   /**
-   * Moves a record that has used up its attempts to another log, exactly once, with {@link
-   * DeadLetter}'s headers. The instance stands by while its node lacks that log.
+   * Sets the dead-letter log. A record that has used up its attempts is copied there exactly once,
+   * with the headers of {@link DeadLetter}. Until that log exists, the consumer handles no records
+   * and reports {@code BLOCKED}.
    *
-   * @param logId the other log
+   * @param logId the name of the dead-letter log
    * @return the changed options
    */
   public ConsumeOptions withDeadLetters(String logId) {
@@ -201,61 +208,61 @@ public final class ConsumeOptions {
 
   private static void check(boolean holds, String rule, Object value) {
     if (!holds) {
-      throw new IllegalArgumentException(rule + ", is " + value);
+      throw new IllegalArgumentException("%s, but was %s".formatted(rule, value));
     }
   }
 
-  /** {@return see {@link #withSlices}} */
+  /** {@return the number of slices that the group is divided into} */
   public int slices() {
     return values.slices;
   }
 
-  /** {@return see {@link #withThreads}} */
+  /** {@return the maximum number of concurrent handler calls} */
   public int threads() {
     return values.threads;
   }
 
-  /** {@return see {@link #withMaxBatch}} */
+  /** {@return the maximum number of records in a batch} */
   public int maxBatch() {
     return values.maxBatch;
   }
 
-  /** {@return see {@link #withStart}} */
+  /** {@return where a new group starts} */
   public StartAt start() {
     return values.start;
   }
 
-  /** {@return see {@link #withOnTrimmed}} */
+  /** {@return what the consumer does when its next record has been trimmed} */
   public OnTrimmed onTrimmed() {
     return values.onTrimmed;
   }
 
-  /** {@return see {@link #withAttempts}} */
+  /** {@return the maximum number of attempts before a record becomes a dead letter} */
   public int attempts() {
     return values.attempts;
   }
 
-  /** {@return see {@link #withRetryIf}} */
+  /** {@return the test that selects the exceptions to retry} */
   public Predicate<? super Throwable> retryIf() {
     return values.retryIf;
   }
 
-  /** {@return see {@link #withLease}} */
+  /** {@return how long an unreachable instance keeps its slices} */
   public Duration lease() {
     return values.lease;
   }
 
-  /** {@return see {@link #withBackoff}} */
+  /** {@return the backoff before the first retry} */
   public Duration backoff() {
     return values.backoff;
   }
 
-  /** {@return see {@link #withBackoff}} */
+  /** {@return the maximum backoff between retries} */
   public Duration maxBackoff() {
     return values.maxBackoff;
   }
 
-  /** {@return see {@link #withDeadLetters}} */
+  /** {@return the name of the dead-letter log, if there is one} */
   public Optional<String> deadLetters() {
     return Optional.ofNullable(values.deadLetters);
   }

@@ -3,12 +3,12 @@ package io.raftlog;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The handle of one call of {@link RaftLog#consume}. Thread-safe. A handler that throws does not
- * end it. {@link #close} lets the calls in progress return, commits, and hands the slices to other
- * instances.
+ * A running consumer, returned by {@link RaftLog#consume}. Thread-safe. An exception from the
+ * handler does not stop it. After {@link #close}, the consumer finishes its current handler calls,
+ * commits, and hands its slices over to other instances.
  */
 public interface ConsumerFeed extends Feed {
-  /** {@return what this consumer does now} */
+  /** {@return the consumer's current status} */
   ConsumerStatus status();
 
   /**
@@ -24,8 +24,8 @@ public interface ConsumerFeed extends Feed {
   }
 
   /**
-   * {@return completes after {@link #ended}, when the handler has returned and the last commits
-   * have succeeded or failed}
+   * {@return a future that completes after {@link #ended}, when the handler has returned and the
+   * last commits have succeeded or failed}
    */
   CompletableFuture<Void> stopped();
 }

@@ -4,18 +4,20 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * What one call of {@link RaftLog#consume} does.
+ * The status of one consumer, which is one call of {@link RaftLog#consume}. The counts start at 0
+ * with that call.
  *
- * @param name the subscription's name
- * @param node where the consumer runs
- * @param state what it does
- * @param slices the slices that it owns, ascending
- * @param handled the records that it has handled
- * @param failures how often its handler has thrown
- * @param deadLetters the records that it has moved to the dead letters
- * @param blockedOffset the lowest offset that it cannot pass; see {@link RaftLog#skip}
- * @param problem why it cannot go on; empty unless it is blocked or repeats a record. Of a
- *     handler's exception it has only the class, since the message may quote a payload
+ * @param name the name of the consumer group
+ * @param node the member or client on which the consumer runs
+ * @param state what the consumer is doing
+ * @param slices the slices that the consumer owns, in ascending order
+ * @param handled the number of records that were handled successfully
+ * @param failures the number of handler calls that failed
+ * @param deadLetters the number of records that were sent to the dead-letter log
+ * @param blockedOffset the offset of a record that holds up a slice, for {@link RaftLog#skip};
+ *     empty if no single record is known to be the cause
+ * @param problem why the consumer is blocked or retrying, or else empty. It names only the class of
+ *     a handler's exception, because the message may contain a payload
  */
 public record ConsumerStatus(
     String name,
@@ -29,16 +31,20 @@ public record ConsumerStatus(
     String problem) {
   /** What a consumer does. */
   public enum State {
-    /** Owns no slice. */
+    /** The consumer owns no slice. */
     STANDBY,
-    /** Handles records, waits for the next, or repeats one that may become a dead letter. */
+    /**
+     * The consumer is handling records, waiting for new records, or retrying a record that can
+     * still go to the dead-letter log.
+     */
     ACTIVE,
     /**
-     * Repeats a record without a limit or a call of the log, waits for its dead letter log, or its
-     * handler has not returned for a minute.
+     * The consumer is making no progress on at least one slice, or cannot take slices. {@link
+     * ConsumerStatus#problem} gives the cause, such as a record that is retried indefinitely, a
+     * missing dead-letter log, or a handler that has been running for over a minute.
      */
     BLOCKED,
-    /** Has ended. */
+    /** The consumer was closed or has failed. */
     STOPPED
   }
 

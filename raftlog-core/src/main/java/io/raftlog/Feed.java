@@ -2,18 +2,23 @@ package io.raftlog;
 
 import java.util.concurrent.CompletableFuture;
 
-/** The handle of a listener that a {@link RaftLog} calls with records or statuses. Thread-safe. */
+/**
+ * A running delivery of records or statuses to a callback. Close it to stop the delivery.
+ * Thread-safe.
+ */
 public interface Feed extends AutoCloseable {
   /**
-   * Tells when and why the calls have ended. Every failure but {@link NodeClosedException} is also
-   * logged.
+   * Reports when and why the delivery ended. Every failure except {@link NodeClosedException} is
+   * also logged.
    *
-   * @return completes on {@link #close}; fails with what the listener has thrown, or with the log's
-   *     failure. Completing or cancelling it closes this feed
+   * @return a future that completes on {@link #close}, or fails with the callback's exception or
+   *     the log's failure. Completing or cancelling the future closes this feed
    */
   CompletableFuture<Void> ended();
 
-  /** Ends the calls. Does not wait for a call in progress; may be called more than once. */
+  /**
+   * Stops the delivery. Does not wait for a callback in progress, and may be called more than once.
+   */
   @Override
   default void close() {
     ended().complete(null);

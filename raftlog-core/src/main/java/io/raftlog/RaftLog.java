@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A replicated log as seen from one node: appends records exactly once and reads them in order.
- * Every method may be called from any thread. Only {@link #whenRoom} blocks; {@link #blocking} has
- * blocking appends, producers and reads.
+ * A replicated log as seen from one member or client: appends records exactly once and reads them
+ * in order. Every method may be called from any thread. Only {@link #whenRoom} blocks; {@link
+ * #blocking} has blocking appends, producers and reads.
  *
  * <p>Futures complete on the node's callback executor, by default a single thread. A callback there
  * must not wait for another future, for instance with {@code join()}: compose the futures instead,
@@ -30,7 +30,7 @@ public interface RaftLog {
   /**
    * The log's name.
    *
-   * @return the name that was passed to the node's builder
+   * @return the name under which the log was configured or created
    */
   String id();
 
@@ -66,7 +66,8 @@ public interface RaftLog {
    * @param payloads at least one. The payloads, 9 bytes for each, the producer id and 82 bytes for
    *     the list must together fit into the log's batch limit
    * @return the first record's offset
-   * @throws IllegalArgumentException as above, or when the list is empty
+   * @throws IllegalArgumentException when the id or sequence is invalid, the list is empty, or a
+   *     size limit is exceeded
    */
   CompletableFuture<AppendResult> append(
       String producerId, long firstSequence, List<byte[]> payloads);
@@ -81,7 +82,8 @@ public interface RaftLog {
    * @param message payload, key and headers. Together, with 5 bytes for the message and 5 for each
    *     header, they must fit into the log's payload limit
    * @return the record's offset
-   * @throws IllegalArgumentException as above
+   * @throws IllegalArgumentException when the id or sequence is invalid, or a size limit is
+   *     exceeded
    */
   default CompletableFuture<AppendResult> append(
       String producerId, long sequence, Message message) {
@@ -96,7 +98,8 @@ public interface RaftLog {
    * @param messages at least one. The messages, 14 bytes for each, 5 for each header, the producer
    *     id and 82 bytes for the list must together fit into the log's batch limit
    * @return the first record's offset
-   * @throws IllegalArgumentException as above
+   * @throws IllegalArgumentException when the id or sequence is invalid, or a size limit is
+   *     exceeded
    */
   CompletableFuture<AppendResult> appendMessages(
       String producerId, long firstSequence, List<Message> messages);
@@ -175,8 +178,9 @@ public interface RaftLog {
   /**
    * Reads committed records, on any node. Never returns a record that is not committed.
    *
-   * <p>At the end of the log the result is empty: at once or, with {@link ReadOptions#withWaitFor},
-   * when no record was committed in time. To stop waiting, complete or cancel the future.
+   * <p>At the end of the log the result is empty: immediately or, with {@link
+   * ReadOptions#withWaitFor}, when no record was committed in time. To stop waiting, complete or
+   * cancel the future.
    *
    * <p>The future fails with
    *
@@ -188,7 +192,8 @@ public interface RaftLog {
    *   <li>{@link StaleReadException} when this node lags more than the options allow;
    *   <li>{@link BackpressureException} when too many reads already wait, for the log or for this
    *       node's disk, or the results that wait for their callers take too much memory;
-   *   <li>{@link CorruptedLogException} when the record is damaged here and cannot be repaired now;
+   *   <li>{@link CorruptedLogException} when the record is corrupted on this node and cannot be
+   *       repaired now;
    *   <li>{@link LogFailedException} or {@link NodeClosedException} when this node can no longer
    *       serve the log.
    * </ul>
@@ -258,8 +263,8 @@ public interface RaftLog {
    * <ul>
    *   <li>{@link NodeClosedException} when the node is closed;
    *   <li>{@link LogFailedException} when this node's replica has stopped;
-   *   <li>{@link CorruptedLogException} when the next record is damaged here and cannot be repaired
-   *       now;
+   *   <li>{@link CorruptedLogException} when the next record is corrupted on this node and cannot
+   *       be repaired now;
    *   <li>{@link OffsetOutOfRangeException} when a leader has confirmed that the start is beyond
    *       the end;
    *   <li>{@link OffsetTrimmedException} when the next record was trimmed and the options do not
@@ -281,7 +286,7 @@ public interface RaftLog {
    *
    * @param start the first record to deliver
    * @param consumer may block; if it throws, it gets no further record
-   * @return the handle that ends the calls, and shows a failure
+   * @return a feed that stops the delivery when it is closed, and reports a failure
    */
   default Feed subscribe(StartAt start, Consumer<? super LogRecord> consumer) {
     RecordFeed feed = new RecordFeed(id(), consumer);
@@ -302,9 +307,9 @@ public interface RaftLog {
   }
 
   /**
-   * Claims a durable subscription: a named position that is stored in the log. The previous owner,
-   * on any node, is fenced, but not before this node has caught up. The claim is replicated and
-   * durable when the future completes.
+   * Claims a durable subscription: a named committed offset, its <em>position</em>, that is stored
+   * in the log. The previous owner, on any node, is fenced, but not before this node has caught up.
+   * The claim is replicated and durable when the future completes.
    *
    * <p>The future fails with {@link NoLeaderException} or {@link AppendOutcomeUnknownException}
    * when catching up or the claim takes longer than the log's append timeout, with {@link
@@ -333,29 +338,35 @@ public interface RaftLog {
    *
    * @param name the durable subscription's name
    * @param handler gets each record
-   * @return the handle that ends the calls
+   * @return a feed that stops the consumer when it is closed
    */
   default ConsumerFeed consume(String name, ConsumeHandler<? super LogRecord> handler) {
     return consume(name, ConsumeOptions.DEFAULT, handler);
   }
 
   /**
-   * Hands each record to one of the instances that call this with the same name: at least once, and
-   * in order. One instance is active, or several {@linkplain ConsumeOptions#withSlices share the
-   * records by key}. The position is committed after the handler has returned. Does not block.
+   * Joins a consumer group. Instances that call this method with the same name share the log's
+   * records, which are delivered in order and at least once. By default one instance receives all
+   * records; {@linkplain ConsumeOptions#withSlices slices} distribute them by key. The offset is
+   * committed after the handler returns. This method does not block.
    *
-   * <p>An owner that is cut off or paused begins no call after its lease, and commits nothing once
-   * it is replaced. Its last calls may overlap with those of the next owner.
+   * <p>The group receives every record that this instance appends after the call returns, within
+   * the limits of the {@link Retention}. Those appends wait, for up to the append timeout, until
+   * the group's subscription is {@linkplain ConsumerFeed#subscribed durable}.
+   *
+   * <p>An instance that is partitioned or paused starts no handler call after its lease expires,
+   * and cannot commit once it has been replaced. A call in progress may overlap with the next
+   * owner's calls.
    *
    * <p>The feed fails if the node closes, the replica stops, or the subscription cannot be created.
    *
-   * @param name the durable subscription's name: 1 to 255 bytes of UTF-8, with slices 240
+   * @param name the group's name: 1 to 255 bytes of UTF-8, or up to 240 bytes with several slices
    * @param options slices, retries and dead letters
-   * @param handler gets each record; with slices, on several threads at once
-   * @return the handle that ends the calls
-   * @throws IllegalArgumentException when the name is empty or too long, or the log is its own dead
-   *     letter log
-   * @throws IllegalStateException when the node has 1,000 consumers
+   * @param handler receives each record; with several slices, it is called concurrently
+   * @return a feed that stops the consumer when it is closed
+   * @throws IllegalArgumentException when the name is empty or too long, or the log is its own
+   *     dead-letter log
+   * @throws IllegalStateException when this instance already has 1,000 consumers
    */
   default ConsumerFeed consume(
       String name, ConsumeOptions options, ConsumeHandler<? super LogRecord> handler) {
@@ -363,14 +374,15 @@ public interface RaftLog {
   }
 
   /**
-   * The same as {@link #consume(String, ConsumeOptions, ConsumeHandler)}, for batches. A batch has
-   * records of one slice. If the handler throws, it gets them again in batches of one, so that only
-   * a bad record blocks or becomes a dead letter.
+   * Joins a consumer group like {@link #consume(String, ConsumeOptions, ConsumeHandler)}, but
+   * delivers batches. All records of a batch belong to one slice. If the handler throws, the
+   * records are redelivered one at a time, so that only a bad record blocks the slice or becomes a
+   * dead letter.
    *
-   * @param name the durable subscription's name
-   * @param options also the size of a batch
-   * @param handler gets each batch, which is never empty
-   * @return the handle that ends the calls
+   * @param name the group's name
+   * @param options slices, retries, dead letters and the batch size
+   * @param handler receives each batch, which is never empty
+   * @return a feed that stops the consumer when it is closed
    */
   default ConsumerFeed consumeBatches(
       String name, ConsumeOptions options, ConsumeHandler<? super List<LogRecord>> handler) {
@@ -378,39 +390,43 @@ public interface RaftLog {
   }
 
   /**
-   * Lists the consumers of this log on all instances that this node hears. Does not block.
+   * Lists the consumers of this log. A member knows the consumers of all reachable instances; a
+   * client knows only its own. Does not block.
    *
-   * @return their statuses, ordered by name and node. Those of other nodes are up to a second old
+   * @return the statuses, ordered by group and instance. Statuses of other instances are up to a
+   *     second old
    */
   default List<ConsumerStatus> consumers() {
     return List.of();
   }
 
   /**
-   * Moves all slices of a durable subscription at once, also backwards. Consumers go on from there
-   * when their calls in progress have returned. The owner of a {@link Subscription} is fenced.
+   * Moves all slices of a durable subscription to one offset, forwards or backwards. Consumers
+   * continue there when their current handler calls have returned. The owner of a {@link
+   * Subscription} is fenced.
    *
-   * <p>The future fails as an append does, and with {@link IllegalArgumentException} if there is no
-   * such subscription. An offset must be retained, or the log's end. The log's first seek is
-   * refused with {@link BackpressureException} until all members are known to run a version that
-   * has it.
+   * <p>The future fails like that of an append, or with {@link IllegalArgumentException} if the
+   * subscription does not exist. The first seek in a log is rejected with {@link
+   * BackpressureException} until all members are known to support seeks.
    *
    * @param name the subscription's name
-   * @param to the next record to handle
-   * @return the new position
+   * @param to the next record to deliver: a retained record, or the end of the log
+   * @return the new committed offset
    */
   default CompletableFuture<Long> seek(String name, StartAt to) {
     throw noConsumers();
   }
 
   /**
-   * Moves a durable subscription past the one record at which it is blocked. Other slices keep
-   * their positions. Fails as {@link #seek} does, and with {@link IllegalStateException} if no
-   * slice is at that offset, so a repeated call skips nothing more.
+   * Skips the record that blocks a slice. The other slices are not affected. If the record has been
+   * trimmed, all slices that are behind the start of the log move to the first retained record.
+   *
+   * <p>The future fails like that of {@link #seek}, or with {@link IllegalStateException} if no
+   * slice is at the offset. A retry therefore never skips a second record.
    *
    * @param name the subscription's name
-   * @param offset the record's offset, such as {@link ConsumerStatus#blockedOffset}
-   * @return completes when the position is committed
+   * @param offset the record's offset, usually from {@link ConsumerStatus#blockedOffset}
+   * @return a future that completes when the new offset is committed
    */
   default CompletableFuture<Void> skip(String name, long offset) {
     throw noConsumers();
@@ -432,9 +448,9 @@ public interface RaftLog {
   }
 
   /**
-   * Deletes all records before an offset, on every node and for good. Neither the {@link Retention}
-   * nor a durable subscription keeps them. Offsets, producers and positions stay as they are. Any
-   * thread; never blocks.
+   * Deletes all records before an offset, permanently and on every node. Neither the {@link
+   * Retention} nor a durable subscription keeps them. Offsets, producers and positions stay as they
+   * are. Any thread; never blocks.
    *
    * <p>The future completes when the trim is committed, and applied on this node. It fails with
    * {@link OffsetOutOfRangeException} when the offset is beyond the log's end, with {@link
@@ -470,7 +486,8 @@ public interface RaftLog {
   /**
    * The log's retention, as far as this node knows.
    *
-   * @return that of the last {@link #changeRetention}; without one, that of this node's options
+   * @return the retention that {@link #changeRetention} last set, or else the retention in this
+   *     node's options
    */
   default Retention retention() {
     return Retention.FOREVER;
@@ -480,7 +497,7 @@ public interface RaftLog {
    * Hands this node's leadership to the most up-to-date of some members. Appends wait meanwhile,
    * usually for one election. Any thread; never blocks.
    *
-   * <p>The future completes at once if a candidate leads already. It fails with {@link
+   * <p>The future completes immediately if a candidate leads already. It fails with {@link
    * IllegalStateException} when this node does not lead or is connected to no candidate, and with
    * {@link NoLeaderException} when no candidate leads after four election timeouts. Calling again
    * is always safe.
@@ -515,7 +532,7 @@ public interface RaftLog {
   LogStatus status();
 
   /**
-   * Calls a listener with the present status, and then whenever role, term, leader or {@link
+   * Calls a listener with the current status, and then whenever role, term, leader or {@link
    * LogStatus#isReady readiness} changes. The calls come in order and one at a time, on the threads
    * of subscribers; on the calling thread if the node is closed already. The last status has the
    * role {@code CLOSED} or {@code FAILED}. The feed then ends with {@link NodeClosedException} or
@@ -525,7 +542,7 @@ public interface RaftLog {
    *
    * @param listener may block. If it is 1,024 changes behind, it misses some, but never the newest.
    *     If it throws, it gets no further status
-   * @return the handle that ends the calls, and shows a failure
+   * @return a feed that stops the delivery when it is closed, and reports a failure
    */
   default Feed watchStatus(Consumer<? super LogStatus> listener) {
     throw new UnsupportedOperationException(getClass().getName() + " has no status listeners");

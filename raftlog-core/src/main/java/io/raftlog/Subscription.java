@@ -6,9 +6,9 @@ import java.util.concurrent.Flow;
 
 /**
  * Reads records from a durable subscription's position on, and commits that position as its only
- * owner. The position is stored in the log under the subscription's name, and survives every crash.
- * Created by {@link RaftLog#subscription(String)}. Thread-safe; no method blocks. Futures complete
- * on the node's callback executor.
+ * owner. The position is the committed offset. It is stored in the log under the subscription's
+ * name, and survives every crash. Created by {@link RaftLog#subscription(String)}. Thread-safe; no
+ * method blocks. Futures complete on the node's callback executor.
  *
  * <p>Delivery is at least once: a new owner begins at the last committed position, so records that
  * were delivered but not committed are delivered again. Commit a record after its effect is
@@ -33,15 +33,15 @@ public interface Subscription extends AutoCloseable {
   /**
    * The last position that this owner knows to be committed.
    *
-   * @return the offset of the first record that is not done
+   * @return the offset of the first record that is not yet processed
    */
   long position();
 
   /**
    * How many records from the position on this node knows to be committed. The offsets of a state
-   * machine's snapshots and timers count only behind a record that is not done.
+   * machine's snapshots and timers count only behind a record that is not yet processed.
    *
-   * @return the number of records that are not done
+   * @return the number of records that are not yet processed
    */
   long lag();
 
@@ -76,10 +76,10 @@ public interface Subscription extends AutoCloseable {
    *       append any more.
    * </ul>
    *
-   * @param nextOffset the offset of the first record that is not done: the last processed record's
-   *     offset + 1. The records may have been read on another node. If this node does not know the
-   *     log up to there, it first catches up with a linearizable read. That takes at most 10
-   *     seconds, and then fails with {@link NoLeaderException}. The append timeout begins only
+   * @param nextOffset the offset of the first record that is not yet processed: the last processed
+   *     record's offset + 1. The records may have been read on another node. If this node does not
+   *     know the log up to there, it first catches up with a linearizable read. That takes at most
+   *     10 seconds, and then fails with {@link NoLeaderException}. The append timeout begins only
    *     afterwards
    * @return completes when the commit is durable
    * @throws IllegalArgumentException when the offset is negative
@@ -95,37 +95,37 @@ public interface Subscription extends AutoCloseable {
    * {@link LogRecord#NO_SEQUENCE}. This subscription delivers them too.
    *
    * <p>Call in the order of the offsets; the caller need not wait for one call before the next. An
-   * accepted call has no timeout: it is repeated until it has an outcome, and all later commits
-   * wait for it. The future fails
+   * accepted call has no timeout: it is retried until it has an outcome, and all later commits wait
+   * for it. The future fails
    *
    * <ul>
-   *   <li>at once with {@link BackpressureException} when too much waits, when disks are full, or,
-   *       before the log's first results, when a member is not known to run a version that supports
-   *       them. Repeat the call, as {@link RaftLog#whenRoom} does. A commit that would skip refused
-   *       results closes this object instead;
-   *   <li>at once with {@link IllegalStateException} when there are results, and the offset is not
-   *       beyond the position and all accepted calls: a repeated call appends nothing;
+   *   <li>immediately with {@link BackpressureException} when too much waits, when disks are full,
+   *       or, before the log's first results, when a member is not known to run a version that
+   *       supports them. Retry the call, as {@link RaftLog#whenRoom} does. A commit that would skip
+   *       rejected results closes this object instead;
+   *   <li>immediately with {@link IllegalStateException} when there are results, and the offset is
+   *       not beyond the position and all accepted calls: a repeated call appends nothing;
    *   <li>with {@link SubscriptionFencedException}, {@link NodeClosedException} or {@link
    *       LogFailedException} when nothing was appended, and with {@link
    *       AppendOutcomeUnknownException} when that is unknown. Every later commit fails too. Claim
    *       the subscription again, and continue at its position.
    * </ul>
    *
-   * @param nextOffset the offset of the first record that is not done
+   * @param nextOffset the offset of the first record that is not yet processed
    * @param results within the limits of {@link RaftLog#appendMessages}; copied before this method
-   *     returns. An empty list commits only the position, and gives up refused results for this
+   *     returns. An empty list commits only the position, and abandons rejected results for this
    *     offset
    * @return completes when the position and the results are durable
    * @throws IllegalArgumentException when the offset is negative or beyond the end that this node
-   *     knows, or the results are over a limit; the results count as refused
+   *     knows, or the results are over a limit; the results count as rejected
    */
   default CompletableFuture<Void> commit(long nextOffset, List<Message> results) {
     throw new UnsupportedOperationException(getClass().getName() + " cannot commit results");
   }
 
   /**
-   * Removes the subscription and its position from the log. This object is of no use afterwards. A
-   * later claim of the same name creates a new subscription. Fails as {@link #commit(long)} does.
+   * Removes the subscription and its position from the log. This object cannot be used afterwards.
+   * A later claim of the same name creates a new subscription. Fails as {@link #commit(long)} does.
    *
    * @return completes when the removal is durable
    */

@@ -1,10 +1,11 @@
 package io.raftlog;
 
 /**
- * The position of a durable subscription, as far as a node knows it.
+ * The progress of a durable subscription, as far as this instance knows it.
  *
- * @param name the subscription's name
- * @param position the offset of the first record that is not committed as done
- * @param lag how many committed records are not done
+ * @param name the name of the subscription or consumer group
+ * @param position the committed offset, which is the next record to deliver; with several slices,
+ *     the lowest one
+ * @param lag the number of records from that offset to the end of the log
  */
 public record SubscriptionStatus(String name, long position, long lag) {}

@@ -98,7 +98,7 @@ class ConsumingPageTest {
         log.consume(
             "mails",
             record -> {
-              System.out.println("mail for order " + record.offset()); // may block, may throw
+              System.out.println("mail for order " + record.offset()); // may block or throw
             });
     // end
     // snippet slices
@@ -121,29 +121,6 @@ class ConsumingPageTest {
 
   private void bill(LogRecord record) {
     billed.add(record.offset());
-  }
-
-  // snippet once
-  long nextOffset; // in the application's database
-
-  void applyOnce(LogRecord record, Runnable effect) { // in one transaction
-    if (record.offset() >= nextOffset) {
-      effect.run();
-      nextOffset = record.offset() + 1;
-    }
-  }
-
-  // end
-
-  @Test
-  void shouldHaveEachEffectOnce() {
-    for (int delivery = 0; delivery < 2; delivery++) {
-      log.read(0, RECORDS)
-          .join()
-          .records()
-          .forEach(record -> applyOnce(record, () -> bill(record)));
-    }
-    assertThat(billed).isEqualTo(offsets(0));
   }
 
   @Test

@@ -1,0 +1,183 @@
+package io.raftlog.documents;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.raftlog.Consistency;
+import io.raftlog.ConsumeHandler;
+import io.raftlog.DeadLetter;
+import io.raftlog.LogOptions;
+import io.raftlog.LogRecord;
+import io.raftlog.Message;
+import io.raftlog.NodeClosedException;
+import io.raftlog.Producer;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.Retention;
+import io.raftlog.Subscription;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.Test;
+
+/** Runs the recipes of docs/use/exactly-once.md. */
+class ExactlyOncePageTest {
+  // snippet once
+  /** Returns false if the record's effect was committed before. */
+  boolean markApplied(Connection transaction, String group, LogRecord record) throws SQLException {
+    try (var insert = transaction.prepareStatement("INSERT INTO applied VALUES (?, ?)")) {
+      insert.setString(1, group);
+      insert.setLong(2, record.offset());
+      insert.executeUpdate(); // waits if another transaction has inserted the same row
+      return true;
+    } catch (SQLException e) {
+      if ("23505".equals(e.getSQLState())) { // duplicate key in PostgreSQL and H2
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  void applyOnce(Connection db, LogRecord record, ConsumeHandler<Connection> effect)
+      throws Exception {
+    db.setAutoCommit(false);
+    try {
+      if (markApplied(db, "orders/billing", record)) {
+        effect.handle(db);
+        db.commit();
+      }
+    } finally {
+      db.rollback(); // does nothing after a commit
+    }
+  }
+
+  // end
+
+  @Test
+  void shouldApplyEachEffectOnceWhenOwnersOverlapAndRecordsComeOutOfOrder() throws Exception {
+    String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";LOCK_TIMEOUT=30000";
+    ExecutorService owners = Executors.newCachedThreadPool();
+    try (RaftLogNode node = MemoryNode.start();
+        Connection db = DriverManager.getConnection(url)) {
+      execute(
+          db,
+          "CREATE TABLE applied (grp VARCHAR(255), record_offset BIGINT, PRIMARY KEY (grp, record_offset))");
+      execute(db, "CREATE TABLE bills (id INT)");
+      RaftLog log = node.log("orders");
+      log.append("shop", 0, Collections.nCopies(100, new byte[1])).join();
+      List<LogRecord> records = new ArrayList<>(log.read(0, 100).join().records());
+      Collections.reverse(records);
+      Callable<Void> owner =
+          () -> {
+            try (Connection own = DriverManager.getConnection(url)) {
+              for (LogRecord record : records) {
+                applyOnce(own, record, same -> execute(same, "INSERT INTO bills VALUES (1)"));
+              }
+            }
+            return null;
+          };
+      assertThatThrownBy(() -> applyOnce(db, records.get(0), same -> execute(same, "not SQL")))
+          .isInstanceOf(SQLException.class);
+
+      for (Future<Void> run : owners.invokeAll(List.of(owner, owner, owner))) {
+        run.get();
+      }
+
+      assertThat(execute(db, "DELETE FROM bills")).isEqualTo(100);
+    } finally {
+      owners.shutdownNow();
+    }
+  }
+
+  private static int execute(Connection db, String sql) throws SQLException {
+    try (var statement = db.createStatement()) {
+      return statement.executeUpdate(sql);
+    }
+  }
+
+  @SuppressWarnings("ClassCanBeStatic") // the page shows it as a top-level class
+  // snippet copy
+  class Invoicer {
+    final RaftLog orders;
+    final RaftLog invoices;
+    final Subscription hold; // keeps the newest results from being trimmed
+    final Producer writer;
+    final Subscription progress;
+
+    /** Takes over from the previous instance, and finishes its last step. */
+    Invoicer(RaftLog orders, RaftLog invoices) {
+      this.orders = orders;
+      this.invoices = invoices;
+      hold = invoices.subscription("invoicer").join();
+      writer = invoices.producer("invoicer").join(); // fences the previous writer
+      progress = orders.subscription("invoicer").join();
+      long end = invoices.endOffset(Consistency.LINEARIZABLE).join();
+      for (long offset = hold.position(); offset < end; ) {
+        ReadResult results = invoices.read(offset, 500).join();
+        for (LogRecord result : results.records()) {
+          if (result.producerId().equals(writer.id())) {
+            String next = UTF_8.decode(result.headers().get(0).value()).toString();
+            progress.commit(Long.parseLong(next)).join();
+          }
+        }
+        offset = results.nextOffset();
+      }
+    }
+
+    /** Call this in a loop. After any exception, create a new Invoicer. */
+    void step() {
+      long settled = invoices.endOffset(Consistency.LINEARIZABLE).join();
+      ReadOptions fresh = ReadOptions.DEFAULT.withConsistency(Consistency.LINEARIZABLE);
+      ReadResult batch =
+          orders.read(progress.position(), fresh.withWaitFor(Duration.ofSeconds(1))).join();
+      byte[] next = Long.toString(batch.nextOffset()).getBytes(UTF_8);
+      List<Message> results =
+          batch.records().stream()
+              .filter(order -> !DeadLetter.isReplayForOtherGroup(order, "invoicer"))
+              .map(order -> Message.of(order.payloadBytes()).withHeader("next-order", next))
+              .toList();
+      if (!results.isEmpty()) {
+        writer.appendMessages(results).join(); // atomic: all results or none
+      }
+      progress.commit(batch.nextOffset()).join();
+      hold.commit(settled).join();
+    }
+  }
+
+  // end
+
+  @Test
+  void shouldCopyEachRecordOnceIntoALogThatIsTrimmed() {
+    try (RaftLogNode node = MemoryNode.start()) {
+      RaftLog orders = node.log("orders");
+      RaftLog invoices =
+          node.createLog("invoices", LogOptions.builder().retention(Retention.NEEDED).build())
+              .join();
+      orders.append("shop", 0, Collections.nCopies(25, new byte[1])).join();
+      Invoicer first = new Invoicer(orders, invoices);
+      first.step();
+      first.step();
+      first.progress.close(); // the next step fails between its append and its commit
+      assertThatThrownBy(first::step).hasCauseInstanceOf(NodeClosedException.class);
+      await().atMost(Duration.ofSeconds(60)).until(() -> invoices.status().startOffset() > 0);
+      orders.append("shop", 25, new byte[1]).join();
+
+      new Invoicer(orders, invoices).step();
+
+      assertThat(invoices.status().endOffset()).isEqualTo(26);
+    }
+  }
+}
