@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +39,8 @@ final class ElasticCluster implements AutoCloseable {
   private final Map<String, MemoryStorage> storages = new HashMap<>();
   private final Map<String, Set<String>> configured = new HashMap<>();
   private final Map<String, RaftLogNode> nodes = new ConcurrentHashMap<>();
+
+  private final Map<String, RaftLogClient> clients = new ConcurrentHashMap<>();
 
   void form(String... ids) {
     for (String id : ids) {
@@ -83,6 +86,9 @@ final class ElasticCluster implements AutoCloseable {
     configured.get(id).forEach(member -> builder.member(member, "at-" + member));
     logs.forEach(log -> builder.log(log, TestCluster.FAST));
     nodes.put(id, builder.start());
+    if (OnClients.isOn()) {
+      clients.put(id, OnClients.clientOf(node(id)));
+    }
     return node(id);
   }
 
@@ -102,6 +108,7 @@ final class ElasticCluster implements AutoCloseable {
   }
 
   void stop(String id) {
+    Optional.ofNullable(clients.remove(id)).ifPresent(RaftLogClient::close);
     nodes.remove(id).close();
     storages.put(id, storages.get(id).reopened());
   }
@@ -115,7 +122,8 @@ final class ElasticCluster implements AutoCloseable {
   }
 
   RaftLog log(String id) {
-    return node(id).log(TestCluster.LOG);
+    RaftLog own = node(id).log(TestCluster.LOG);
+    return clients.containsKey(id) ? OnClients.log(own, clients.get(id)) : own;
   }
 
   RaftLog create(String id, String log) {
@@ -157,6 +165,7 @@ final class ElasticCluster implements AutoCloseable {
 
   @Override
   public void close() {
+    clients.values().forEach(RaftLogClient::close);
     nodes.values().stream()
         .map(node -> CompletableFuture.runAsync(node::close, task -> new Thread(task).start()))
         .toList()

@@ -120,4 +120,22 @@ class NewGroupContractTest {
       assertThat(handled).containsExactly("1", "3", "5", "7", "4", "6");
     }
   }
+
+  @Test
+  void shouldDeliverACommandThatFollowsConsume() {
+    try (TestCluster cluster = TestCluster.started(3)) {
+      cluster
+          .members()
+          .forEach(
+              id -> cluster.node(id).replicated(TestCluster.LOG, () -> new Ledger(step -> {})));
+      RaftLogs instance = cluster.instance(cluster.other(cluster.awaitLeader()));
+      get(instance.commands(TestCluster.LOG).submit(bytes("old")));
+
+      instance.log(TestCluster.LOG).consume("g", LATEST, this::handle);
+      get(instance.commands(TestCluster.LOG).submit(bytes("new")));
+
+      soon(() -> !handled.isEmpty());
+      assertThat(handled).containsExactly("new");
+    }
+  }
 }

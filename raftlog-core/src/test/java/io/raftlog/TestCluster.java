@@ -157,6 +157,11 @@ final class TestCluster implements AutoCloseable {
     return client == null ? own : OnClients.log(own, client);
   }
 
+  /** The member, or its client when the tests run on clients. */
+  RaftLogs instance(String id) {
+    return clients.containsKey(id) ? clients.get(id) : nodes.get(id);
+  }
+
   List<String> running() {
     return List.copyOf(nodes.keySet());
   }

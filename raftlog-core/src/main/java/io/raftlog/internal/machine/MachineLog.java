@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,12 +48,25 @@ public final class MachineLog {
   final Callbacks callbacks;
   final MachinePorts ports;
 
+  /** False while appends wait for a new consumer group; see {@code AppendGate}. */
+  final BooleanSupplier mayAppend;
+
   /** Why the machine has ended, or is about to. */
   private final AtomicReference<@Nullable RaftLogException> closed = new AtomicReference<>();
 
   private volatile boolean wasClaimed;
 
   public MachineLog(Replica replica, int maxCommandBytes, Callbacks callbacks, MachinePorts ports) {
+    this(replica, maxCommandBytes, callbacks, ports, () -> true);
+  }
+
+  public MachineLog(
+      Replica replica,
+      int maxCommandBytes,
+      Callbacks callbacks,
+      MachinePorts ports,
+      BooleanSupplier mayAppend) {
+    this.mayAppend = mayAppend;
     this.replica = replica;
     this.config = replica.config();
     this.maxCommandBytes = maxCommandBytes;

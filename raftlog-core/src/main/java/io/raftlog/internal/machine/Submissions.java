@@ -166,6 +166,7 @@ final class Submissions {
                   + bytes
                   + " bytes have no answer yet; nothing was appended, retry when some have completed"));
     }
+    isDirect = isDirect && log.mayAppend.getAsBoolean();
     if (isDirect) {
       refused = trySend(submission);
     } else {
@@ -255,7 +256,8 @@ final class Submissions {
    * Hands over the answers, sends what waits, and ends the commands that will get no answer from
    * the records at and after an offset. Returns whether any command has no answer yet.
    */
-  boolean work(long nextOffset, Gate gate, long nowNanos) {
+  boolean work(long nextOffset, Gate ofState, long nowNanos) {
+    Gate gate = ofState == Gate.OPEN && !log.mayAppend.getAsBoolean() ? Gate.CUT_OFF : ofState;
     answering.lock();
     try {
       collect();
@@ -289,7 +291,9 @@ final class Submissions {
         isDirect = false;
         onFailure(waiting.element(), failure);
       } else {
-        isDirect = gate == Gate.OPEN && (isDirect || (hasProducer() && sendWaiting()));
+        isDirect =
+            gate == Gate.OPEN
+                && (isDirect || (log.mayAppend.getAsBoolean() && hasProducer() && sendWaiting()));
       }
       collect();
     } finally {

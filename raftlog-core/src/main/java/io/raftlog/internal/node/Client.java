@@ -6,6 +6,7 @@ import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLog;
 import io.raftlog.internal.handles.CapacityWaiters;
+import io.raftlog.internal.handles.GatedCommands;
 import io.raftlog.internal.handles.NodeLog;
 import io.raftlog.internal.handles.consume.Consumers;
 import io.raftlog.internal.node.observe.EventSource;
@@ -98,7 +99,8 @@ public final class Client {
   }
 
   public Commands commands(String logId) {
-    return open(logId).remote();
+    Open log = open(logId);
+    return new GatedCommands(log.remote(), log.api().gate());
   }
 
   public Optional<RaftLog> findLog(String logId) {

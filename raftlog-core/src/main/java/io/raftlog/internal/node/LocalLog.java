@@ -76,7 +76,8 @@ final class LocalLog {
     replica
         .machine()
         .setCommandCheck(commands == null ? null : payload -> checkCommand(commands, payload));
-    MachineLog log = new MachineLog(replica, options.maxPayloadBytes(), callbacks, threads);
+    MachineLog log =
+        new MachineLog(replica, options.maxPayloadBytes(), callbacks, threads, api.gate()::isOpen);
     return threads.start(
         new ReplicatedMachine<>(
             log,

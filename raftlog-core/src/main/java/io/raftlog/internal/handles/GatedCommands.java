@@ -1,0 +1,37 @@
+package io.raftlog.internal.handles;
+
+import io.raftlog.Answer;
+import io.raftlog.Commands;
+import io.raftlog.ReadOptions;
+import io.raftlog.internal.support.AppendGate;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Sends a client's commands through the log's {@link AppendGate}, since they become records too.
+ */
+public record GatedCommands(Commands machine, AppendGate gate) implements Commands {
+  @Override
+  public CompletableFuture<Answer> submit(byte[] command) {
+    return pass(command, machine::submit);
+  }
+
+  @Override
+  public CompletableFuture<Answer> submit(String requestId, byte[] command) {
+    return pass(command, bytes -> machine.submit(requestId, bytes));
+  }
+
+  private CompletableFuture<Answer> pass(
+      byte[] command, Function<byte[], CompletableFuture<Answer>> submit) {
+    if (gate.isOpen()) {
+      return submit.apply(command);
+    }
+    byte[] copy = command.clone();
+    return gate.pass(copy.length, () -> submit.apply(copy));
+  }
+
+  @Override
+  public CompletableFuture<byte[]> ask(String name, byte[] arguments, ReadOptions options) {
+    return machine.ask(name, arguments, options);
+  }
+}
