@@ -151,7 +151,7 @@ class ConsumeContractTest {
         LongStream.range(0, 26).toArray());
 
     // Each slice fails once, at its first record.
-    soon(() -> log.consumers().get(0).failures() == 4);
+    soon(() -> log.consumers().stream().anyMatch(status -> status.failures() == 4));
   }
 
   @Test

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -108,7 +107,14 @@ final class ElasticCluster implements AutoCloseable {
   }
 
   void stop(String id) {
-    Optional.ofNullable(clients.remove(id)).ifPresent(RaftLogClient::close);
+    RaftLogClient client = clients.remove(id);
+    if (client != null) {
+      client.close();
+      // The member has to pass on that the client's consumers have left.
+      soon(
+          () ->
+              log(id).consumers().stream().noneMatch(status -> status.node().equals(client.id())));
+    }
     nodes.remove(id).close();
     storages.put(id, storages.get(id).reopened());
   }
