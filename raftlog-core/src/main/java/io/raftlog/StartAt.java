@@ -60,7 +60,7 @@ public final class StartAt {
    */
   public static StartAt offset(long offset) {
     if (offset < 0) {
-      throw new IllegalArgumentException("offset must not be negative, is " + offset);
+      throw new IllegalArgumentException("offset must not be negative, but was " + offset);
     }
     return new StartAt(Kind.OFFSET, offset, Instant.MIN);
   }

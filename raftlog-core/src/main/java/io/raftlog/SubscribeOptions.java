@@ -24,7 +24,8 @@ public record SubscribeOptions(OnTrimmed onTrimmed, GapListener gapListener, int
     Objects.requireNonNull(onTrimmed, "onTrimmed must not be null");
     Objects.requireNonNull(gapListener, "gapListener must not be null");
     if (bufferRecords < 1) {
-      throw new IllegalArgumentException("bufferRecords must be at least 1, is " + bufferRecords);
+      throw new IllegalArgumentException(
+          "bufferRecords must be at least 1, but was " + bufferRecords);
     }
   }
 

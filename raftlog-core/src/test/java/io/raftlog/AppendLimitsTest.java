@@ -72,12 +72,12 @@ class AppendLimitsTest {
   void shouldSayWhichSequencesThereAre() {
     assertThatThrownBy(() -> log().append("p", Long.MAX_VALUE, bytes("x")))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("sequence must be from 0 to 2^63 - 2, is " + Long.MAX_VALUE);
+        .hasMessage("sequence must be from 0 to 2^63 - 2, but was " + Long.MAX_VALUE);
     List<byte[]> two = List.of(bytes("x"), bytes("y"));
     assertThatThrownBy(() -> log().append("p", Long.MAX_VALUE - 1, two))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
-            "sequence must be from 0 to 2^63 - 2, is "
+            "sequence must be from 0 to 2^63 - 2, but was "
                 + (Long.MAX_VALUE - 1)
                 + " for the first of 2");
     failure(log().append("p", Long.MAX_VALUE - 1, bytes("x")), UnknownProducerException.class);

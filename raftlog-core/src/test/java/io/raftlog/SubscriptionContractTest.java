@@ -84,10 +84,10 @@ class SubscriptionContractTest {
     cluster = TestCluster.started(1);
     assertThatThrownBy(() -> StartAt.offset(-1))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("offset must not be negative, is -1");
+        .hasMessage("offset must not be negative, but was -1");
     assertThatThrownBy(() -> SubscribeOptions.DEFAULT.withBufferRecords(0))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("bufferRecords must be at least 1, is 0");
+        .hasMessage("bufferRecords must be at least 1, but was 0");
     assertThatThrownBy(() -> log("n1").subscribe(null)).isInstanceOf(NullPointerException.class);
   }
 

@@ -177,7 +177,7 @@ public class DiskTest {
 
         assertThat(log.listener.failures.get(0).cause())
             .isInstanceOf(StorageException.class)
-            .hasMessageContainingAll(temp.toString(), "disk is full", "make room");
+            .hasMessageContainingAll(temp.toString(), "disk is full", "free disk space");
         assertThat(log.listener.lastDurable()).isEqualTo(durable);
         assertThat(other.listener.durable).isEmpty();
         assertThat(log.storage.read(1, 1)).hasSize(1);
@@ -200,7 +200,7 @@ public class DiskTest {
       NodeStartException refused =
           catchThrowableOfType(NodeStartException.class, () -> open(temp.resolve("n1")));
       assertThat(refused.reason()).isEqualTo(NodeStartException.Reason.DIRECTORY_UNUSABLE);
-      assertThat(refused).hasMessageContainingAll(temp.toString(), "make room");
+      assertThat(refused).hasMessageContainingAll(temp.toString(), "free disk space");
       assertThat(mount(temp, "remount,size=64m")).isTrue();
       open(temp.resolve("n1")).close();
     } finally {

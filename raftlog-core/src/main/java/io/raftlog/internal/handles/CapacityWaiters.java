@@ -90,7 +90,8 @@ public final class CapacityWaiters {
         }
         LockSupport.parkNanos(this, RETRY_NANOS);
         if (Thread.interrupted()) {
-          throw new InterruptedException("interrupted while waiting for room: nothing was done");
+          throw new InterruptedException(
+              "interrupted while waiting for capacity; nothing was appended");
         }
       }
     } finally {

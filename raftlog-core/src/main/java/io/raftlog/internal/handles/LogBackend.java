@@ -41,21 +41,21 @@ public interface LogBackend extends LogPort, AppendGate.Limits {
       }
       if (firstSequence < 0 || firstSequence > Long.MAX_VALUE - records.count()) {
         throw new IllegalArgumentException(
-            "sequence must be from 0 to 2^63 - 2, is "
-                + firstSequence
-                + (records.count() > 1 ? " for the first of " + records.count() : ""));
+            "sequence must be from 0 to 2^63 - 2, but was %s%s"
+                .formatted(
+                    firstSequence,
+                    (records.count() > 1 ? " for the first of " + records.count() : "")));
       }
       if (records.longest() > maxPayloadBytes) {
         throw new IllegalArgumentException(
-            "payload, with key and headers, has "
-                + records.longest()
-                + " bytes, maxPayloadBytes is "
-                + maxPayloadBytes);
+            "the payload is too large: with key and headers it has %s bytes, but maxPayloadBytes is %s"
+                .formatted(records.longest(), maxPayloadBytes));
       }
       long bytes = EntryLayout.HEADER_BYTES + EntryDraft.bytesFor(producer, records);
       if (bytes > maxBatchBytes) {
         throw new IllegalArgumentException(
-            "the list needs " + bytes + " bytes as one batch, maxBatchBytes is " + maxBatchBytes);
+            "the list needs %s bytes as one batch, but maxBatchBytes is %s; split the list"
+                .formatted(bytes, maxBatchBytes));
       }
       payloadCheck.accept(records);
     }

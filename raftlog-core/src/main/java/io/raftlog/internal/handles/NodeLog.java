@@ -285,7 +285,8 @@ public final class NodeLog implements RaftLog, ProducerLog {
       long offset, ReadOptions readOptions, @Nullable ReadLease lease) {
     Objects.requireNonNull(readOptions, "read options must not be null");
     if (offset < 0) {
-      throw new IllegalArgumentException("offset must not be negative, is " + offset);
+      throw new IllegalArgumentException(
+          "offset must not be negative, but was %s".formatted(offset));
     }
     return ObservedReads.read(log, offset, readOptions, lease);
   }
@@ -463,7 +464,8 @@ public final class NodeLog implements RaftLog, ProducerLog {
   @Override
   public CompletableFuture<Long> trimBefore(long offset) {
     if (offset < 0) {
-      throw new IllegalArgumentException("offset must not be negative, is " + offset);
+      throw new IllegalArgumentException(
+          "offset must not be negative, but was %s".formatted(offset));
     }
     return log.trimBefore(offset);
   }

@@ -43,7 +43,7 @@ public final class RecordFeed implements Feed, Flow.Subscriber<LogRecord> {
       }
     } catch (Throwable e) {
       LOG.error(
-          "log={} offset={} a feed has ended: exception from its consumer",
+          "log={} offset={} a subscriber was stopped because its callback threw an exception",
           logId,
           record.offset(),
           e);
@@ -55,7 +55,8 @@ public final class RecordFeed implements Feed, Flow.Subscriber<LogRecord> {
   public void onError(Throwable failure) {
     if (!(failure instanceof NodeClosedException
         || failure.getCause() instanceof LogDroppedException)) {
-      LOG.error("log={} a feed of records has ended", logId, failure);
+      LOG.error(
+          "log={} a subscriber was stopped because the log could not be read", logId, failure);
     }
     ended.completeExceptionally(failure);
   }

@@ -121,11 +121,8 @@ public final class ReplicaBackend implements LogBackend {
     }
     return CompletableFuture.failedFuture(
         new BackpressureException(
-            "log "
-                + logId()
-                + ": the first seek, skip or subscription with slices waits until all members are known to run a version that has them. Nothing was changed; start or update "
-                + older
-                + ", then retry"));
+            "log %s: the first seek, skip or sliced group needs all members to run a version that supports it. Nothing was changed; start or update %s, then retry"
+                .formatted(logId(), older)));
   }
 
   @Override
@@ -234,13 +231,8 @@ public final class ReplicaBackend implements LogBackend {
     long limit = replica.positions().trimLimit();
     if (offset > limit) {
       throw new IllegalStateException(
-          "log "
-              + logId()
-              + ": its state machine needs the records from offset "
-              + limit
-              + " on; run `raftlog machine snapshot "
-              + logId()
-              + "`, and trim before the offset that it prints");
+          "log %s: its state machine needs the records from offset %s on; run `raftlog machine snapshot %s`, and trim before the offset that it prints"
+              .formatted(logId(), limit, logId()));
     }
     return replica.trims().trimBefore(offset, timer.nowNanos());
   }

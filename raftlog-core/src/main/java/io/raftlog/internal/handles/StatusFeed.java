@@ -93,7 +93,7 @@ final class StatusFeed implements Feed {
         }
       }
     } catch (Throwable e) {
-      LOG.error("{} a feed has ended: exception from its status listener", name, e);
+      LOG.error("{} a status listener was stopped because it threw an exception", name, e);
       ended.completeExceptionally(e);
     }
   }
@@ -117,7 +117,7 @@ final class StatusFeed implements Feed {
         ? new NodeClosedException(name + ": this node is closed")
         : new LogFailedException(
             RaftLogException.Fate.NOT_APPENDED,
-            name + ": this node's replica has stopped: " + last.failure().get(),
+            "%s: this node's replica has stopped: %s".formatted(name, last.failure().get()),
             null);
   }
 }

@@ -124,9 +124,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     if (replaces == 0 && log.isSliced(id)) {
       return CompletableFuture.failedFuture(
           new IllegalStateException(
-              "subscription \""
-                  + id
-                  + "\" is shared in slices, so it cannot have one owner; use consume, seek or removeSubscription"));
+              "subscription \"%s\" is shared in slices, so it cannot have one owner; use consume, seek or removeSubscription"
+                  .formatted(id)));
     }
     CompletableFuture<Long> first =
         replaces == 0
@@ -198,7 +197,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
 
   private static void checkNotNegative(long nextOffset) {
     if (nextOffset < 0) {
-      throw new IllegalArgumentException("the position must not be negative, is " + nextOffset);
+      throw new IllegalArgumentException(
+          "the position must not be negative, but was %s".formatted(nextOffset));
     }
   }
 
@@ -215,11 +215,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
         ended =
             new NodeClosedException(
                 NodeClosedException.Reason.HANDLE_CLOSED,
-                "subscription \""
-                    + id
-                    + "\" is closed: a commit would have skipped the results for offset "
-                    + passed
-                    + ", which were refused. Claim it again; repeat refused calls, as whenRoom does");
+                "subscription \"%s\" is closed: a commit would have skipped the results for offset %s, which were rejected. Claim it again, and retry rejected commits, for example with whenRoom"
+                    .formatted(id, passed));
       }
       over = ended;
       told = over == null ? tryQueue(nextOffset, results) : CompletableFuture.failedFuture(over);
@@ -242,13 +239,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
       if (nextOffset <= acceptedOffset) {
         return CompletableFuture.failedFuture(
             new IllegalStateException(
-                "subscription \""
-                    + id
-                    + "\": results for offset "
-                    + nextOffset
-                    + " come after a commit of "
-                    + acceptedOffset
-                    + "; this call has appended nothing"));
+                "subscription \"%s\": results for offset %s come after a commit of %s; this call has appended nothing"
+                    .formatted(id, nextOffset, acceptedOffset)));
       }
       refusedOffsets.add(nextOffset); // until it is queued: whatever throws below refuses it too
       records = RecordBodies.ofMessages(results);
@@ -259,7 +251,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     }
     if (nextOffset > log.endOffset()) {
       throw new IllegalArgumentException(
-          "the position " + nextOffset + " is beyond this node's end offset " + log.endOffset());
+          "the position %s is beyond this node's end offset %s"
+              .formatted(nextOffset, log.endOffset()));
     }
     BackpressureException refused = refusal(records);
     return refused == null ? queue(nextOffset, records) : CompletableFuture.failedFuture(refused);
@@ -274,12 +267,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
       return records == null ? null : log.refusalOfResults();
     }
     return new BackpressureException(
-        "subscription \""
-            + id
-            + "\": "
-            + waitingCalls
-            + " commits wait for the one under way; the position was not moved by this one,"
-            + " commit again when some have completed");
+        "subscription \"%s\": %s commits are already waiting, so this commit was rejected; retry when some have completed"
+            .formatted(id, waitingCalls));
   }
 
   private CompletableFuture<Void> queue(long nextOffset, @Nullable RecordBodies records) {
@@ -426,11 +415,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
 
   private AppendOutcomeUnknownException unknown(Throwable cause) {
     return new AppendOutcomeUnknownException(
-        "subscription \""
-            + id
-            + "\": the commit and its results may be in the log; claim it again, and continue at"
-            + " its position: "
-            + cause.getMessage());
+        "subscription \"%s\": the commit and its results may be in the log; claim it again, and continue at its position: %s"
+            .formatted(id, cause.getMessage()));
   }
 
   private void tell(Wave wave, @Nullable Throwable failure) {
@@ -482,7 +468,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     end(
         new NodeClosedException(
             NodeClosedException.Reason.HANDLE_CLOSED,
-            "subscription \"" + id + "\" was closed by its owner"));
+            "subscription \"%s\" was closed by its owner".formatted(id)));
   }
 
   // ---- where its publishers get their records

@@ -73,7 +73,8 @@ public final class TransferCall {
       callbacks.execute(() -> result.complete(status.leader().orElseThrow()));
     } else if (remainingNanos <= 0 || !status.isAlive()) {
       String problem =
-          "none of " + candidates + " has taken over; a new leader must vote and be up to date";
+          "none of %s has taken over; a new leader must vote and be up to date"
+              .formatted(candidates);
       callbacks.execute(
           () -> result.completeExceptionally(new NoLeaderException(describe(problem, status))));
     } else {
@@ -83,6 +84,6 @@ public final class TransferCall {
 
   private String describe(String problem, LogStatus status) {
     String leader = status.leader().map(NodeId::value).orElse("unknown");
-    return "log " + replica.config().logId() + ": " + problem + "; the leader is " + leader;
+    return "log %s: %s; the leader is %s".formatted(replica.config().logId(), problem, leader);
   }
 }

@@ -265,13 +265,11 @@ final class DiskGuard {
     blockingIds = members.stream().filter(node -> has(these, node)).toList();
     accumulator.refuseRecords(blockingIds, internalToo);
     if (these == 0) {
-      log.info("takes appends again");
+      log.info("accepts appends again");
     } else {
       log.warn(
-          "refuses appends until there is room: fullDisks="
-              + blockingIds
-              + " exhausted="
-              + internalToo);
+          "rejects appends until disk space is freed: fullDisks=%s exhausted=%s"
+              .formatted(blockingIds, internalToo));
     }
   }
 }

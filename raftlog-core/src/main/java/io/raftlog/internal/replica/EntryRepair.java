@@ -149,10 +149,8 @@ final class EntryRepair {
       parts
           .log()
           .warn(
-              "asks the other members for damaged entry "
-                  + read.index()
-                  + ": "
-                  + AppendFailures.reason(read.cause()));
+              "requests corrupted entry %s from the other members: %s"
+                  .formatted(read.index(), AppendFailures.reason(read.cause())));
     }
     state = State.FETCHING;
     request(read.index());
@@ -236,13 +234,8 @@ final class EntryRepair {
     parts
         .log()
         .warn(
-            "has repaired entries "
-                + first
-                + " to "
-                + last
-                + " from peer="
-                + from
-                + "; check this node's disk");
+            "has repaired entries %s to %s from peer=%s; check this node's disk"
+                .formatted(first, last, from));
     damaged.remove(first, last);
     retry(first, last);
     scan.checkAll();
@@ -310,7 +303,7 @@ final class EntryRepair {
           low = middle + 1;
         }
       }
-      return "`raftlog trim " + parts.config().logId() + " --before " + Math.max(1, low) + "`";
+      return "`raftlog trim %s --before %s`".formatted(parts.config().logId(), Math.max(1, low));
     } catch (Throwable e) {
       return ANY_TRIM;
     }
@@ -327,20 +320,11 @@ final class EntryRepair {
     }
     Throwable cause = reads.get(0).cause();
     String problem =
-        "entry "
-            + index
-            + " is damaged on node "
-            + core.config().self()
-            + " ("
-            + AppendFailures.reason(cause)
-            + ") and not repaired: "
-            + why
-            + ". If no member has an intact copy, also none that is down, "
-            + trim
-            + " drops the entry and all records before it";
+        "entry %s is corrupted on node %s (%s) and was not repaired: %s. First start any member that is down. If no member has an intact copy, %s deletes the entry and all records before it"
+            .formatted(index, core.config().self(), AppendFailures.reason(cause), why, trim);
     if (damaged.isEmpty() || havePassed(REPORT_TIMEOUTS, reportedNanos)) {
       reportedNanos = roundNanos;
-      parts.log().error("fails the reads of an entry, and followers wait for it: " + problem);
+      parts.log().error("cannot serve an entry to readers or followers: %s".formatted(problem));
     }
     damaged.add(index, problem);
     StorageException failure = StorageException.corrupted(problem, cause);

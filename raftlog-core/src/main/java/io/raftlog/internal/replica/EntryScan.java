@@ -106,20 +106,19 @@ final class EntryScan {
       parts
           .log()
           .error(
-              "cannot read entry "
-                  + index
-                  + ": "
-                  + AppendFailures.reason(cause)
-                  + ". A read of it will stop this replica. Check this node's disk");
+              "cannot read entry %s: %s. A read of it will stop this replica. Check this node's disk"
+                  .formatted(index, AppendFailures.reason(cause)));
     }
     passed(index, 1);
   }
 
   private void end() {
     if (unreadable > 0) {
-      parts.log().warn("has checked its entries before " + toIndex + ": unreadable=" + unreadable);
+      parts
+          .log()
+          .warn("has checked its entries before %s: unreadable=%s".formatted(toIndex, unreadable));
     } else if (isUrgent) {
-      parts.log().info("has checked its entries before " + toIndex + ": all are intact now");
+      parts.log().info("has checked its entries before %s: all are intact now".formatted(toIndex));
     }
     isUrgent = false;
     begin(0);

@@ -152,11 +152,10 @@ final class FollowerLags {
         && entry.index() > core.role().matchIndex(follower)
         && entry.isStillOlder().getAsBoolean()) {
       return Optional.of(
-          "runs a version of raftlog that is too old for this log's "
-              + (entry.level() == FeatureLevels.COMPRESSION ? "compressed " : "")
-              + "entries (feature level "
-              + entry.level()
-              + "), and cannot catch up; update it");
+          "runs a version of raftlog that is too old for this log's %sentries (feature level %s), and cannot catch up; update it"
+              .formatted(
+                  (entry.level() == FeatureLevels.COMPRESSION ? "compressed " : ""),
+                  entry.level()));
     }
     tooNew.remove(follower);
     return damaged

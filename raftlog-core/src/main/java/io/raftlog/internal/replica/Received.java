@@ -71,7 +71,7 @@ record Received(Envelope envelope, List<LogEntry> entries, ByteBuffer body) {
       EntryHeader header = entry.header();
       if (header.term() < term || header.term() > maxTerm) {
         throw new MalformedEntryException(
-            "entry " + index + " has term " + header.term() + " after " + term);
+            "entry %s has term %s after %s".formatted(index, header.term(), term));
       }
       term = header.term();
       entries.add(entry);

@@ -16,9 +16,8 @@ record ConsumeCall(
     Objects.requireNonNull(options, "consume options must not be null");
     if (!group.canHave(options.slices())) {
       throw new IllegalArgumentException(
-          "the name of a subscription with slices has at most "
-              + SubscriptionId.MAX_GROUP_BYTES
-              + " bytes of UTF-8");
+          "the name of a consumer group with several slices must be at most %s bytes of UTF-8"
+              .formatted(SubscriptionId.MAX_GROUP_BYTES));
     }
     options
         .deadLetters()

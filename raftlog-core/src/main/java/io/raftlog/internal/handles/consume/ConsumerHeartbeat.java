@@ -137,7 +137,7 @@ record ConsumerHeartbeat(
             readSlices(in));
     if (!SubscriptionId.of(presence.name()).canHave(presence.slices())
         || presence.held().length() > presence.slices()) {
-      throw new IOException("impossible slices of " + presence);
+      throw new IOException("invalid slices in the heartbeat of %s".formatted(presence));
     }
     return new Entry(
         presence,

@@ -121,11 +121,8 @@ public final class Consumers {
     if (count.incrementAndGet() > MAX_CONSUMERS) {
       count.decrementAndGet();
       throw new IllegalStateException(
-          "node "
-              + ports.self()
-              + " has "
-              + MAX_CONSUMERS
-              + " consumers, which is the limit; close one first");
+          "node %s has %s consumers, which is the limit; close one first"
+              .formatted(ports.self(), MAX_CONSUMERS));
     }
     own.put(consumer.id(), consumer);
     RaftLogException cause = closing;

@@ -91,14 +91,16 @@ public final class DeadLetters {
   static void check(String logId, SubscriptionId group, int slices, String targetId) {
     if (targetId.equals(logId)) {
       throw new IllegalArgumentException(
-          "log " + logId + " cannot take its own dead letters: the consumer would get them again");
+          "log %s cannot store its own dead letters, because they would be redelivered; choose another dead-letter log"
+              .formatted(logId));
     }
     int excess =
         writerName(logId, group, slices - 1, slices).getBytes(UTF_8).length
             - EntryLayout.MAX_PRODUCER_ID_BYTES;
     if (excess > 0) {
       throw new IllegalArgumentException(
-          "the subscription's name is " + excess + " bytes too long for one with dead letters");
+          "the group's name is %s bytes too long to be used with a dead-letter log; shorten it"
+              .formatted(excess));
     }
   }
 
@@ -110,7 +112,9 @@ public final class DeadLetters {
         .orElseGet(
             () ->
                 CompletableFuture.failedFuture(
-                    new IllegalStateException("this node has no log " + targetId)));
+                    new IllegalStateException(
+                        "the dead-letter log %s does not exist on this instance"
+                            .formatted(targetId))));
   }
 
   /**

@@ -52,7 +52,7 @@ final class RemoteConsumers {
   /** Throws for a report that no client sends. */
   static ConsumerHeartbeat decode(NodeId client, ByteBuffer bytes) {
     if (ConsumerHeartbeat.consumersOf(bytes) > Consumers.MAX_CONSUMERS) {
-      throw new IllegalArgumentException("a report has too many consumers");
+      throw new IllegalArgumentException("the heartbeat lists too many consumers");
     }
     ConsumerHeartbeat report = ConsumerHeartbeat.decode(client, bytes);
     for (ConsumerHeartbeat.Entry entry : report.consumers()) {
@@ -109,13 +109,8 @@ final class RemoteConsumers {
       visitor.refuse(
           presence.id(),
           true,
-          "principal \""
-              + visitor.principal()
-              + "\" may not consume \""
-              + presence.name()
-              + "\" on log "
-              + presence.logId()
-              + "; it needs the rights to read and to subscribe");
+          "principal \"%s\" may not consume \"%s\" on log %s; it needs the read and subscribe permissions"
+              .formatted(visitor.principal(), presence.name(), presence.logId()));
       return false;
     }
     if (last != null) {
@@ -126,11 +121,8 @@ final class RemoteConsumers {
       visitor.refuse(
           presence.id(),
           false,
-          "member "
-              + ports.self()
-              + " serves as many consumers as it may: "
-              + MAX_GUESTS
-              + " of all clients, or half of that of one principal");
+          "member %s rejected the consumer: consumer limit reached (%s for all clients, and half as many per principal)"
+              .formatted(ports.self(), MAX_GUESTS));
     }
     return room > 0 && ports.port(presence.logId()).isPresent();
   }

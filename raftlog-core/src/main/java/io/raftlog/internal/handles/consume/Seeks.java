@@ -88,12 +88,9 @@ public final class Seeks {
             slices -> {
               if (slices.stream().noneMatch(id -> log.positions().positionOf(id) == offset)) {
                 throw new IllegalStateException(
-                    "subscription \""
-                        + group
-                        + "\" does not stand at a record with offset "
-                        + offset
-                        + ", so nothing was skipped; its position is "
-                        + log.positions().groupPositions().get(group.toString()));
+                    "subscription \"%s\" has no slice at offset %s, so nothing was skipped; its committed offset is %s"
+                        .formatted(
+                            group, offset, log.positions().groupPositions().get(group.toString())));
               }
               return seek(group, Mode.SKIP, 0, offset);
             });
@@ -184,7 +181,7 @@ public final class Seeks {
               List<SubscriptionId> slices = slicesOf(group);
               if (slices.isEmpty()) {
                 throw new IllegalArgumentException(
-                    "log " + log.logId() + " has no subscription \"" + group + "\"");
+                    "log %s has no subscription \"%s\"".formatted(log.logId(), group));
               }
               return slices;
             });

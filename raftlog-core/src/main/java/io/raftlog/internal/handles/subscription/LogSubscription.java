@@ -147,7 +147,7 @@ final class LogSubscription implements Flow.Subscription {
   @Override
   public void request(long n) {
     if (n <= 0) {
-      fail(new IllegalArgumentException("§3.9: request must be positive, is " + n));
+      fail(new IllegalArgumentException("§3.9: request must be positive, but was %s".formatted(n)));
       return;
     }
     demand.accumulateAndGet(n, (a, b) -> a > Long.MAX_VALUE - b ? Long.MAX_VALUE : a + b);
@@ -270,10 +270,7 @@ final class LogSubscription implements Flow.Subscription {
     Runnable warn =
         () ->
             LOG.warn(
-                "{} subscribers wait for memory, because those that block or are slow hold this"
-                    + " node's share for records: waiting={} heldBytes={} shareBytes={}; let"
-                    + " consumers return sooner (a thread dump shows them), run fewer of them on"
-                    + " this node, or raise the heap, of which the share is an eighth",
+                "{} subscribers wait for memory, because slow or blocked subscribers hold the whole read budget: waiting={} heldBytes={} shareBytes={}. Find them in a thread dump, run fewer subscribers on this node, or increase the heap; the budget is an eighth of it",
                 name,
                 budget.waiting(),
                 budget.heldBytes(),
@@ -342,7 +339,11 @@ final class LogSubscription implements Flow.Subscription {
   private void pause(Throwable cause) {
     long delay = FIRST_PAUSE_NANOS << Math.min(failures, MAX_DOUBLINGS);
     if (failures++ == 0 && warnings.isDue(threads.nowNanos())) {
-      LOG.warn("{} subscription={} waits, will read again: {}", name, number, cause.getMessage());
+      LOG.warn(
+          "{} subscription={} could not read, and will retry: {}",
+          name,
+          number,
+          cause.getMessage());
     }
     CompletableFuture<Void> over = new CompletableFuture<>();
     await(over, nothing -> {});

@@ -78,10 +78,7 @@ public final class PooledDeliveries implements DeliveryThreads {
 
   private void warnOfShortage() {
     LOG.warn(
-        "node={} subscribers wait for a thread, because those that block or are slow hold all {}:"
-            + " waiting={}; let consumers return sooner (a thread dump shows them), run fewer of"
-            + " them on this node, or use a Flow.Subscriber that hands each record on and requests"
-            + " the next when that is done",
+        "node={} subscribers wait for a thread, because slow or blocked subscribers occupy all {} threads: waiting={}. Find them in a thread dump, run fewer subscribers on this node, or use a Flow.Subscriber that processes records asynchronously",
         node,
         maxRunning,
         waiting.size());

@@ -135,7 +135,7 @@ public final class Admission {
   private void append(LogEntry entry) {
     long index = core.propose(entry.extent());
     if (index != entry.index()) {
-      throw new IllegalStateException("proposed entry " + entry.index() + ", got " + index);
+      throw new IllegalStateException("proposed entry %s, got %s".formatted(entry.index(), index));
     }
     tail.append(entry);
   }

@@ -139,12 +139,8 @@ public final class AppendAccumulator {
       return null;
     }
     return new BackpressureException(
-        "log "
-            + config.logId()
-            + ": the disks of "
-            + full
-            + " are full, and nothing was appended. Trim the log (`raftlog trim`), shorten its"
-            + " retention (`raftlog retention`), or make room on these disks; then retry. No restart is needed");
+        "log %s: the disks of %s are full, and nothing was appended. Trim the log (`raftlog trim`), shorten its retention (`raftlog retention`), or free disk space; then retry. No restart is needed"
+            .formatted(config.logId(), full));
   }
 
   /** A state machine's own records may use the reserve: only a snapshot lets its log be trimmed. */
@@ -154,12 +150,8 @@ public final class AppendAccumulator {
       return null;
     }
     return new BackpressureException(
-        "log "
-            + config.logId()
-            + ": the disks of "
-            + full
-            + " are full, and too little of their reserve is left for a snapshot. Make room on"
-            + " these disks, or restart their nodes with a smaller diskReserveBytes; then retry");
+        "log %s: the disks of %s are full, and too little of their reserve is left for a snapshot. Free disk space, or restart these nodes with a smaller diskReserveBytes; then retry"
+            .formatted(config.logId(), full));
   }
 
   /** Why a position with records is refused now, whatever its size; null if it is not. */
@@ -169,12 +161,8 @@ public final class AppendAccumulator {
       return refusalOfRecords();
     }
     return new BackpressureException(
-        "log "
-            + config.logId()
-            + ": the first commit with results waits for members "
-            + older
-            + ", which are not known to run a version that supports it. Nothing was appended;"
-            + " start or upgrade them, then retry");
+        "log %s: the first commit with results waits for members %s, which are not known to run a version that supports it. Nothing was appended; start or upgrade them, then retry"
+            .formatted(config.logId(), older));
   }
 
   /** Refuses the log's first position with records until all members can parse it. */
@@ -243,24 +231,17 @@ public final class AppendAccumulator {
     unreserve(bytes);
     if (fits) {
       return new BackpressureException(
-          "log "
-              + config.logId()
-              + ": all logs of this node together have reached the in-flight limit, this log has "
-              + (allBytes - bytes)
-              + " bytes; nothing was appended, retry when some appends have completed");
+          "log %s: all logs of this node together have reached the in-flight limit, this log has %s bytes; nothing was appended, retry when some appends have completed"
+              .formatted(config.logId(), (allBytes - bytes)));
     }
     return new BackpressureException(
-        "log "
-            + config.logId()
-            + ": "
-            + (appends - 1)
-            + " appends of "
-            + (allBytes - bytes)
-            + " bytes have no outcome yet (limits "
-            + config.maxInFlightAppends()
-            + " and "
-            + config.maxInFlightBytes()
-            + "); nothing was appended, retry when some have completed");
+        "log %s: %s appends of %s bytes are in flight (limits %s and %s); nothing was appended, retry when some have completed"
+            .formatted(
+                config.logId(),
+                (appends - 1),
+                (allBytes - bytes),
+                config.maxInFlightAppends(),
+                config.maxInFlightBytes()));
   }
 
   /** Frees the bytes of an append that has an outcome. */

@@ -61,10 +61,10 @@ public final class AppendFailures {
     if (append.attempts > 0) {
       return unknown(append);
     }
-    String why =
-        formed ? "no leader with room for the call was reached before the deadline" : notFormed();
+    String why = formed ? "no leader accepted the call before the deadline" : notFormed();
     return new NoLeaderException(
-        "log " + logId + ": " + what(append) + why + "; definitely not appended, " + again(append));
+        "log %s: %s%s; definitely not appended, %s"
+            .formatted(logId, what(append), why, again(append)));
   }
 
   /** No leader has confirmed in time what is committed, or this node has not caught up with it. */
@@ -75,14 +75,12 @@ public final class AppendFailures {
                 + " up with it"
             : notFormed();
     return new NoLeaderException(
-        "log " + logId + ": " + why + "; try again, here or on another node");
+        "log %s: %s; try again, here or on another node".formatted(logId, why));
   }
 
   private String notFormed() {
-    return "as far as this node knows this log has not been formed yet, which takes all of its"
-        + " members "
-        + members
-        + ": check that each of them runs with this log and these members, and reaches the others";
+    return "as far as this node knows this log has not been formed yet. Bootstrapping needs all of its members %s: check that each of them runs with this log and these members, and can reach the others"
+        .formatted(members);
   }
 
   /** Names the subject of a control run as its caller knows it; empty for records. */
@@ -99,11 +97,11 @@ public final class AppendFailures {
   private static String again(PendingAppend append) {
     if (append instanceof PendingAppend.Control control) {
       return switch (control.run.kind()) {
-        case REGISTRATION -> "ask for the producer again";
-        case CLAIM -> "ask for the subscription again";
+        case REGISTRATION -> "register the producer again";
+        case CLAIM -> "claim the subscription again";
         case POSITION, RESULTS -> "commit again";
         case REMOVAL -> "remove it again";
-        case SEEK -> "look at its position, and call again";
+        case SEEK -> "check the committed offset before you retry";
         case RECORDS, PRECEDENCE ->
             throw new IllegalArgumentException("not a control run of a caller");
       };
@@ -114,20 +112,18 @@ public final class AppendFailures {
   /** The append may be in the log. */
   RaftLogException unknown(PendingAppend append) {
     return new AppendOutcomeUnknownException(
-        "log "
-            + logId
-            + ": "
-            + (append instanceof PendingAppend.Control ? what(append) + "it" : append)
-            + " was handed to a leader "
-            + append.attempts
-            + " times and has no outcome; "
-            + again(append));
+        "log %s: %s was sent to a leader %s times, and its outcome is unknown; %s"
+            .formatted(
+                logId,
+                (append instanceof PendingAppend.Control ? what(append) + "it" : append),
+                append.attempts,
+                again(append)));
   }
 
   /** The node is closed. */
   public NodeClosedException closed() {
     return new NodeClosedException(
-        "log " + logId + ": this node is closed; nothing was appended, use another node");
+        "log %s: this node is closed; nothing was appended, use another node".formatted(logId));
   }
 
   /** The replica has stopped for good. */
@@ -137,10 +133,8 @@ public final class AppendFailures {
     }
     return new LogFailedException(
         fate,
-        "log "
-            + logId
-            + ": this node's replica has stopped, the other nodes go on, use one of them: "
-            + reason(cause),
+        "log %s: this node's replica has stopped; use another node. Cause: %s"
+            .formatted(logId, reason(cause)),
         cause);
   }
 

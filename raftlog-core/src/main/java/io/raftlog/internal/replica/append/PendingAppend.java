@@ -231,7 +231,7 @@ public abstract sealed class PendingAppend {
 
     @Override
     public String toString() {
-      return "producer \"" + producer + "\" sequence " + firstSequence;
+      return "producer \"%s\" sequence %s".formatted(producer, firstSequence);
     }
   }
 

@@ -98,7 +98,8 @@ public record Checkpoint(
       byte version = from.get();
       if (version != VERSION && version != UNTRIMMED_VERSION) {
         throw new MalformedEntryException(
-            "checkpoint format version " + version + ", this version reads up to " + VERSION);
+            "checkpoint format version %s, this version reads up to %s"
+                .formatted(version, VERSION));
       }
       long appliedIndex = from.getLong();
       long endOffset = from.getLong();
@@ -121,7 +122,7 @@ public record Checkpoint(
       return new Checkpoint(
           appliedIndex, endOffset, timestamp, logTime, membership, tables, marks, steps);
     } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
-      throw new MalformedEntryException("the checkpoint is cut off: " + e);
+      throw new MalformedEntryException("the checkpoint is truncated: %s".formatted(e));
     }
   }
 

@@ -57,7 +57,7 @@ final class HardStateCodec {
       byte version = from.get();
       if (version != VERSION) {
         throw new MalformedEntryException(
-            "hard state format version " + version + ", this version reads " + VERSION);
+            "hard state format version %s, this version reads %s".formatted(version, VERSION));
       }
       long term = from.getLong();
       long commitIndex = from.getLong();

@@ -28,7 +28,7 @@ public final class ImportState {
     if (incomplete().equals(stored.hardState())) {
       throw new NodeStartException(
           NodeStartException.Reason.OTHER,
-          "log " + logId + ": its import was interrupted; import the file again",
+          "log %s: its import was interrupted; import the file again".formatted(logId),
           null);
     }
   }

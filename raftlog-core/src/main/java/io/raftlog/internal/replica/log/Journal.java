@@ -64,7 +64,7 @@ public final class Journal implements StorageListener {
   public void onFailure(long writeId, Throwable cause) {
     Throwable known =
         cause == null
-            ? new StorageException("write " + writeId + " failed, no cause was given", null)
+            ? new StorageException("write %s failed, no cause was given".formatted(writeId), null)
             : cause;
     failure.compareAndSet(null, known);
     wakeUp.run();
@@ -109,7 +109,7 @@ public final class Journal implements StorageListener {
     for (long index = write.fromIndex(); index <= write.toIndex(); index++) {
       LogEntry entry = tail.get(index);
       if (entry == null) {
-        throw new IllegalStateException("entry " + index + " is not in memory to be written");
+        throw new IllegalStateException("entry %s is not in memory to be written".formatted(index));
       }
       entries.add(entry.stored());
       bytes += entry.length();
@@ -190,7 +190,7 @@ public final class Journal implements StorageListener {
     long durableId = durable.get();
     if (durableId > lastWriteId) {
       throw new IllegalStateException(
-          "the storage reported write " + durableId + ", the last one is " + lastWriteId);
+          "the storage reported write %s, the last one is %s".formatted(durableId, lastWriteId));
     }
     long coreWriteId = 0;
     while (!inFlight.isEmpty() && inFlight.peek().storageWriteId() <= durableId) {

@@ -58,7 +58,7 @@ public final class LogApplier {
         LogEntry entry = tail.get(appliedIndex + 1);
         if (entry == null) {
           throw new IllegalStateException(
-              "committed entry " + (appliedIndex + 1) + " is not in memory");
+              "committed entry %s is not in memory".formatted((appliedIndex + 1)));
         }
         apply(entry, listener);
       }
@@ -114,14 +114,12 @@ public final class LogApplier {
     if (entry.index() != appliedIndex + 1
         || entry.header().firstOffset() != tail.appliedEndOffset()) {
       throw new InvariantViolation(
-          "entry "
-              + entry.index()
-              + " with first offset "
-              + entry.header().firstOffset()
-              + " follows entry "
-              + appliedIndex
-              + " with end offset "
-              + tail.appliedEndOffset());
+          "entry %s with first offset %s follows entry %s with end offset %s"
+              .formatted(
+                  entry.index(),
+                  entry.header().firstOffset(),
+                  appliedIndex,
+                  tail.appliedEndOffset()));
     }
     if (awaited == null) {
       feed(entry, listener);
@@ -167,7 +165,7 @@ public final class LogApplier {
     for (long index = appliedIndex + 1; index <= tail.cache().toIndex(); index++) {
       LogEntry entry = tail.get(index);
       if (entry == null) {
-        throw new IllegalStateException("uncommitted entry " + index + " is not in memory");
+        throw new IllegalStateException("uncommitted entry %s is not in memory".formatted(index));
       }
       withTail.feed(entry, subject -> {});
     }

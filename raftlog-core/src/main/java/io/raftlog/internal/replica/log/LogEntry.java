@@ -264,7 +264,8 @@ public final class LogEntry {
   /** Checks that the entry has the expected index. */
   public LogEntry mustBe(long index) {
     if (index() != index) {
-      throw new MalformedEntryException("found entry " + index() + " in the place of " + index);
+      throw new MalformedEntryException(
+          "found entry %s in the place of %s".formatted(index(), index));
     }
     return this;
   }
@@ -293,7 +294,7 @@ public final class LogEntry {
     }
     if (count != header.recordCount()) {
       throw new MalformedEntryException(
-          count + " records, the header says " + header.recordCount());
+          "%s records, the header says %s".formatted(count, header.recordCount()));
     }
   }
 }

@@ -81,7 +81,7 @@ final class RecordIndex {
       runs++;
     }
     if (records != count) {
-      throw new MalformedEntryException(records + " records, the header says " + count);
+      throw new MalformedEntryException("%s records, the header says %s".formatted(records, count));
     }
     return new RecordIndex(
         entry, at, Arrays.copyOf(runFirst, runs), runProducer, runSequence, internal);

@@ -68,11 +68,8 @@ public record Recovery(
     if (cause instanceof StorageException ofStorage && !ofStorage.isCorruption()) {
       return new NodeStartException(
           NodeStartException.Reason.DIRECTORY_UNUSABLE,
-          "log "
-              + logId
-              + ": the stored data cannot be read: "
-              + cause.getMessage()
-              + ". Nothing was changed. Check the disk, and start the node again",
+          "log %s: the stored data cannot be read: %s. Nothing was changed. Check the disk, and start the node again"
+              .formatted(logId, cause.getMessage()),
           cause);
     }
     return contradiction(logId, cause);
@@ -107,14 +104,8 @@ public record Recovery(
   private static NodeStartException contradiction(String logId, Exception cause) {
     return new NodeStartException(
         NodeStartException.Reason.CORRUPTED,
-        "log "
-            + logId
-            + ": the stored data cannot be trusted: "
-            + cause.getMessage()
-            + ". Nothing was changed. Keep this node's data: it may have the only copy of"
-            + " acknowledged records. Only if the other members have a leader without this node,"
-            + " move the data away and start with an empty directory. Otherwise empty no directory,"
-            + " and see raftlog's docs/operate/damage.md",
+        "log %s: the stored data cannot be trusted: %s. Nothing was changed. Keep this node's data: it may have the only copy of acknowledged records. Only if the other members have a leader without this node, move the data away and start with an empty directory. Otherwise empty no directory, and see raftlog's docs/operate/damage.md"
+            .formatted(logId, cause.getMessage()),
         cause);
   }
 
@@ -147,17 +138,15 @@ public record Recovery(
     Mark base = checkpoint.marks().base();
     check(
         stored.firstIndex() <= base.index() + 1,
-        "the log begins at entry " + stored.firstIndex() + " instead of " + (base.index() + 1));
+        "the log begins at entry %s instead of %s"
+            .formatted(stored.firstIndex(), (base.index() + 1)));
     boolean isRestoring = base.index() > 0 && checkpoint.appliedIndex() > stored.lastIndex();
     long commit =
         Math.max(hard.commitIndex(), isRestoring ? stored.lastIndex() : checkpoint.appliedIndex());
     check(
         commit <= stored.lastIndex(),
-        "the log ends at entry "
-            + stored.lastIndex()
-            + ", but entries up to "
-            + commit
-            + " were durable here, so the storage is an older copy, or has lost entries");
+        "the log ends at entry %s, but entries up to %s were durable here, so the storage is an older copy, or has lost entries"
+            .formatted(stored.lastIndex(), commit));
     List<LogEntry> committed = new ArrayList<>();
     List<LogEntry> uncommitted = new ArrayList<>();
     readAfter(checkpoint.appliedIndex(), commit, stored, storage, committed, uncommitted);
@@ -209,13 +198,13 @@ public record Recovery(
     long next = appliedIndex + 1;
     while (next <= stored.lastIndex()) {
       List<ByteBuffer> read = storage.read(next, READ_BYTES);
-      check(!read.isEmpty(), "entry " + next + " of " + stored.lastIndex() + " is missing");
+      check(!read.isEmpty(), "entry %s of %s is missing".formatted(next, stored.lastIndex()));
       for (ByteBuffer bytes : read) {
         LogEntry entry = LogEntry.parse(bytes).mustBe(next).checkBody();
         long term = termOf(next, stored);
         check(
             entry.term() == term,
-            "entry " + next + " has term " + entry.term() + ", the term index says " + term);
+            "entry %s has term %s, the term index says %s".formatted(next, entry.term(), term));
         (next <= commitIndex ? committed : uncommitted).add(entry);
         next++;
       }

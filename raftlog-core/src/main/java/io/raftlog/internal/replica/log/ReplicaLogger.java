@@ -54,8 +54,7 @@ public final class ReplicaLogger {
         recovery.committed().size() + recovery.uncommitted().size());
     if (recovery.core().lastIndex() == 0) {
       LOG.info(
-          "node={} log={} is empty: it is formed when all members run, or brought up to date"
-              + " by the others if they have it already members={}",
+          "node={} log={} is empty. It is bootstrapped when all members are running, or copied from them if it already exists: members={}",
           node,
           logId,
           members);
@@ -99,9 +98,7 @@ public final class ReplicaLogger {
   private void beginInterval(long nowNanos) {
     if (withheld > 0) {
       LOG.warn(
-          "node={} log={} changed its role {} times more within a minute: is its election timeout"
-              + " too short for the leader's heartbeat interval, or for the network? Configure the"
-              + " same options on every node",
+          "node={} log={} changed its role {} more times within a minute. The election timeout may be too short for the network or for the leader's heartbeat interval; configure the same options on every node",
           node,
           logId,
           withheld);
@@ -142,25 +139,19 @@ public final class ReplicaLogger {
     switch (notice.kind()) {
       case AWAITING_READMISSION ->
           LOG.warn(
-              "node={} log={} peer={}: this node's storage is not the one that the cluster knows"
-                  + " (it was emptied or replaced); it neither votes nor counts until it has been"
-                  + " brought up to date and re-admitted by the others, which happens by itself",
+              "node={} log={} peer={}: this node's disk was wiped or replaced. The node does not vote until the other members have brought it up to date and re-admitted it, which happens automatically",
               node,
               logId,
               notice.peer());
       case FOREIGN_FORMATION ->
           LOG.error(
-              "node={} log={} peer={}: belongs to another formation of this cluster and is ignored;"
-                  + " one of the two has old or foreign data: stop that one, and start it with its"
-                  + " own directory or an empty one. To form an imported log, import the same file"
-                  + " for every member",
+              "node={} log={} peer={}: was bootstrapped separately from this node, and is ignored. One of the two nodes has outdated or foreign data: stop that node, and start it with the correct directory or an empty one. To bootstrap an imported log, import the same file on every member",
               node,
               logId,
               notice.peer());
       case MEMBERS_DIFFER ->
           LOG.error(
-              "node={} log={} peer={}: was configured with other members, so the cluster cannot be"
-                  + " formed; configure the same members on every node, unless both wait to be added",
+              "node={} log={} peer={}: was configured with other members, so the cluster cannot be bootstrapped. Configure the same members on every node, unless both nodes are waiting to be added",
               node,
               logId,
               notice.peer());
@@ -183,9 +174,7 @@ public final class ReplicaLogger {
   /** Warns that the leader's clock is far ahead of that of this node, a follower. */
   void leaderIsAhead(NodeId leader, long millis) {
     LOG.warn(
-        "node={} log={} leader={} leaderIsAheadBy={}: the leader's clock is ahead, or this node's"
-            + " is behind; check the clocks of all nodes. New records get the time of the leader's"
-            + " clock",
+        "node={} log={} leader={} leaderIsAheadBy={}: the leader's clock is ahead, or this node's is behind; check the clocks of all nodes. New records get the time of the leader's clock",
         node,
         logId,
         leader,
@@ -203,9 +192,7 @@ public final class ReplicaLogger {
     }
     try {
       LOG.error(
-          "node={} log={} stopped for good: neither votes nor acknowledges any more; the other"
-              + " nodes go on. See the cause, usually this node's disk or its memory; unless it"
-              + " says otherwise, start the node again",
+          "node={} log={} stopped permanently, and no longer votes or acknowledges writes; the other nodes continue. The cause is usually this node's disk or memory. Fix it and restart the node, unless the exception says otherwise",
           node,
           logId,
           cause);

@@ -57,7 +57,8 @@ public final class TailCache {
     Range now = range;
     if (entry.index() != now.to() + 1) {
       throw new IllegalStateException(
-          "entry " + entry.index() + " does not continue the cache, which ends at " + now.to());
+          "entry %s does not continue the cache, which ends at %s"
+              .formatted(entry.index(), now.to()));
     }
     AtomicReferenceArray<@Nullable LogEntry> slots = now.slots();
     if (now.to() - now.from() + 1 == slots.length()) {

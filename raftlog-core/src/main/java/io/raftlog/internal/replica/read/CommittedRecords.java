@@ -510,14 +510,9 @@ final class CommittedRecords {
 
   private RaftLogException unreadable(String what, Throwable cause, boolean stops) {
     String message =
-        "log "
-            + config.logId()
-            + ": "
-            + what
-            + " cannot be read on this node, whose replica "
-            + (stops ? "stops" : "goes on")
-            + "; read it on another: "
-            + AppendFailures.reason(cause);
+        "log %s: %s cannot be read on this node, whose replica %s; read it on another: %s"
+            .formatted(
+                config.logId(), what, (stops ? "stops" : "goes on"), AppendFailures.reason(cause));
     return LogEntry.isDamage(cause)
         ? new CorruptedLogException(message, cause)
         : new LogFailedException(
@@ -531,15 +526,13 @@ final class CommittedRecords {
 
   private RaftLogException tooManyReads() {
     return new BackpressureException(
-        "log "
-            + config.logId()
-            + ": too many reads wait already, or no thread could be started for this one; read"
-            + " again when some are done");
+        "log %s: too many reads are waiting, or no thread could be started; retry when some reads have completed"
+            .formatted(config.logId()));
   }
 
   private RaftLogException noMemory() {
     return new BackpressureException(
-        "log " + config.logId() + ": the heap has no room for this read; read again later");
+        "log %s: not enough heap is free for this read; retry later".formatted(config.logId()));
   }
 
   LogUsage usage(AppendAccumulator appends) {

@@ -71,11 +71,8 @@ public final class LogReader {
       waiting.decrementAndGet();
       return CompletableFuture.failedFuture(
           new BackpressureException(
-              "log "
-                  + config.logId()
-                  + ": "
-                  + config.maxWaitingReads()
-                  + " reads wait already; read again when some are done"));
+              "log %s: %s reads are already waiting; retry when some have completed"
+                  .formatted(config.logId(), config.maxWaitingReads())));
     }
     PatientRead read = new PatientRead(offset, options, nowNanos, lease);
     if (confirmed) {
@@ -286,13 +283,8 @@ public final class LogReader {
     private Throwable asCallerSeesIt(Throwable thrown) {
       if (options.consistency() == Consistency.LOCAL && thrown instanceof NoLeaderException) {
         return new StaleReadException(
-            "log "
-                + config.logId()
-                + ": this node's copy may be older than "
-                + options.maxStaleness()
-                + ", and it could not be brought up to date with a leader within "
-                + options.timeout()
-                + "; read again, here or on another node",
+            "log %s: this node's copy may be older than %s, and it could not be brought up to date with a leader within %s; read again, here or on another node"
+                .formatted(config.logId(), options.maxStaleness(), options.timeout()),
             records.view().endOffset());
       }
       return thrown;
@@ -300,13 +292,8 @@ public final class LogReader {
 
     private StaleReadException lacking(CommittedRange reached) {
       return new StaleReadException(
-          "log "
-              + config.logId()
-              + ": this node knows the log up to offset "
-              + reached.endOffset()
-              + ", the read must see it up to "
-              + options.atLeast()
-              + "; read again, here or on another node",
+          "log %s: this node knows the log up to offset %s, the read must see it up to %s; read again, here or on another node"
+              .formatted(config.logId(), reached.endOffset(), options.atLeast()),
           reached.endOffset());
     }
   }

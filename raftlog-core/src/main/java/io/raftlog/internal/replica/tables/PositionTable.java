@@ -202,14 +202,8 @@ public final class PositionTable {
     Answer answer = check(run);
     if (answer != Answer.NEXT) {
       throw new IllegalStateException(
-          "entry "
-              + index
-              + " holds "
-              + run
-              + ", which is "
-              + answer
-              + ": "
-              + get(run.subscription()));
+          "entry %s holds %s, which is %s: %s"
+              .formatted(index, run, answer, get(run.subscription())));
     }
     SubscriptionId id = run.subscription();
     Subscribed known = subscriptions.get(id);

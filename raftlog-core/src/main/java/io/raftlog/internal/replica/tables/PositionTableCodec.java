@@ -31,7 +31,8 @@ public final class PositionTableCodec {
     for (SubscriptionId id : ids) {
       Subscribed subscribed = table.get(id);
       if (subscribed == null) {
-        throw new IllegalStateException("subscription " + id + " vanished while it was encoded");
+        throw new IllegalStateException(
+            "subscription %s vanished while it was encoded".formatted(id));
       }
       to.put((byte) id.name().length());
       id.name().put(to);

@@ -189,14 +189,8 @@ public final class ProducerTable {
     ProducerState known = producers.get(producer);
     if (!mayReplace(known, replaces)) {
       throw new IllegalStateException(
-          "the log holds a registration of producer "
-              + producer
-              + " that replaces "
-              + replaces
-              + " instead of "
-              + registration(producer)
-              + ", in entry "
-              + index);
+          "the log holds a registration of producer %s that replaces %s instead of %s, in entry %s"
+              .formatted(producer, replaces, registration(producer), index));
     }
     ProducerState state = known == null ? added(producer) : known;
     use(state);
@@ -265,14 +259,8 @@ public final class ProducerTable {
     long last = known == null ? -1 : known.lastSequence;
     if (firstSequence != last + 1) {
       throw new IllegalStateException(
-          "the log holds a duplicate or a gap: producer "
-              + producer
-              + " has sequence "
-              + firstSequence
-              + " after "
-              + last
-              + " at offset "
-              + firstOffset);
+          "the log holds a duplicate or a gap: producer %s has sequence %s after %s at offset %s"
+              .formatted(producer, firstSequence, last, firstOffset));
     }
     ProducerState state = known == null ? added(producer) : known;
     use(state);

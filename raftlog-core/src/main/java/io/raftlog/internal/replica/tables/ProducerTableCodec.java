@@ -65,10 +65,8 @@ public final class ProducerTableCodec {
     boolean hasPrecedence = version == VERSION_WITH_PRECEDENCE;
     if (version != VERSION && !hasPrecedence) {
       throw new MalformedEntryException(
-          "producer table format version "
-              + version
-              + ", this version reads up to "
-              + VERSION_WITH_PRECEDENCE);
+          "producer table format version %s, this version reads up to %s"
+              .formatted(version, VERSION_WITH_PRECEDENCE));
     }
     LogSettings settings = LogSettings.decode(from);
     long logTime = from.getLong();

@@ -81,7 +81,10 @@ final class CheckpointReceiver {
     try {
       checkpoint = Checkpoint.decode(whole);
     } catch (MalformedEntryException e) {
-      parts.log().warn("received a damaged snapshot, and asks for it again: " + e.getMessage());
+      parts
+          .log()
+          .warn(
+              "received a corrupted snapshot, and requests it again: %s".formatted(e.getMessage()));
       snapshotId = 0;
       return;
     } finally {
@@ -119,9 +122,8 @@ final class CheckpointReceiver {
     parts
         .log()
         .info(
-            "was behind the log's beginning, and continues from a snapshot: startOffset="
-                + applier.view().startOffset()
-                + " recordsToFetch="
-                + (checkpoint.endOffset() - base.endOffset()));
+            "was behind the log's beginning, and continues from a snapshot: startOffset=%s recordsToFetch=%s"
+                .formatted(
+                    applier.view().startOffset(), (checkpoint.endOffset() - base.endOffset())));
   }
 }

@@ -31,7 +31,8 @@ public final class ExportHolds {
     LogApplier applier = parts.applier();
     if (applier.isRestoring() || applier.appliedIndex() == 0) {
       result.completeExceptionally(
-          new IllegalStateException("the log is not formed, or this node has not caught up"));
+          new IllegalStateException(
+              "the log has not been bootstrapped, or this node has not caught up"));
       return;
     }
     long durable = Math.min(parts.core().durableIndex(), applier.appliedIndex());

@@ -38,7 +38,9 @@ final class LogMeasurement {
       return;
     }
     if (progress.isDue(nowNanos)) {
-      parts.log().info("reads its old entries to trim them: at " + nextIndex + " of " + toIndex);
+      parts
+          .log()
+          .info("reads its old entries to trim them: at %s of %s".formatted(nextIndex, toIndex));
     }
     reads.tryRead(nextIndex, this::add, this::skip);
   }

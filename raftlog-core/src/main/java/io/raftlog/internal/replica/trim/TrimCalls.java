@@ -90,7 +90,7 @@ public final class TrimCalls {
     Call call = new Call(offset, retention, deadline, new CompletableFuture<>());
     if (!calls.offer(call)) {
       return CompletableFuture.failedFuture(
-          new BackpressureException(message(MAX_CALLS + " trims wait already")));
+          new BackpressureException(message("%s trims are already waiting".formatted(MAX_CALLS))));
     }
     RaftLogException cause = closed;
     if (cause != null && calls.remove(call)) {
@@ -157,7 +157,7 @@ public final class TrimCalls {
   }
 
   private String message(String why) {
-    return "log " + parts.config().logId() + ": " + why + "; calling again is safe";
+    return "log %s: %s; it is safe to retry".formatted(parts.config().logId(), why);
   }
 
   /** Refuses all calls from now on, and fails those that wait. */

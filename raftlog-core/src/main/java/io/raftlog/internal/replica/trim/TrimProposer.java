@@ -72,10 +72,8 @@ final class TrimProposer {
         Math.min(next.startOffset(), marks.within(retention.maxBytes()).endOffset());
     if (cappedOffset > Math.max(state.startOffset(), position)) {
       warn(
-          "trims records that a durable subscription has not committed: maxBytes="
-              + retention.maxBytes()
-              + " startOffset="
-              + next.startOffset(),
+          "trims records that a durable subscription has not committed: maxBytes=%s startOffset=%s"
+              .formatted(retention.maxBytes(), next.startOffset()),
           nowNanos);
     }
   }
@@ -152,7 +150,8 @@ final class TrimProposer {
     if (!members.isEmpty()) {
       warn(
           state.isUsed()
-              ? "members " + members + " cannot follow a log that has a trim entry: update them"
+              ? "members %s cannot follow a log that has a trim entry: update them"
+                  .formatted(members)
               : waitsFor(members),
           nowNanos);
     }
@@ -165,6 +164,7 @@ final class TrimProposer {
   }
 
   static String waitsFor(List<NodeId> members) {
-    return "trimming waits for members " + members + ": start them with a version that can trim";
+    return "trimming waits for members %s: start them with a version that can trim"
+        .formatted(members);
   }
 }

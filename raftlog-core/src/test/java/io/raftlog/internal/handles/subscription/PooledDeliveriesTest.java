@@ -77,7 +77,7 @@ class PooledDeliveriesTest {
       }
 
       await().atMost(SOON).until(() -> output.text().contains("subscribers wait for a thread"));
-      assertThat(output.text()).contains("node=n1", "hold all 3: waiting=2");
+      assertThat(output.text()).contains("node=n1", "occupy all 3 threads: waiting=2");
     }
   }
 

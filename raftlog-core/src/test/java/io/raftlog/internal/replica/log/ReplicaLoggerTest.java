@@ -75,7 +75,7 @@ class ReplicaLoggerTest {
 
     assertThat(lines())
         .hasSizeBetween(30, 10 * 23)
-        .filteredOn(line -> line.contains("times more within a minute"))
+        .filteredOn(line -> line.contains("more times within a minute"))
         .hasSizeBetween(9, 10);
   }
 
