@@ -4,21 +4,24 @@ import io.raftlog.Answer;
 import io.raftlog.Commands;
 import io.raftlog.ReadOptions;
 import io.raftlog.internal.support.AppendGate;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
  * Sends a client's commands through the log's {@link AppendGate}, since they become records too.
  */
-public record GatedCommands(Commands machine, AppendGate gate) implements Commands {
+public record GatedCommands(Commands machine, AppendGate gate, UnflushedRecords unflushed)
+    implements Commands {
   @Override
   public CompletableFuture<Answer> submit(byte[] command) {
-    return pass(command, machine::submit);
+    return unflushed.track(1, () -> pass(command, machine::submit));
   }
 
   @Override
   public CompletableFuture<Answer> submit(String requestId, byte[] command) {
-    return pass(command, bytes -> machine.submit(requestId, bytes));
+    Objects.requireNonNull(requestId, "request id must not be null");
+    return unflushed.track(1, () -> pass(command, bytes -> machine.submit(requestId, bytes)));
   }
 
   private CompletableFuture<Answer> pass(

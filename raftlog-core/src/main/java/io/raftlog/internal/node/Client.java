@@ -100,7 +100,7 @@ public final class Client {
 
   public Commands commands(String logId) {
     Open log = open(logId);
-    return new GatedCommands(log.remote(), log.api().gate());
+    return new GatedCommands(log.remote(), log.api().gate(), link.unflushed);
   }
 
   public Optional<RaftLog> findLog(String logId) {

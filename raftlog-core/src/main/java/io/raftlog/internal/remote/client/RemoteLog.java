@@ -159,13 +159,13 @@ public final class RemoteLog implements LogBackend, Commands {
 
   @Override
   public CompletableFuture<Answer> submit(byte[] command) {
-    return link.unflushed.track(1, () -> appends.submit(null, checked(command)));
+    return appends.submit(null, checked(command));
   }
 
   @Override
   public CompletableFuture<Answer> submit(String requestId, byte[] command) {
     Objects.requireNonNull(requestId, "request id must not be null");
-    return link.unflushed.track(1, () -> appends.submit(requestId, checked(command)));
+    return appends.submit(requestId, checked(command));
   }
 
   private byte[] checked(byte[] command) {
