@@ -13,15 +13,16 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Describes a file that holds all logs of a cluster, each as a {@link LogBackup}, and their
- * options. The static methods write, check and restore such a file. They block the calling thread,
- * log their progress, and fail with an {@link IOException} when the thread is interrupted.
+ * A backup of all logs of a cluster and their options. The static methods write, verify and restore
+ * a backup file, and return a description of it. They block the calling thread, log their progress,
+ * and fail with an {@link IOException} when the thread is interrupted.
  *
- * <p>Each log in the file is that log at one moment. The moments of two logs may differ.
+ * <p>Logs are saved at slightly different moments; {@link #export} explains what is consistent
+ * between them.
  *
  * @param clusterId the cluster that the logs came from
- * @param logs sorted by name
- * @param omissions what the file lacks of the stored logs, in words for an operator; usually empty
+ * @param logs the saved logs, sorted by name
+ * @param omissions human-readable descriptions of stored data that the file lacks; usually empty
  * @param checksum identifies the backup: the SHA-256 of its manifest, in hexadecimal
  */
 public record ClusterBackup(
@@ -30,10 +31,12 @@ public record ClusterBackup(
   /**
    * One log of a backup.
    *
-   * @param contents its name and extent
-   * @param created whether {@link RaftLogNode#createLog(String)} made it. Such a log is restored
-   *     with its options. Any other log gets those of the new builder
-   * @param options empty for a builder's log of a stopped node, whose storage does not have them
+   * @param contents the log's name and offsets
+   * @param created whether the log was created at runtime by {@link RaftLogNode#createLog(String)},
+   *     and is therefore restored with its options. A statically configured log gets its options
+   *     from the new builder
+   * @param options the log's options; empty for a statically configured log that was read from a
+   *     stopped node
    */
   public record Log(LogBackup contents, boolean created, Optional<LogOptions> options) {}
 
@@ -44,13 +47,18 @@ public record ClusterBackup(
   }
 
   /**
-   * Exports all logs of a running cluster, with all that was acknowledged before the call. Every
-   * log needs a leader. Appends and trims continue. If a subscription in the file has passed a
-   * record by a dead letter, the file has that letter too.
+   * Backs up a running cluster, including everything that was acknowledged before the call. Every
+   * log needs a leader. Appends and trims continue during the backup.
+   *
+   * <p>Committed offsets are captured before the end of any log. The file therefore contains the
+   * results and dead-letter records that a consumer appended to other logs before those commits.
+   * Records handled during the backup may be redelivered after a restore, except that an offset is
+   * never restored below a {@link Subscription#commit(long, List)} whose results are in the file.
    *
    * @param node any member
-   * @param file must not exist; appears only when it is complete and durable
-   * @return what the file holds
+   * @param file the file to create, which must not exist; it appears only when it is complete and
+   *     durable
+   * @return a description of the file's contents
    * @throws IOException when the file cannot be written, or the node cannot provide a log
    * @throws IllegalStateException on a thread that must not block, such as the callback thread
    */
@@ -59,11 +67,11 @@ public record ClusterBackup(
   }
 
   /**
-   * Writes the bytes of an {@link #export} to a stream, for instance to another machine.
+   * Writes the bytes of an {@link #export} to a stream, for example to upload them to another host.
    *
    * @param node any member
-   * @param out is flushed, but not closed. After a failure it has a part, which {@link #verify}
-   *     refuses
+   * @param out the destination, which is flushed but not closed. After a failure it contains
+   *     partial data, which {@link #verify} rejects
    * @return what was written
    * @throws IOException when the stream fails, or the node cannot provide a log
    * @throws IllegalStateException on a thread that must not block, such as the callback thread
@@ -73,17 +81,20 @@ public record ClusterBackup(
   }
 
   /**
-   * Exports all logs of a stopped node, as {@link LogBackup#exportStopped} does one. The node may
-   * have lagged in one log and not in another, so a dead letter may be missing.
+   * Backs up all logs of a stopped node, including uncommitted records. The node may have lagged in
+   * some logs, so a committed offset may have passed records whose results or dead-letter records
+   * are missing.
    *
    * @param storage the node's storage, not yet opened; this method opens and closes it
    * @param clusterId the cluster that the storage belongs to
    * @param nodeId the node that the storage belongs to
-   * @param file must not exist; appears only when it is complete and durable
-   * @return what the file holds
-   * @throws IOException when the file cannot be written, a stored log is empty or damaged, or the
+   * @param file the file to create, which must not exist; it appears only when it is complete and
+   *     durable
+   * @return a description of the file's contents
+   * @throws IOException when the file cannot be written, a stored log is empty or corrupted, or the
    *     storage cannot list its logs
-   * @throws NodeStartException when the storage refuses to open, as while its node runs
+   * @throws NodeStartException when the storage cannot be opened, for example because its node is
+   *     running
    */
   public static ClusterBackup exportStopped(
       NodeStorage storage, String clusterId, String nodeId, Path file) throws IOException {
@@ -91,16 +102,18 @@ public record ClusterBackup(
   }
 
   /**
-   * The same as {@link #exportStopped}, but ends each log before its first damaged entry. <b>The
-   * records from there on are lost,</b> even if they were acknowledged.
+   * Backs up a stopped node like {@link #exportStopped}, but truncates each log before its first
+   * corrupted entry. <b>The records from there on are lost,</b> even if they were acknowledged.
    *
    * @param storage the node's storage, not yet opened; this method opens and closes it
    * @param clusterId the cluster that the storage belongs to
    * @param nodeId the node that the storage belongs to
-   * @param file must not exist; appears only when it is complete and durable
-   * @return what the file holds; {@link #omissions} says what it lacks
+   * @param file the file to create, which must not exist; it appears only when it is complete and
+   *     durable
+   * @return a description of the file's contents; {@link #omissions} says what it lacks
    * @throws IOException when the file cannot be written, or the storage cannot list its logs
-   * @throws NodeStartException when the storage refuses to open, as while its node runs
+   * @throws NodeStartException when the storage cannot be opened, for example because its node is
+   *     running
    */
   public static ClusterBackup salvage(
       NodeStorage storage, String clusterId, String nodeId, Path file) throws IOException {
@@ -119,11 +132,11 @@ public record ClusterBackup(
   }
 
   /**
-   * Reads and checks a whole file.
+   * Reads a whole file, and verifies its structure and checksums.
    *
    * @param file a backup of a cluster
-   * @return what the file holds
-   * @throws IOException when the file is unreadable, cut off, damaged, or of a newer format
+   * @return a description of the file's contents
+   * @throws IOException when the file is unreadable, truncated, corrupted, or of a newer format
    */
   public static ClusterBackup verify(Path file) throws IOException {
     try (ClusterArchive archive = new ClusterArchive(file)) {
@@ -132,9 +145,12 @@ public record ClusterBackup(
   }
 
   /**
-   * Stores all logs of a file durably for one member of a new cluster, whose name, node ids and
-   * size may differ from the old ones. Restore the same file for every member, then start them all
-   * with the builders that the old cluster had. They find the created logs by themselves.
+   * Durably restores a backup for one member of a new cluster, whose name, node ids and size may
+   * differ from the old ones. Restore the same file for every member, then start them all with the
+   * builders that the old cluster had. Logs created at runtime are opened automatically.
+   *
+   * <p><b>Offsets will be reused:</b> new records get the offsets of any records appended after the
+   * backup. Lower offsets that are stored outside raftlog to {@link LogBackup#committedOffset}.
    *
    * <p>A node refuses to start on an interrupted restore. Repeating the call completes it, and
    * changes nothing if it was complete.
@@ -143,11 +159,11 @@ public record ClusterBackup(
    * @param clusterId the new cluster
    * @param nodeId the member
    * @param file a backup of a cluster; it is verified before the storage is opened
-   * @return what the file holds
-   * @throws IOException as {@link #verify}, or when the storage fails
-   * @throws IllegalStateException when the storage has other logs, or a cluster has run on these;
-   *     nothing was changed
-   * @throws NodeStartException when the storage refuses to open
+   * @return a description of the file's contents
+   * @throws IOException when the file fails {@link #verify}, or the storage fails
+   * @throws IllegalStateException when the storage has other logs, or a cluster has already run on
+   *     it; nothing was changed
+   * @throws NodeStartException when the storage cannot be opened
    */
   public static ClusterBackup restore(
       NodeStorage storage, String clusterId, String nodeId, Path file) throws IOException {

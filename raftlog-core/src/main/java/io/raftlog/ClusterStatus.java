@@ -6,8 +6,8 @@ import java.util.Optional;
 /**
  * The members of a cluster as one node sees them; see {@link Members#status}.
  *
- * @param members ordered by id, with those that are joining or leaving
- * @param change the change that is under way
+ * @param members the members ordered by id, including nodes that are joining or leaving
+ * @param change the membership change in progress, if any
  */
 public record ClusterStatus(List<MemberStatus> members, Optional<Change> change) {
   /** Copies the list. */
@@ -16,12 +16,12 @@ public record ClusterStatus(List<MemberStatus> members, Optional<Change> change)
   }
 
   /**
-   * A change of the members.
+   * A membership change in progress.
    *
-   * @param phase its present step
-   * @param joining the nodes that are being added, or are getting the vote
-   * @param leaving the nodes that are being removed, or are losing the vote
-   * @param waitingFor what holds the change up, in words for an operator; empty if nothing does
+   * @param phase the current phase
+   * @param joining the nodes that are being added or promoted to voters
+   * @param leaving the nodes that are being removed or demoted to learners
+   * @param waitingFor a human-readable description of what delays the change; empty if nothing does
    */
   public record Change(
       Phase phase, List<NodeId> joining, List<NodeId> leaving, Optional<String> waitingFor) {
@@ -32,11 +32,11 @@ public record ClusterStatus(List<MemberStatus> members, Optional<Change> change)
     }
   }
 
-  /** The steps of a change. */
+  /** The phases of a membership change. */
   public enum Phase {
-    /** New nodes get the logs. The voters are still the old ones. */
+    /** New nodes are replicating the logs. The voters have not changed yet. */
     CATCHING_UP,
-    /** Each log changes its voters. */
+    /** Each log is switching to the new voters. */
     SWITCHING,
     /** The change was cancelled, and each log returns to the old voters. */
     REVERTING

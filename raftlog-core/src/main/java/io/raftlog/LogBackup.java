@@ -11,11 +11,11 @@ import java.time.Instant;
 import java.util.Objects;
 
 /**
- * Describes a file that holds one log: records with their offsets and timestamps, producers,
- * positions of subscriptions, the start offset and the stored retention. The static methods write,
- * check and import such a file. They block the calling thread, log their progress, and fail with an
- * {@link IOException} when the thread is interrupted. {@link ClusterBackup} does the same for all
- * logs.
+ * An export of one log: its records with their offsets and timestamps, producers, committed
+ * offsets, start offset and stored retention. The static methods write, verify and import an export
+ * file, and return a description of it. They block the calling thread, log their progress, and fail
+ * with an {@link IOException} when the thread is interrupted. {@link ClusterBackup} does the same
+ * for all logs.
  *
  * @param logId the log's name
  * @param startOffset the first retained record
@@ -43,8 +43,9 @@ public record LogBackup(
    *
    * @param node any member
    * @param logId one of its logs
-   * @param file must not exist; appears only when it is complete and durable
-   * @return what the file holds
+   * @param file the file to create, which must not exist; it appears only when it is complete and
+   *     durable
+   * @return a description of the file's contents
    * @throws IOException when the file cannot be written, or the node cannot provide the whole log
    * @throws IllegalArgumentException when the node has no such log
    * @throws IllegalStateException on a thread that must not block, such as the callback thread
@@ -54,12 +55,12 @@ public record LogBackup(
   }
 
   /**
-   * Writes the bytes of an {@link #export} to a stream, for instance to another machine.
+   * Writes the bytes of an {@link #export} to a stream, for example to upload them to another host.
    *
    * @param node any member
    * @param logId one of its logs
-   * @param out is flushed, but not closed. After a failure it has a part, which {@link #verify}
-   *     refuses
+   * @param out the destination, which is flushed but not closed. After a failure it contains
+   *     partial data, which {@link #verify} rejects
    * @return what was written
    * @throws IOException when the stream fails, or the node cannot provide the whole log
    * @throws IllegalArgumentException when the node has no such log
@@ -72,17 +73,19 @@ public record LogBackup(
   }
 
   /**
-   * Exports all that a stopped node has stored of a log. That includes records that the node does
-   * not know to be committed, since they may have been acknowledged. The stored log is not changed.
+   * Exports a log from a stopped node. The export includes records that the node does not know to
+   * be committed, since they may have been acknowledged. The stored log is not changed.
    *
    * @param storage the node's storage, not yet opened; this method opens and closes it
    * @param clusterId the cluster that the storage belongs to
    * @param nodeId the node that the storage belongs to
    * @param logId the log
-   * @param file must not exist; appears only when it is complete and durable
-   * @return what the file holds
-   * @throws IOException when the file cannot be written, or the stored log is missing or damaged
-   * @throws NodeStartException when the storage refuses to open, as while its node runs
+   * @param file the file to create, which must not exist; it appears only when it is complete and
+   *     durable
+   * @return a description of the file's contents
+   * @throws IOException when the file cannot be written, or the stored log is missing or corrupted
+   * @throws NodeStartException when the storage cannot be opened, for example because its node is
+   *     running
    */
   public static LogBackup exportStopped(
       NodeStorage storage, String clusterId, String nodeId, String logId, Path file)
@@ -95,32 +98,33 @@ public record LogBackup(
   }
 
   /**
-   * Reads and checks a whole file.
+   * Reads a whole file, and verifies its structure and checksums.
    *
    * @param file an exported log
-   * @return what the file holds
-   * @throws IOException when the file is unreadable, cut off, damaged, or of a newer format
+   * @return a description of the file's contents
+   * @throws IOException when the file is unreadable, truncated, corrupted, or of a newer format
    */
   public static LogBackup verify(Path file) throws IOException {
     return LogImport.verify(file);
   }
 
   /**
-   * Stores a file's log durably for one member of a new cluster, whose name, node ids and size may
-   * differ from the old ones. Import the same file for every member, then start them all with the
-   * log named in their builders, even if {@link RaftLogNode#createLog(String)} once made it. All
-   * records of the file are committed in the new cluster. An interrupted import can be repeated;
-   * until then the node refuses to start with this log.
+   * Durably imports an exported log for one member of a new cluster, whose name, node ids and size
+   * may differ from the old ones. Import the same file for every member, then start them all with
+   * the log named in their builders, even if {@link RaftLogNode#createLog(String)} originally
+   * created it. New records reuse the offsets of any records appended after the export. All records
+   * of the file are committed in the new cluster. An interrupted import can be repeated; until then
+   * the node refuses to start with this log.
    *
    * @param storage the member's storage, not yet opened; this method opens and closes it. It may
    *     hold other logs
    * @param clusterId the new cluster
    * @param nodeId the member
    * @param file an exported log; it is verified before the storage is opened
-   * @return what the file holds
-   * @throws IOException as {@link #verify}, or when the storage fails
+   * @return a description of the file's contents
+   * @throws IOException when the file fails {@link #verify}, or the storage fails
    * @throws IllegalStateException when the storage already has this log; nothing was changed
-   * @throws NodeStartException when the storage refuses to open
+   * @throws NodeStartException when the storage cannot be opened
    */
   public static LogBackup importInto(
       NodeStorage storage, String clusterId, String nodeId, Path file) throws IOException {

@@ -4,16 +4,17 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * One member of a cluster, over all logs; see {@link Members#status}.
+ * The state of one member across all logs, as returned by {@link Members#status}.
  *
- * @param node the member
- * @param address where this node reaches it
- * @param voting whether it votes in every log; if it did not answer, whether it is meant to
- * @param connected whether this node can reach it
+ * @param node the member's id
+ * @param address the address at which this node reaches the member
+ * @param voting whether the member has every log and votes in it. If the member did not respond,
+ *     this is only its assigned role, so check {@code connected} too
+ * @param connected whether this node can reach the member
  * @param problem why the last attempt to connect failed; empty when connected
- * @param behind how many committed records it lacks, in the logs whose leaders have answered; empty
- *     if one of them does not know
- * @param leads how many logs it leads; 0 if it did not answer
+ * @param behind the number of committed records that the member lacks, summed over the logs whose
+ *     leaders responded; empty if a leader does not know
+ * @param leads the number of logs that the member leads; 0 if it did not respond
  */
 public record MemberStatus(
     NodeId node,

@@ -127,7 +127,7 @@ class DamagedEntryTest {
             () ->
                 LogBackup.exportTo(
                     nodes.node("n1"), TestCluster.LOG, OutputStream.nullOutputStream()))
-        .withMessageContaining("not repaired");
+        .withMessageContaining("could not be repaired");
 
     cluster.append(nodes.log("n1"), 1);
   }

@@ -72,10 +72,10 @@ class MembersTest {
     cluster.form("a");
     Members members = cluster.members("a");
     var adding = members.add("b", "nowhere");
-    cluster.awaitWaitingFor("a", "node b does not answer at nowhere");
+    cluster.awaitWaitingFor("a", "node b does not respond at nowhere");
 
     get(cluster.create("a", "t").append("p", 0, bytes("x")));
-    assertThat(thrown(members.add("c", "at-c"))).hasMessageContaining("another change");
+    assertThat(thrown(members.add("c", "at-c"))).hasMessageContaining("another membership change");
     get(members.cancel());
 
     assertThat(thrown(adding))
@@ -107,7 +107,7 @@ class MembersTest {
     cluster.logs = List.of();
     cluster.startEmpty("b", "a");
     var adding = cluster.members("a").add("b", "at-b");
-    cluster.awaitWaitingFor("a", "other logs in its builder");
+    cluster.awaitWaitingFor("a", "different logs in its builder");
 
     cluster.stop("b");
     cluster.logs = List.of("orders");
@@ -171,12 +171,12 @@ class MembersTest {
   void shouldNotDenyAChangeThatGoesOnAfterTheClose() {
     cluster.form("a");
     var adding = cluster.members("a").add("b", "nowhere");
-    cluster.awaitWaitingFor("a", "node b does not answer at nowhere");
+    cluster.awaitWaitingFor("a", "node b does not respond at nowhere");
 
     cluster.stop("a");
 
     failure(adding, AppendOutcomeUnknownException.class);
     cluster.start("a");
-    cluster.awaitWaitingFor("a", "node b does not answer at nowhere");
+    cluster.awaitWaitingFor("a", "node b does not respond at nowhere");
   }
 }

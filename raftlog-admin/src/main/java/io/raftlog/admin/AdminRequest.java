@@ -55,7 +55,8 @@ final class AdminRequest {
     this.workers = workers;
     if (exchange.getRequestURI().toString().length() > MAX_URI_CHARS) {
       throw new ProblemException(
-          Problem.Kind.TOO_LARGE, "a URI has at most " + MAX_URI_CHARS + " characters");
+          Problem.Kind.TOO_LARGE,
+          "the URI exceeds the limit of %s characters".formatted(MAX_URI_CHARS));
     }
     if (!Set.of("GET", "POST").contains(exchange.getRequestMethod())) {
       throw new IllegalArgumentException("the method must be GET or POST");
@@ -85,13 +86,14 @@ final class AdminRequest {
 
   String required(String name) {
     return optional(name)
-        .orElseThrow(() -> new IllegalArgumentException("parameter " + name + " is missing"));
+        .orElseThrow(() -> new IllegalArgumentException("parameter %s is missing".formatted(name)));
   }
 
   boolean flag(String name) {
     String value = optional(name).orElse("false");
     if (!value.equals("true") && !value.equals("false")) {
-      throw new IllegalArgumentException(name + " must be true or false, is " + value);
+      throw new IllegalArgumentException(
+          "%s must be true or false, but was %s".formatted(name, value));
     }
     return value.equals("true");
   }
@@ -107,7 +109,7 @@ final class AdminRequest {
       // refused below
     }
     throw new IllegalArgumentException(
-        name + " must be a number from " + min + " to " + max + ", is " + required(name));
+        "%s must be a number from %s to %s, but was %s".formatted(name, min, max, required(name)));
   }
 
   long offset(String name) {
@@ -138,7 +140,8 @@ final class AdminRequest {
     byte[] bytes = exchange.getRequestBody().readNBytes(Protocol.MAX_BODY_BYTES + 1);
     if (bytes.length > Protocol.MAX_BODY_BYTES) {
       throw new ProblemException(
-          Problem.Kind.TOO_LARGE, "a body has at most " + Protocol.MAX_BODY_BYTES + " bytes");
+          Problem.Kind.TOO_LARGE,
+          "the request body exceeds the limit of %s bytes".formatted(Protocol.MAX_BODY_BYTES));
     }
     return bytes;
   }
@@ -164,7 +167,8 @@ final class AdminRequest {
     } catch (TimeoutException e) {
       throw new ProblemException(
           whenLate,
-          "no answer from the cluster within " + timeout.toMillis() + " ms; check its status");
+          "no response from the cluster within %s ms; check `raftlog status`"
+              .formatted(timeout.toMillis()));
     } catch (InterruptedException e) {
       throw interrupted();
     }
@@ -177,7 +181,7 @@ final class AdminRequest {
 
   static InterruptedIOException interrupted() {
     Thread.currentThread().interrupt();
-    return new InterruptedIOException("the request was ended");
+    return new InterruptedIOException("the request was interrupted");
   }
 
   void answer(Object body) throws IOException {

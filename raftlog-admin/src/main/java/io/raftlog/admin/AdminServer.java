@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets operators ask one node over HTTP, with the command line or {@code curl}. Every request needs
- * the token, which gives access to all records of all logs. Thread-safe; all threads are daemons.
+ * An HTTP endpoint for operating one node with the command line or {@code curl}. Every request must
+ * carry the token, which gives access to all records of all logs. Thread-safe; all threads are
+ * daemons.
  *
  * <pre>{@code
  * AdminServer admin = AdminServer.builder(node).tokenFile(Path.of("/etc/orders/token")).start();
@@ -76,7 +77,7 @@ public final class AdminServer implements AutoCloseable {
   }
 
   /**
-   * The address on which the endpoint listens.
+   * Returns the address on which the endpoint listens.
    *
    * @return the address, with the port that the system chose for port 0
    */
@@ -116,11 +117,11 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /**
-     * Sets where to listen; by default {@link #DEFAULT_ADDRESS}. An address beyond loopback needs
-     * {@link #tls}.
+     * Sets where to listen; by default {@link #DEFAULT_ADDRESS}. Any address other than loopback
+     * requires {@link #tls}.
      *
-     * @param hostAndPort such as {@code 0.0.0.0:7500} or {@code [::1]:7500}; port 0 takes a free
-     *     one
+     * @param hostAndPort such as {@code 0.0.0.0:7500} or {@code [::1]:7500}; port 0 selects a free
+     *     port
      * @return this builder
      */
     public Builder address(String hostAndPort) {
@@ -129,12 +130,12 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /**
-     * Sets the secret that every request must show.
+     * Sets the secret that authenticates requests.
      *
      * @param secret 16 to 256 random ASCII characters without spaces; white space around them is
      *     ignored
      * @return this builder
-     * @throws IllegalArgumentException when the secret has another form
+     * @throws IllegalArgumentException when the secret does not meet these requirements
      */
     public Builder token(String secret) {
       token = Protocol.checkToken(Objects.requireNonNull(secret, "token must not be null"));
@@ -142,9 +143,9 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /**
-     * Reads the {@link #token} from a file, once and now.
+     * Reads the {@link #token} from a file immediately. Later changes to the file are ignored.
      *
-     * @param file holds only the token
+     * @param file a file that contains only the token
      * @return this builder
      * @throws UncheckedIOException when the file cannot be read
      */
@@ -160,8 +161,8 @@ public final class AdminServer implements AutoCloseable {
      * Serves HTTPS instead of HTTP. New connections use renewed certificates, and the status says
      * when they expire.
      *
-     * @param renewed have a certificate for the host name that operators use; may be those of the
-     *     node's transport
+     * @param renewed the certificates, valid for the host name that operators use; they may be
+     *     shared with the node's transport
      * @return this builder
      */
     public Builder tls(Certificates renewed) {
@@ -173,7 +174,7 @@ public final class AdminServer implements AutoCloseable {
     /**
      * Serves HTTPS instead of HTTP, with a context that the endpoint does not renew.
      *
-     * @param context has a key and a certificate for the host name that operators use
+     * @param context a context with a key and a certificate for the host name that operators use
      * @return this builder
      */
     public Builder tls(SSLContext context) {
@@ -183,9 +184,9 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /**
-     * Refuses all changes. Status, reads and exports still work.
+     * Makes the endpoint reject all changes. Status, reads and exports still work.
      *
-     * @param refuseChanges false by default
+     * @param refuseChanges true for a read-only endpoint; false by default
      * @return this builder
      */
     public Builder readOnly(boolean refuseChanges) {
@@ -203,8 +204,8 @@ public final class AdminServer implements AutoCloseable {
      * Binds the address and serves requests.
      *
      * @return the running endpoint; close it before the node
-     * @throws IllegalArgumentException without a token, for a bad address, and beyond loopback
-     *     without TLS
+     * @throws IllegalArgumentException if the token is missing, the address is invalid, or an
+     *     address other than loopback is used without TLS
      * @throws UncheckedIOException when the address cannot be bound
      */
     public AdminServer start() {
@@ -218,7 +219,7 @@ public final class AdminServer implements AutoCloseable {
         server = tls == null ? plain(resolved) : encrypted(resolved, tls);
       } catch (IOException e) {
         throw new UncheckedIOException(
-            "the admin endpoint cannot listen on " + address + ": " + e.getMessage(), e);
+            "the admin endpoint cannot listen on %s: %s".formatted(address, e.getMessage()), e);
       }
       server.serve(node, secret, readOnly, certificates);
       LOG.info(
@@ -234,15 +235,18 @@ public final class AdminServer implements AutoCloseable {
       int colon = address.lastIndexOf(':');
       String port = address.substring(colon + 1);
       if (colon < 1 || !port.matches("[0-9]{1,5}")) {
-        throw new IllegalArgumentException("admin address must be HOST:PORT, is " + address);
+        throw new IllegalArgumentException(
+            "admin address must be HOST:PORT, but was %s".formatted(address));
       }
       var resolved = new InetSocketAddress(address.substring(0, colon), Integer.parseInt(port));
       if (resolved.isUnresolved()) {
-        throw new IllegalArgumentException("admin address " + address + " has an unknown host");
+        throw new IllegalArgumentException(
+            "admin address %s has an unknown host".formatted(address));
       }
       if (tls == null && !resolved.getAddress().isLoopbackAddress()) {
         throw new IllegalArgumentException(
-            "admin address " + address + " is not loopback, so it needs TLS to protect the token");
+            "admin address %s is not loopback, so it needs TLS to protect the token"
+                .formatted(address));
       }
       return resolved;
     }

@@ -54,7 +54,8 @@ final class Appender {
     try {
       if (!sharing.tryLock(request.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
         throw new ProblemException(
-            Problem.Kind.UNAVAILABLE, "another append without a producer is still waiting");
+            Problem.Kind.UNAVAILABLE,
+            "timed out behind another append without a producer id; retry, or specify a producer id");
       }
     } catch (InterruptedException e) {
       throw AdminRequest.interrupted();

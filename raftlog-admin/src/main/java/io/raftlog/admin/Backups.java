@@ -28,7 +28,7 @@ final class Backups {
       ClusterBackup.exportTo(node, request.stream());
     } catch (IOException e) {
       if (request.isAnswered()) {
-        LOG.warn("node={} admin backup ended early: {}", node.id(), e.toString());
+        LOG.warn("node={} admin backup was aborted: {}", node.id(), e.toString());
         throw e;
       }
       throw new ProblemException(Problem.Kind.UNAVAILABLE, String.valueOf(e.getMessage()));

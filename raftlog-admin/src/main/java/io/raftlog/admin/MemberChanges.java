@@ -64,7 +64,8 @@ final class MemberChanges {
             .orElseThrow(
                 () ->
                     new ProblemException(
-                        Problem.Kind.OUTCOME_UNKNOWN, "this node no longer knows the change"));
+                        Problem.Kind.OUTCOME_UNKNOWN,
+                        "this node no longer tracks the membership change"));
     try {
       ticket.outcome().get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {

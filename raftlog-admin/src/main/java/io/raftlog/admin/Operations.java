@@ -97,7 +97,8 @@ final class Operations {
         .orElseThrow(
             () ->
                 new ProblemException(
-                    Problem.Kind.NOT_FOUND, "node " + node.id() + " has no log \"" + name + "\""));
+                    Problem.Kind.NOT_FOUND,
+                    "node %s has no log \"%s\"".formatted(node.id(), name)));
   }
 
   private NodeView status(AdminRequest request) {
@@ -139,7 +140,8 @@ final class Operations {
     RaftLog log = log(request);
     if (node.findReplicated(log.id()).isPresent()) {
       throw new IllegalStateException(
-          "log " + log.id() + " has a state machine, which would apply replayed records again");
+          "log %s has a state machine, which would apply replayed records again"
+              .formatted(log.id()));
     }
     return new Replay(log(request.required("letters")), log, audience, request);
   }
@@ -188,7 +190,7 @@ final class Operations {
             .flatMap(name -> request.optional(name).stream())
             .count()
         > 1) {
-      throw new IllegalArgumentException("give only one of from, last and sinceMillis");
+      throw new IllegalArgumentException("specify only one of from, last and sinceMillis");
     }
     Optional<Long> since = request.number("sinceMillis", 0, Long.MAX_VALUE);
     if (since.isPresent()) {
@@ -222,7 +224,7 @@ final class Operations {
       LogBackup.exportTo(node, log.id(), request.stream());
     } catch (IOException e) {
       if (request.isAnswered()) {
-        LOG.warn("node={} log={} admin export ended early: {}", node.id(), log.id(), e.toString());
+        LOG.warn("node={} log={} admin export was aborted: {}", node.id(), log.id(), e.toString());
         throw e;
       }
       throw new ProblemException(Problem.Kind.UNAVAILABLE, String.valueOf(e.getMessage()));

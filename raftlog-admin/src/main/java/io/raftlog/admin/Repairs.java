@@ -119,7 +119,7 @@ final class Repairs {
             .orElseThrow(
                 () ->
                     new IllegalStateException(
-                        "node " + node.id() + " has no state machine on log " + log.id()));
+                        "node %s has no state machine on log %s".formatted(node.id(), log.id())));
     CompletableFuture<?> call =
         switch (request.required("action")) {
           case "snapshot" -> machine.snapshot();

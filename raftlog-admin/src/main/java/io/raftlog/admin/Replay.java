@@ -93,7 +93,9 @@ final class Replay {
 
   Replay(RaftLog letters, RaftLog log, Audience audience, AdminRequest request) {
     if (letters.id().equals(log.id())) {
-      throw new IllegalArgumentException("the dead letters of " + log.id() + " are in another log");
+      throw new IllegalArgumentException(
+          "log %s cannot be its own dead-letter log; specify the log that holds the dead letters"
+              .formatted(log.id()));
     }
     this.audience = audience;
     this.letters = letters;
@@ -196,7 +198,7 @@ final class Replay {
       return done;
     } catch (SubscriptionFencedException e) {
       throw new IllegalStateException(
-          "another replay of these letters has taken over; repeating this one is safe", e);
+          "a concurrent replay of these dead letters has taken over; it is safe to retry", e);
     }
   }
 

@@ -80,7 +80,7 @@ final class RequestHandler implements HttpHandler {
     }
     if (warnings.tryAcquire()) {
       LOG.warn(
-          "node={} admin request without the right token from={}",
+          "node={} admin request rejected: wrong or missing token from={}",
           node,
           callers.apply(exchange.getRemoteAddress()));
     }
@@ -92,7 +92,7 @@ final class RequestHandler implements HttpHandler {
     if (readOnly && request.isChange()) {
       request.discardBody();
       throw new ProblemException(
-          Problem.Kind.FORBIDDEN, "the admin endpoint of node " + node + " is read-only");
+          Problem.Kind.FORBIDDEN, "the admin endpoint of node %s is read-only".formatted(node));
     }
     boolean isExport = request.route().endsWith("/export") || request.route().endsWith("/backup");
     if (request.isChange() || isExport) {
@@ -103,7 +103,8 @@ final class RequestHandler implements HttpHandler {
       request.discardBody();
       throw new ProblemException(
           Problem.Kind.UNAVAILABLE,
-          "node " + node + " already serves " + MAX_DATA_REQUESTS + " reads, appends and exports");
+          "node %s has reached its limit of %s concurrent reads, appends and exports; retry later"
+              .formatted(node, MAX_DATA_REQUESTS));
     }
     try {
       operations.run(request);

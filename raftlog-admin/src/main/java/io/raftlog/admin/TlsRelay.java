@@ -96,7 +96,8 @@ final class TlsRelay implements AutoCloseable {
 
   private void admit(Socket tcp, InetSocketAddress http) {
     if (accepted.size() >= MAX_CONNECTIONS) {
-      warn(tcp.getRemoteSocketAddress(), "there are already " + MAX_CONNECTIONS + " connections");
+      warn(
+          tcp.getRemoteSocketAddress(), "connection limit reached (%s)".formatted(MAX_CONNECTIONS));
       closeQuietly(tcp);
       return;
     }
@@ -171,7 +172,9 @@ final class TlsRelay implements AutoCloseable {
       step.run();
     } catch (IOException e) {
       boolean isLate = System.nanoTime() - startNanos >= time.toNanos();
-      throw isLate ? new IOException("the caller took more than " + time.toMillis() + " ms", e) : e;
+      throw isLate
+          ? new IOException("the caller took more than %s ms".formatted(time.toMillis()), e)
+          : e;
     } finally {
       deadline.cancel(false);
     }

@@ -1,5 +1,5 @@
 /**
- * An HTTP endpoint through which operators ask a running node. Start with {@link
+ * An HTTP endpoint for inspecting and operating a running node. Start with {@link
  * io.raftlog.admin.AdminServer}.
  */
 @NullMarked

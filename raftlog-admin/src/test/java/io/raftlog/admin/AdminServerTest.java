@@ -144,7 +144,7 @@ class AdminServerTest {
       for (int i = 0; i < 9; i++) {
         var unused = reads.submit(() -> get("records?log=orders&wait=true&timeoutMillis=60000"));
       }
-      assertThat(reads.take().get()).contains("already serves 8");
+      assertThat(reads.take().get()).contains("limit of 8 concurrent");
       assertThat(get("status")).startsWith("HTTP/1.1 200");
     } finally {
       threads.shutdown();

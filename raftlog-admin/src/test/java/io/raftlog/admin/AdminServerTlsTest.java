@@ -101,7 +101,7 @@ class AdminServerTlsTest {
           idle.add(tcp(server.address().getPort()));
         }
         assertThat(idle.get(TlsRelay.MAX_CONNECTIONS).getInputStream().read()).isEqualTo(-1);
-        assertThat(log.toString(UTF_8)).contains("there are already 128 connections");
+        assertThat(log.toString(UTF_8)).contains("connection limit reached (128)");
       }
       assertThat(idle.get(0).getInputStream().read()).isEqualTo(-1);
     } finally {

@@ -14,7 +14,7 @@ abstract class Action implements Callable<Integer> {
 
   static void confirm(boolean yes, String consequence) {
     if (!yes) {
-      throw new Failure(Exit.USAGE, consequence + "; add --yes to do it");
+      throw new Failure(Exit.USAGE, "%s; add --yes to confirm".formatted(consequence));
     }
   }
 

@@ -37,10 +37,13 @@ final class AppendCommand extends Action {
 
   @Mixin final Connection connection = new Connection();
 
-  @Parameters(index = "0", paramLabel = "LOG")
+  @Parameters(index = "0", paramLabel = "LOG", description = "The name of the log.")
   String log = "";
 
-  @Parameters(index = "1..*", paramLabel = "TEXT", description = "One record each.")
+  @Parameters(
+      index = "1..*",
+      paramLabel = "TEXT",
+      description = "The payloads; each argument becomes one record.")
   List<String> texts = new ArrayList<>();
 
   @Option(
@@ -52,7 +55,7 @@ final class AppendCommand extends Action {
   @Option(
       names = "--raw",
       description =
-          "Keep all bytes of standard input but line feeds. Otherwise it is text, and is stored as UTF-8 without a byte order mark or carriage returns.")
+          "Preserve all bytes of standard input except line feeds. By default the input is stored as UTF-8 text, without a byte order mark or trailing carriage returns.")
   boolean raw;
 
   @Option(names = "--key", paramLabel = "TEXT", description = "The key of every record.")
@@ -61,19 +64,20 @@ final class AppendCommand extends Action {
   @Option(
       names = {"-H", "--header"},
       paramLabel = "NAME=TEXT",
-      description = "A header of every record.")
+      description = "A header to add to every record; may be repeated.")
   List<String> headers = new ArrayList<>();
 
   @Option(
       names = "--producer",
       paramLabel = "ID",
-      description = "Makes the command safe to repeat: the same input is stored once.")
+      description =
+          "A producer id that makes the command idempotent: retrying it stores no duplicates.")
   @Nullable String producer;
 
   @Option(
       names = "--sequence",
       paramLabel = "NUMBER",
-      description = "The producer's number for the first record. Default: 0.")
+      description = "The sequence number of the first record. Default: 0.")
   long sequence;
 
   private int nextText;
@@ -84,7 +88,7 @@ final class AppendCommand extends Action {
   @Override
   Exit run(Terminal terminal) throws IOException {
     if (file != null && !texts.isEmpty()) {
-      throw new Failure(Exit.USAGE, "give either TEXT or --file");
+      throw new Failure(Exit.USAGE, "TEXT and --file cannot be combined");
     }
     if (producer == null && sequence != 0) {
       throw new Failure(Exit.USAGE, "--sequence needs --producer");
@@ -109,12 +113,12 @@ final class AppendCommand extends Action {
       throw explained(Failure.of(e));
     }
     terminal.text(
-        "Appended "
-            + Values.count(stored - duplicates, "record")
-            + " to "
-            + log
-            + (duplicates == 0 ? "" : "; it already had " + duplicates)
-            + (lastOffset < 0 ? "." : ". The last is at offset " + lastOffset + "."));
+        "Appended %s to %s%s%s"
+            .formatted(
+                Values.count(stored - duplicates, "record"),
+                log,
+                duplicates == 0 ? "" : "; it already had " + duplicates,
+                lastOffset < 0 ? "." : ". The last is at offset " + lastOffset + "."));
     return Exit.OK;
   }
 
@@ -133,7 +137,8 @@ final class AppendCommand extends Action {
   private static HeaderView header(String nameAndValue) {
     String[] parts = nameAndValue.split("=", 2);
     if (parts.length < 2) {
-      throw new Failure(Exit.USAGE, "a header must be NAME=TEXT, is '" + nameAndValue + "'");
+      throw new Failure(
+          Exit.USAGE, "a header must be NAME=TEXT, but was '%s'".formatted(nameAndValue));
     }
     return new HeaderView(parts[0], new Bytes(parts[1], null));
   }
@@ -150,10 +155,8 @@ final class AppendCommand extends Action {
       if (payload.length > MAX_PAYLOAD_BYTES) {
         throw new Failure(
             Exit.FAILED,
-            "record "
-                + (stored + batch.size() + 1)
-                + " of the input has more than "
-                + Values.size(MAX_PAYLOAD_BYTES));
+            "record %s of the input exceeds the limit of %s"
+                .formatted(stored + batch.size() + 1, Values.size(MAX_PAYLOAD_BYTES)));
       }
       batch.add(Bytes.of(ByteBuffer.wrap(payload)));
       bytes += payload.length;
@@ -210,13 +213,13 @@ final class AppendCommand extends Action {
     String state =
         stored == 0
             ? "Nothing was appended"
-            : "The log has the first " + Values.count(stored, "record") + " of the input";
+            : "The log has the first %s of the input".formatted(Values.count(stored, "record"));
     if (e.exit == Exit.OUTCOME_UNKNOWN) {
       state =
-          "Confirmed: "
-              + Values.count(stored, "record")
-              + ". More may be in the log: "
-              + (producer == null ? "read it before you repeat them" : "repeat the same command");
+          "Confirmed: %s. More may be in the log: %s"
+              .formatted(
+                  Values.count(stored, "record"),
+                  producer == null ? "read it before you repeat them" : "repeat the same command");
     }
     return new Failure(e.exit, e.getMessage() + ". " + state);
   }

@@ -23,21 +23,20 @@ final class BackupCommand extends Action {
 
   @Mixin final Connection connection = new Connection();
 
-  @Parameters(paramLabel = "FILE", description = "On this machine; must not exist.")
+  @Parameters(paramLabel = "FILE", description = "The local file to write; it must not exist.")
   Path file = Path.of("");
 
   @Option(
       names = "--dir",
       paramLabel = "DIRECTORY",
       description =
-          "Read a stopped node's directory, with its uncommitted records. Give it for each survivor:"
-              + " every log is taken from its newest copy.")
+          "Read a stopped node's directory, including uncommitted records. Repeat for each surviving node; the newest replica of each log is used.")
   List<Path> directories = new ArrayList<>();
 
   @Option(
       names = "--salvage",
       description =
-          "With --dir: end each log before its first damaged entry. The later records are lost.")
+          "With --dir: truncate each log before its first corrupted entry. Later records are lost.")
   boolean salvage;
 
   @Override
@@ -47,7 +46,9 @@ final class BackupCommand extends Action {
           Exit.USAGE, "--salvage needs --dir, and --dir cannot be combined with --node");
     }
     if (file.toString().equals("-")) {
-      throw new Failure(Exit.USAGE, "a backup needs a file, since it is read again for its check");
+      throw new Failure(
+          Exit.USAGE,
+          "cannot write a backup to standard output, because it is read back for verification; specify a file");
     }
     ClusterBackup backup;
     try (BackupFile target = new BackupFile(file)) {
@@ -59,7 +60,7 @@ final class BackupCommand extends Action {
       target.publish();
     }
     BackupSummary.of(backup).print(terminal);
-    terminal.text("Wrote " + file + ", " + Values.size(Files.size(file)) + ".");
+    terminal.text("Wrote %s, %s.".formatted(file, Values.size(Files.size(file))));
     return Exit.OK;
   }
 

@@ -43,6 +43,6 @@ record BackupSummary(
                         log.lastTimestamp() == 0 ? "-" : Values.time(log.lastTimestamp())))
             .toList());
     omissions.forEach(omission -> terminal.text("LEFT OUT: " + omission));
-    terminal.text("Backup of cluster " + cluster + ", checksum " + checksum);
+    terminal.text("Backup of cluster %s, checksum %s".formatted(cluster, checksum));
   }
 }

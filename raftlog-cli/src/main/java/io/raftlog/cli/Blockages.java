@@ -56,17 +56,13 @@ final class Blockages {
   }
 
   private static String describe(NodeView.Log letters, String name, LetterHold hold) {
-    return "consumer "
-        + hold.subscription()
-        + " of log "
-        + hold.log()
-        + " has ended while it wrote a dead letter, and holds back trims of "
-        + letters.log()
-        + ". Start it again, or accept that this letter may be written twice: raftlog subscriptions remove "
-        + Values.word(letters.log())
-        + " "
-        + Values.word(name)
-        + " --yes";
+    return "consumer %s of log %s stopped while writing a dead letter, which prevents trimming of %s. Restart the consumer, or accept that this dead letter may be written twice: raftlog subscriptions remove %s %s --yes"
+        .formatted(
+            hold.subscription(),
+            hold.log(),
+            letters.log(),
+            Values.word(letters.log()),
+            Values.word(name));
   }
 
   static List<NodeView.Consumer> consumers(NodeView.Log log) {
@@ -84,30 +80,26 @@ final class Blockages {
 
   private static String describe(NodeView.Log log, NodeView.Consumer consumer) {
     Long offset = consumer.blockedOffset();
-    return "consumer "
-        + consumer.name()
-        + " of log "
-        + log.log()
-        + " is blocked on "
-        + consumer.node()
-        + (offset == null ? "" : " at offset " + offset)
-        + ": "
-        + consumer.problem()
-        + (offset == null ? "" : ". " + remedy(log, consumer, offset));
+    return "consumer %s of log %s is blocked on %s%s: %s%s"
+        .formatted(
+            consumer.name(),
+            log.log(),
+            consumer.node(),
+            offset == null ? "" : " at offset " + offset,
+            consumer.problem(),
+            offset == null ? "" : ". " + remedy(log, consumer, offset));
   }
 
   private static String remedy(NodeView.Log log, NodeView.Consumer consumer, long offset) {
     String operands = Values.word(log.log()) + " " + Values.word(consumer.name());
-    if (hangsInBatch(consumer)) {
-      return "Any record of the batch may be the cause. Take a thread dump of the consumer, or restart it with a batch size of 1 to find the record";
-    }
+
     String command = "raftlog subscriptions skip %s %s --yes".formatted(operands, offset);
     return offset < log.startOffset()
         ? "To accept the loss of the trimmed records and continue: " + command
         : "Fix the cause, or drop the record: " + command;
   }
 
-  /** Whether the consumer's offset is only the start of a batch, and not the offending record. */
+  /** Whether a batch handler hangs. The consumer then reports no offset to skip. */
   static boolean hangsInBatch(NodeView.Consumer consumer) {
     // The problem may also be the class name of an exception, such as batch.ImportException.
     return consumer.problem().matches("(?s)batch(?![\\w.]).*");

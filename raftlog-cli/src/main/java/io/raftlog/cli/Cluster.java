@@ -44,7 +44,7 @@ final class Cluster {
           throw isUnknown ? new Failure(Exit.OUTCOME_UNKNOWN, Failure.describe(e)) : e;
         }
         current = (current + 1) % endpoints.size();
-        terminal.note(e.getMessage() + "; trying " + endpoints.get(current));
+        terminal.note("%s; trying %s".formatted(e.getMessage(), endpoints.get(current)));
       }
     }
   }

@@ -41,19 +41,21 @@ final class Connection {
   @Option(
       names = "--token-file",
       paramLabel = "FILE",
-      description = "Default: RAFTLOG_TOKEN_FILE, or the token itself in RAFTLOG_TOKEN.")
+      description =
+          "The file with the admin token. Default: RAFTLOG_TOKEN_FILE, or the token itself in RAFTLOG_TOKEN.")
   @Nullable String tokenFile;
 
   @Option(
       names = "--ca",
       paramLabel = "FILE",
-      description = "Use TLS, and trust only these PEM certificates. Default: RAFTLOG_CA.")
+      description =
+          "Use TLS, and trust only the CA certificates in this PEM file. Default: RAFTLOG_CA.")
   @Nullable String authorities;
 
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      description = "For each request; at most 60s. Default: 10s.")
+      description = "The timeout of each request; at most 60s. Default: 10s.")
   Duration timeout = Duration.ofSeconds(10);
 
   Cluster open(Terminal terminal) throws IOException {
@@ -88,7 +90,7 @@ final class Connection {
             () ->
                 new Failure(
                     Exit.USAGE,
-                    "no token: give --token-file, or set RAFTLOG_TOKEN_FILE or RAFTLOG_TOKEN"));
+                    "no token: pass --token-file, or set RAFTLOG_TOKEN_FILE or RAFTLOG_TOKEN"));
   }
 
   /** Completes an address. Only a literal loopback address, or localhost, gets plain HTTP. */
@@ -117,7 +119,8 @@ final class Connection {
           null,
           null);
     } catch (URISyntaxException e) {
-      throw new Failure(Exit.USAGE, "a node must be HOST:PORT, is '" + address + "'");
+      throw new Failure(
+          Exit.USAGE, "a node address must be HOST:PORT, but was '%s'".formatted(address));
     }
   }
 

@@ -19,26 +19,26 @@ import picocli.CommandLine.Parameters;
 final class DumpCommand extends Action {
   @Mixin final RecordFormat format = new RecordFormat();
 
-  @Parameters(index = "0", paramLabel = "DIRECTORY")
+  @Parameters(index = "0", paramLabel = "DIRECTORY", description = "The node's data directory.")
   Path directory = Path.of("");
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "LOG",
-      description = "Without a log, list the names of the logs.")
+      description = "The log to print. If omitted, the logs are listed.")
   @Nullable String log;
 
   @Option(
       names = "--from",
       paramLabel = "OFFSET",
-      description = "Default: the first stored record.")
+      description = "The first offset to print. Default: the first stored record.")
   long from;
 
   @Option(
       names = {"-n", "--limit"},
       paramLabel = "COUNT",
-      description = "Default: all.")
+      description = "The maximum number of records to print. Default: all.")
   long limit = Long.MAX_VALUE;
 
   private boolean hasWarned;
@@ -78,9 +78,8 @@ final class DumpCommand extends Action {
     if (!committed && !hasWarned) {
       hasWarned = true;
       terminal.note(
-          "from offset "
-              + record.offset()
-              + " on, the directory does not show whether records were committed");
+          "from offset %s on, the directory does not show whether records were committed"
+              .formatted(record.offset()));
     }
     format.print(record, terminal);
   }

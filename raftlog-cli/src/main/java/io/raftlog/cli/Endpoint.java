@@ -90,7 +90,9 @@ final class Endpoint {
     byte[] bytes = Protocol.JSON.toJson(body).getBytes(UTF_8);
     if (bytes.length > Protocol.MAX_BODY_BYTES) {
       throw new Failure(
-          Exit.FAILED, "the request has more than " + Protocol.MAX_BODY_BYTES + " bytes as JSON");
+          Exit.FAILED,
+          "the request exceeds the limit of %s bytes of JSON; send smaller records"
+              .formatted(Protocol.MAX_BODY_BYTES));
     }
     HttpURLConnection http = connect(query, true);
     try {
@@ -98,7 +100,8 @@ final class Endpoint {
       return parse(answer(http), type);
     } catch (IOException e) {
       throw new Failure(
-          Exit.OUTCOME_UNKNOWN, this + " did not confirm the change: " + Failure.describe(e));
+          Exit.OUTCOME_UNKNOWN,
+          "%s did not confirm the change: %s".formatted(this, Failure.describe(e)));
     }
   }
 
@@ -129,15 +132,15 @@ final class Endpoint {
     int status = http.getResponseCode();
     if (http.getHeaderField(Protocol.VERSION_HEADER) == null) {
       http.disconnect();
-      throw new IOException("not an admin endpoint of raftlog (HTTP status " + status + ")");
+      throw new IOException("not an admin endpoint of raftlog (HTTP status %s)".formatted(status));
     }
     if (status != HttpURLConnection.HTTP_OK) {
       Problem problem = parse(http.getErrorStream(), Problem.class);
       throw problem.isUnknownOperation()
           ? new Failure(
               Exit.UNAVAILABLE,
-              this
-                  + " runs an older version of raftlog, which lacks this command; update it, or ask another node")
+              "%s runs an older version of raftlog, which does not support this command; update it, or use another node"
+                  .formatted(this))
           : Failure.of(problem);
     }
     return http.getInputStream();
@@ -147,7 +150,7 @@ final class Endpoint {
     try (Reader text = new InputStreamReader(body, UTF_8)) {
       return Protocol.JSON.getAdapter(type).fromJson(text);
     } catch (JsonParseException e) {
-      throw new IOException("malformed answer: " + e.getMessage(), e);
+      throw new IOException("malformed response: %s".formatted(e.getMessage()), e);
     }
   }
 
@@ -158,11 +161,11 @@ final class Endpoint {
             && !(e instanceof ConnectException);
     return new Failure(
         Exit.UNAVAILABLE,
-        "cannot ask "
-            + this
-            + ": "
-            + Failure.describe(e)
-            + (mayWantTls ? " (another protocol's port, or TLS without --ca?)" : ""));
+        "cannot query %s: %s%s"
+            .formatted(
+                this,
+                Failure.describe(e),
+                mayWantTls ? " (another protocol's port, or TLS without --ca?)" : ""));
   }
 
   @Override

@@ -21,24 +21,24 @@ final class ExportCommand extends Action {
 
   @Mixin final Connection connection = new Connection();
 
-  @Parameters(index = "0", paramLabel = "LOG")
+  @Parameters(index = "0", paramLabel = "LOG", description = "The name of the log.")
   String log = "";
 
   @Parameters(
       index = "1",
       paramLabel = "FILE",
-      description = "On this machine; must not exist. With -, standard output.")
+      description = "The local file to write, which must not exist, or - for standard output.")
   Path file = Path.of("");
 
   @Option(
       names = "--dir",
       paramLabel = "DIRECTORY",
-      description = "Read a stopped node's directory, with its uncommitted records.")
+      description = "Read a stopped node's directory, including uncommitted records.")
   @Nullable Path directory;
 
   @Option(
       names = "--local",
-      description = "Export what the running node has, without a leader. It may lag.")
+      description = "Export the node's own replica, which needs no leader but may lag.")
   boolean local;
 
   @Override
@@ -56,18 +56,12 @@ final class ExportCommand extends Action {
         directory == null ? download(terminal, target) : fromDirectory(directory, terminal, target);
     if (isPiped) {
       terminal.note(
-          "exported "
-              + log
-              + " from offset "
-              + backup.startOffset()
-              + " to "
-              + backup.endOffset()
-              + ", checksum "
-              + backup.checksum());
+          "exported %s from offset %s to %s, checksum %s"
+              .formatted(log, backup.startOffset(), backup.endOffset(), backup.checksum()));
       return Exit.OK;
     }
     StoredLogs.Summary.of(backup).print(terminal);
-    terminal.text("Wrote " + file + ", " + Values.size(Files.size(file)) + ".");
+    terminal.text("Wrote %s, %s.".formatted(file, Values.size(Files.size(file))));
     return Exit.OK;
   }
 
@@ -113,7 +107,8 @@ final class ExportCommand extends Action {
       } catch (IOException e) {
         throw new Failure(
             Exit.UNAVAILABLE,
-            "the node stopped sending, so there is no export: " + Failure.describe(e));
+            "the download failed because the node stopped sending: %s; retry the command"
+                .formatted(Failure.describe(e)));
       }
       out.write(bytes, offset, Math.max(0, count));
       return count;

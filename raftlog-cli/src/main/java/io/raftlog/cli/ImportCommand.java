@@ -10,9 +10,9 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "import",
-    description = "Store an export for one member of a new cluster, before its first start.")
+    description = "Import an exported log for one member of a new cluster, before its first start.")
 final class ImportCommand extends Action {
-  @Parameters(paramLabel = "FILE")
+  @Parameters(paramLabel = "FILE", description = "The file to read.")
   Path file = Path.of("");
 
   @Mixin final NewMember member = new NewMember();
@@ -22,11 +22,10 @@ final class ImportCommand extends Action {
     LogBackup backup =
         LogBackup.importInto(RocksDbStorage.at(member.directory), member.cluster, member.id, file);
     StoredLogs.Summary.of(backup).print(terminal);
-    terminal.text("Imported for node " + member.id + " of cluster " + member.cluster + ".");
+    terminal.text("Imported for node %s of cluster %s.".formatted(member.id, member.cluster));
     terminal.text(
-        "Import the same file for every member. Then start them all with log(\""
-            + backup.logId()
-            + "\") in the builder.");
+        "Import the same file for every member. Then start them all with log(\"%s\") in the builder."
+            .formatted(backup.logId()));
     terminal.text(NewMember.OFFSET_WARNING);
     return Exit.OK;
   }

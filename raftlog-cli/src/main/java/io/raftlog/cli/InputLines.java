@@ -106,7 +106,7 @@ final class InputLines {
   /** Names the first line of each kind. */
   private void remark(String what) {
     if (remarks.add(what)) {
-      terminal.note("line " + number + " " + what);
+      terminal.note("line %s %s".formatted(number, what));
     }
   }
 }

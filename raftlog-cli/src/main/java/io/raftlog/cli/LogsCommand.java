@@ -70,9 +70,8 @@ final class LogsCommand {
     Exit run(Terminal terminal) throws IOException {
       if (minSize != null && Values.lacksUnit(minSize)) { // earlier versions took it, so no refusal
         terminal.note(
-            "--min-size "
-                + minSize
-                + " has no unit, so it means bytes; `raftlog retention` changes it");
+            "--min-size %s has no unit, so it means bytes; `raftlog retention` changes it"
+                .formatted(minSize));
       }
       NodeView.LogChange done =
           send(
@@ -95,15 +94,15 @@ final class LogsCommand {
       if (maxSize != null && kept == null) {
         throw new Failure(
             Exit.FAILED,
-            "log "
-                + done.log()
-                + " exists now, but the node runs an older version and has ignored --max-size; update all nodes, then set it with `raftlog retention`");
+            "log %s exists now, but the node runs an older version and has ignored --max-size; update all nodes, then set it with `raftlog retention`"
+                .formatted(done.log()));
       }
       terminal.text(
-          "Log "
-              + done.log()
-              + (done.existed() ? " exists already, and keeps its options." : " is created.")
-              + (kept == null ? "" : " " + describe(kept)));
+          "Log %s%s%s"
+              .formatted(
+                  done.log(),
+                  done.existed() ? " exists already, and keeps its options." : " is created.",
+                  kept == null ? "" : " " + describe(kept)));
       return Exit.OK;
     }
   }
@@ -145,9 +144,10 @@ final class LogsCommand {
     if (parts.isEmpty()) {
       parts.add(minBytes == null ? "all records" : "only the records that are still needed");
     }
-    return "It keeps "
-        + String.join(" and ", parts)
-        + (maxBytes == null ? "." : ", but never more than " + Values.size(maxBytes) + ".");
+    return "It keeps %s%s"
+        .formatted(
+            String.join(" and ", parts),
+            maxBytes == null ? "." : ", but never more than " + Values.size(maxBytes) + ".");
   }
 
   private static NodeView.LogChange send(

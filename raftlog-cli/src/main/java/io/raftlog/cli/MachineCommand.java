@@ -168,11 +168,8 @@ final class MachineCommand {
       if (fitting.isEmpty()) {
         throw new Failure(
             Exit.FAILED,
-            "no asked node has a state machine of "
-                + log
-                + " that "
-                + condition
-                + "; see `raftlog machine`");
+            "none of the queried nodes has a state machine on log %s that %s; see `raftlog machine`"
+                .formatted(log, condition));
       }
       return new Cluster(terminal, fitting);
     }

@@ -44,9 +44,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:done",
-      "1:refused or failed",
-      "2:wrong arguments, or --yes is missing; nothing was changed",
+      "0:success",
+      "1:the command was rejected or failed",
+      "2:invalid arguments, or --yes is missing; nothing was changed",
       "3:no node or no leader is available",
       "4:the change may or may not take effect",
       "5:status, machine or verify has found a problem",
@@ -131,10 +131,12 @@ public final class Main {
 
   private static String explain(ParameterException e) {
     CommandSpec command = e.getCommandLine().getCommandSpec();
-    String advice = "see `" + command.qualifiedName() + " --help`";
+    String advice = "see `%s --help`".formatted(command.qualifiedName());
     if (e instanceof UnmatchedArgumentException unmatched
         && !unmatched.getSuggestions().isEmpty()) {
-      advice = "did you mean " + String.join(" or ", unmatched.getSuggestions()) + "? Or " + advice;
+      advice =
+          "did you mean %s? Or %s"
+              .formatted(String.join(" or ", unmatched.getSuggestions()), advice);
     }
     return e.getMessage() + "; " + advice;
   }

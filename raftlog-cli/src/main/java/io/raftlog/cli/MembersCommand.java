@@ -62,7 +62,7 @@ final class MembersCommand {
               .toList());
       MembersView.Change change = view.change();
       if (change != null) {
-        terminal.text("Change under way: " + describe(change));
+        terminal.text("Change in progress: %s".formatted(describe(change)));
       }
       return Exit.OK;
     }

@@ -12,14 +12,14 @@ final class NewMember {
       names = "--dir",
       required = true,
       paramLabel = "DIRECTORY",
-      description = "The member's data directory, in its final place.")
+      description = "The member's data directory, at the path where the node will use it.")
   Path directory = Path.of("");
 
   @Option(
       names = "--cluster",
       required = true,
       paramLabel = "NAME",
-      description = "The new cluster.")
+      description = "The name of the new cluster.")
   String cluster = "";
 
   @Option(names = "--id", required = true, paramLabel = "ID", description = "The member's node id.")

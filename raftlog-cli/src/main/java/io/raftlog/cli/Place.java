@@ -28,7 +28,8 @@ record Place(NodeView.Log log, long offset) {
     if (offset > status.endOffset()) {
       throw new Failure(
           Exit.FAILED,
-          "offset " + offset + " is beyond the end of " + log + ", " + status.endOffset());
+          "offset %s is beyond the end of log %s, which is at offset %s"
+              .formatted(offset, log, status.endOffset()));
     }
     return new Place(status, offset);
   }
@@ -50,7 +51,7 @@ record Place(NodeView.Log log, long offset) {
     try {
       return Values.instant(text);
     } catch (TypeConversionException e) {
-      throw new Failure(Exit.USAGE, "'" + text + "' is not " + FORMS);
+      throw new Failure(Exit.USAGE, "'%s' is not %s".formatted(text, FORMS));
     }
   }
 }

@@ -6,27 +6,30 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(name = "read", description = "Print records from an offset or a time on.")
+@Command(name = "read", description = "Print records, starting at an offset or a time.")
 final class ReadCommand extends RecordsCommand {
   @Option(
       names = "--from",
       paramLabel = "OFFSET",
-      description = "Default: the first retained record.")
+      description = "The first offset to print. Default: the first retained record.")
   @Nullable Long from;
 
-  @Option(names = "--since", paramLabel = "TIME", description = "Such as 15m or 2026-01-31T12:00Z.")
+  @Option(
+      names = "--since",
+      paramLabel = "TIME",
+      description = "Start at this age or time, such as 15m or 2026-01-31T12:00Z.")
   @Nullable Instant since;
 
   @Option(
       names = {"-n", "--limit"},
       paramLabel = "COUNT",
-      description = "Default: all.")
+      description = "The maximum number of records to print. Default: all.")
   long limit = Long.MAX_VALUE;
 
   @Override
   Exit run(Terminal terminal) throws IOException, InterruptedException {
     if (from != null && since != null) {
-      throw new Failure(Exit.USAGE, "give only one of --from and --since");
+      throw new Failure(Exit.USAGE, "--from and --since cannot be combined");
     }
     Long sinceMillis = since == null ? null : Math.max(0, since.toEpochMilli());
     return print(records().with("from", from).with("sinceMillis", sinceMillis), limit, terminal);

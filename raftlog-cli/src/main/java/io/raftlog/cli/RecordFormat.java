@@ -9,12 +9,12 @@ import picocli.CommandLine.Option;
 final class RecordFormat {
   @Option(
       names = "--raw",
-      description = "Print only payloads, unescaped, each with a line feed. For pipes.")
+      description = "Print only the payloads, unescaped, each followed by a line feed.")
   boolean raw;
 
   void print(RecordView record, Terminal terminal) {
     if (raw && terminal.json) {
-      throw new Failure(Exit.USAGE, "give only one of --raw and --json");
+      throw new Failure(Exit.USAGE, "--raw and --json cannot be combined");
     } else if (raw) {
       terminal.raw(record.payload().decode());
     } else if (terminal.json) {

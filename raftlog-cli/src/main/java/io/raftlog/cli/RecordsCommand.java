@@ -17,15 +17,17 @@ abstract class RecordsCommand extends Action {
   @Mixin final Connection connection = new Connection();
   @Mixin final RecordFormat format = new RecordFormat();
 
-  @Parameters(paramLabel = "LOG")
+  @Parameters(paramLabel = "LOG", description = "The name of the log.")
   String log = "";
 
   @Option(
       names = {"-f", "--follow"},
-      description = "Wait for new records, also while nodes fail.")
+      description = "Keep printing new records, and fail over if a node becomes unavailable.")
   boolean follow;
 
-  @Option(names = "--local", description = "Read what the node has, without a leader. It may lag.")
+  @Option(
+      names = "--local",
+      description = "Read the node's own replica, which needs no leader but may lag.")
   boolean local;
 
   final Endpoint.Query records() {
@@ -54,7 +56,7 @@ abstract class RecordsCommand extends Action {
       if (page.nextOffset() >= page.endOffset()) {
         Thread.sleep(PAUSE_MILLIS);
       } else if (!follow) {
-        terminal.progress("at offset " + page.nextOffset() + " of " + end);
+        terminal.progress("at offset %s of %s".formatted(page.nextOffset(), end));
       }
       page = next(cluster, page.nextOffset(), left, terminal);
     }
@@ -69,7 +71,7 @@ abstract class RecordsCommand extends Action {
         if (!follow || e.exit != Exit.UNAVAILABLE) {
           throw e;
         }
-        terminal.note(e.getMessage() + "; will continue at offset " + offset);
+        terminal.note("%s; will continue at offset %s".formatted(e.getMessage(), offset));
         Thread.sleep(RETRY_MILLIS);
       }
     }

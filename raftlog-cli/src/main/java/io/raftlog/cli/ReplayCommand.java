@@ -167,7 +167,7 @@ final class ReplayCommand extends GroupCommand {
     NodeView.Replayed sum = NO_LETTERS;
     do {
       sum = sum.plus(call.apply(sum.nextOffset()));
-      terminal.progress(activity + ": at offset " + sum.nextOffset() + " of " + until);
+      terminal.progress("%s: at offset %s of %s".formatted(activity, sum.nextOffset(), until));
     } while (sum.nextOffset() < until);
     return sum;
   }

@@ -10,10 +10,10 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "restore",
-    description = "Store a backup for one member of a new cluster, before its first start.")
+    description = "Restore a backup for one member of a new cluster, before its first start.")
 final class RestoreCommand extends Action {
 
-  @Parameters(paramLabel = "FILE")
+  @Parameters(paramLabel = "FILE", description = "The file to read.")
   Path file = Path.of("");
 
   @Mixin final NewMember member = new NewMember();
@@ -23,7 +23,7 @@ final class RestoreCommand extends Action {
     ClusterBackup backup =
         ClusterBackup.restore(RocksDbStorage.at(member.directory), member.cluster, member.id, file);
     BackupSummary.of(backup).print(terminal);
-    terminal.text("Restored for node " + member.id + " of cluster " + member.cluster + ".");
+    terminal.text("Restored for node %s of cluster %s.".formatted(member.id, member.cluster));
     terminal.text("Restore the same file for every member. Then start them all.");
     terminal.text(NewMember.OFFSET_WARNING);
     return Exit.OK;

@@ -16,8 +16,8 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "retention",
     description = {
-      "Show or change what a log keeps.",
-      "An option that you do not give keeps its value."
+      "Show or change the retention of a log.",
+      "Settings that you omit keep their values."
     })
 final class RetentionCommand extends Action {
   private static final String FOREVER = "forever";
@@ -25,35 +25,35 @@ final class RetentionCommand extends Action {
 
   @Mixin final Connection connection = new Connection();
 
-  @Parameters(paramLabel = "LOG")
+  @Parameters(paramLabel = "LOG", description = "The name of the log.")
   String log = "";
 
   @Option(
       names = "--keep-for",
       paramLabel = "TIME",
-      description = "Keep records this long, such as 7d, 0s or " + FOREVER + ".")
+      description = "Retain records for this long, such as 7d, 0s or " + FOREVER + ".")
   @Nullable String age;
 
   @Option(
       names = "--min-size",
       paramLabel = "SIZE",
-      description = "Keep at least this much, however old, such as 1GiB or 0.")
+      description = "Minimum retained size, regardless of age, such as 1GiB or 0.")
   @Nullable String minSize;
 
   @Option(
       names = "--held-size",
       paramLabel = "SIZE",
       description =
-          "Keep up to this much more for subscriptions, such as 10GiB or " + UNLIMITED + ".")
+          "Additional size retained for lagging subscriptions, such as 10GiB or " + UNLIMITED + ".")
   @Nullable String heldSize;
 
   @Option(
       names = "--max-size",
       paramLabel = "SIZE",
-      description = "Never keep more than this, such as 50GiB or " + UNLIMITED + ".")
+      description = "Maximum retained size, such as 50GiB or " + UNLIMITED + ".")
   @Nullable String maxSize;
 
-  @Option(names = "--yes", description = "Do it. Without this option, only show the change.")
+  @Option(names = "--yes", description = "Apply the change. Without this option, only preview it.")
   boolean yes;
 
   @Override
@@ -81,13 +81,12 @@ final class RetentionCommand extends Action {
     terminal.table(titles, List.of(row("now", plan.before()), row("new", plan.after())));
     announce(
         yes,
-        "this stores the new retention in "
-            + log
-            + ", where it overrides the service's options from now on. Every node deletes the records that it does not keep",
+        "this stores the new retention in log %s, where it overrides the service's options from now on. Every node deletes the records outside the new retention"
+            .formatted(log),
         terminal);
     terminal.data(
         cluster.any(true, node -> node.post(query, NodeView.RetentionChange.class)).after());
-    terminal.text("The retention of " + log + " is changed.");
+    terminal.text("The retention of %s is changed.".formatted(log));
     return Exit.OK;
   }
 
@@ -95,7 +94,7 @@ final class RetentionCommand extends Action {
     try {
       return age.equals(FOREVER) ? Long.MAX_VALUE : Values.duration(age).toMillis();
     } catch (TypeConversionException e) {
-      throw new Failure(Exit.USAGE, "--keep-for " + e.getMessage() + ", or " + FOREVER);
+      throw new Failure(Exit.USAGE, "--keep-for %s, or %s".formatted(e.getMessage(), FOREVER));
     }
   }
 

@@ -28,20 +28,23 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "status", description = "Show leaders, offsets, lag and what is wrong.")
+@Command(name = "status", description = "Show leaders, offsets, consumer lag and problems.")
 final class StatusCommand extends Action {
   private static final long POLL_MILLIS = 250;
   private static final int MAX_NAMED_LOGS = 3;
 
   @Mixin final Connection connection = new Connection();
 
-  @Parameters(arity = "0..1", paramLabel = "LOG", description = "Default: all logs.")
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "LOG",
+      description = "Show only this log. Default: all logs.")
   @Nullable String onlyLog;
 
   @Option(
       names = "--wait",
       paramLabel = "TIME",
-      description = "Wait up to this long until nothing is wrong.")
+      description = "Wait up to this long for the cluster to become healthy.")
   Duration patience = Duration.ZERO;
 
   record Report(boolean healthy, List<String> problems, List<NodeView> nodes) {}
@@ -102,34 +105,25 @@ final class StatusCommand extends Action {
     for (NodeView.Certificate certificate : certificates(node)) {
       if (certificate.due()) {
         found.add(
-            "the certificate \""
-                + certificate.subject()
-                + "\" on "
-                + node.node()
-                + (certificate.expired() ? " expired at " : " expires at ")
-                + Instant.ofEpochMilli(certificate.expiresMillis())
-                + "; renew it");
+            "the certificate \"%s\" on %s %s at %s; renew it"
+                .formatted(
+                    certificate.subject(),
+                    node.node(),
+                    certificate.expired() ? "expired" : "expires",
+                    Instant.ofEpochMilli(certificate.expiresMillis())));
       }
     }
     for (NodeView.Log log : node.logs()) {
       NodeView.Machine machine = log.stateMachine();
       if (machine != null && machine.snapshotFailure() != null) {
         found.add(
-            node.node()
-                + " knows of a failed snapshot: "
-                + machine.snapshotFailure()
-                + " ["
-                + log.log()
-                + "]");
+            "%s reports a failed snapshot: %s [%s]"
+                .formatted(node.node(), machine.snapshotFailure(), log.log()));
       }
       if (machine != null && machine.difference() != null) {
         found.add(
-            node.node()
-                + " has found that the states differ: "
-                + machine.difference()
-                + " ["
-                + log.log()
-                + "]");
+            "%s reports that the states differ between members: %s [%s]"
+                .formatted(node.node(), machine.difference(), log.log()));
       }
     }
   }
@@ -139,11 +133,8 @@ final class StatusCommand extends Action {
         .filter(voters -> !voters.isEmpty() && !node.removed())
         .map(
             voters ->
-                "the configured members of "
-                    + node.node()
-                    + " lack "
-                    + voters
-                    + "; add them, or it may not find the cluster after the loss of its disk");
+                "the configured members of %s lack %s; add them, or it may not find the cluster after the loss of its disk"
+                    .formatted(node.node(), voters));
   }
 
   /** Names each problem once, however many logs have it. */
@@ -178,7 +169,8 @@ final class StatusCommand extends Action {
         String formation = log.formationId();
         if (formation != null
             && !formations.computeIfAbsent(log.log(), first -> formation).equals(formation)) {
-          found.accept("the nodes have different logs of one name; are they of one cluster?");
+          found.accept(
+              "the nodes have different logs with the same name; check that they belong to the same cluster");
         }
       }
     }
@@ -187,37 +179,40 @@ final class StatusCommand extends Action {
             problems.add(
                 problem
                     + " "
-                    + (logs.size() > MAX_NAMED_LOGS ? "[" + logs.size() + " logs]" : logs)));
+                    + (logs.size() > MAX_NAMED_LOGS ? "[%s logs]".formatted(logs.size()) : logs)));
     return problems;
   }
 
   private static void diagnoseReplica(String node, NodeView.Log log, Consumer<String> found) {
     if (log.failure() != null || log.role() == LogStatus.Role.CLOSED) {
       found.accept(
-          node + " has stopped: " + Objects.requireNonNullElse(log.failure(), "it is closed"));
+          "%s has stopped: %s"
+              .formatted(node, Objects.requireNonNullElse(log.failure(), "it is closed")));
     } else if (!log.formed()) {
-      found.accept(node + " waits for the log to be formed; a first start needs all members");
+      found.accept(
+          "%s is waiting for the log to bootstrap; all members must be running for the first start"
+              .formatted(node));
     } else if (log.leader() == null) {
       found.accept(node + " knows no leader; a majority must be up and connected");
     } else if (log.storageDelayMillis() >= LogStatus.MAX_STORAGE_DELAY.toMillis()) {
-      found.accept("the disk of " + node + " hangs");
+      found.accept("the disk of %s hangs".formatted(node));
     } else if (!log.ready()) {
       found.accept(node + (log.caughtUp() ? " does not vote yet" : " is catching up"));
     }
     DiskSpace disk = log.disk();
     if (disk != null && disk.level() != DiskSpace.Level.OK) {
-      found.accept("the disk of " + node + " has only " + Values.size(disk.freeBytes()) + " free");
+      found.accept(
+          "the disk of %s has only %s free".formatted(node, Values.size(disk.freeBytes())));
     }
     if (!log.fullDisks().isEmpty()) {
-      found.accept("appends are refused: full disk on " + String.join(", ", log.fullDisks()));
+      found.accept(
+          "appends are rejected: full disk on %s".formatted(String.join(", ", log.fullDisks())));
     }
     for (NodeView.Peer peer : log.peers()) {
       if (!peer.connected()) {
         found.accept(
-            node
-                + " cannot reach "
-                + peer.node()
-                + (peer.problem() == null ? "" : ": " + peer.problem()));
+            "%s cannot reach %s%s"
+                .formatted(node, peer.node(), peer.problem() == null ? "" : ": " + peer.problem()));
       } else if (peer.problem() != null) {
         found.accept(peer.node() + " " + peer.problem());
       }
@@ -233,11 +228,12 @@ final class StatusCommand extends Action {
       found.accept(node.node() + ": " + machine.failure());
     } else if (log.ready() && !isReady(node, log)) {
       found.accept(
-          "the state machine of "
-              + node.node()
-              + (machine.phase() == StateStatus.Phase.RESTORING
-                  ? " is restoring"
-                  : " is slow or hangs"));
+          "the state machine of %s%s"
+              .formatted(
+                  node.node(),
+                  machine.phase() == StateStatus.Phase.RESTORING
+                      ? " is restoring"
+                      : " is slow or hangs"));
     }
   }
 
@@ -309,7 +305,8 @@ final class StatusCommand extends Action {
         .distinct()
         .map(
             why ->
-                node.node() + " refuses its new certificate; correct that before a restart: " + why)
+                "%s rejected its renewed certificate; fix the files before you restart it: %s"
+                    .formatted(node.node(), why))
         .toList();
   }
 
@@ -321,6 +318,6 @@ final class StatusCommand extends Action {
     Long behind = peer.behind();
     return peer.node()
         + (peer.connected() ? " up" : " DOWN")
-        + (behind == null || behind == 0 ? "" : " (" + behind + " behind)");
+        + (behind == null || behind == 0 ? "" : " (%s behind)".formatted(behind));
   }
 }

@@ -88,7 +88,9 @@ final class StoredLogs implements Closeable {
   LogBackup export(String log, BackupTarget target) throws IOException {
     if (StoredLog.isCatalog(log)) {
       throw new Failure(
-          Exit.FAILED, log + " describes this cluster, and must not be imported into another one");
+          Exit.FAILED,
+          "cannot export %s: it is this cluster's internal catalog, and must not be imported elsewhere"
+              .formatted(log));
     }
     return open(log).export(target);
   }
@@ -96,7 +98,8 @@ final class StoredLogs implements Closeable {
   StoredLog open(String log) {
     String stored = names.storageIds().get(log);
     if (stored == null) {
-      throw new Failure(Exit.FAILED, "the directory has no log \"" + log + "\", only " + names());
+      throw new Failure(
+          Exit.FAILED, "the directory has no log \"%s\"; its logs are %s".formatted(log, names()));
     }
     return new StoredLog(log, directory.log(stored), terminal::progress);
   }

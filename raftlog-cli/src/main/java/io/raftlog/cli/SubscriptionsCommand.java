@@ -73,7 +73,8 @@ final class SubscriptionsCommand {
       Blockages.of(List.of(view)).forEach(problem -> terminal.text("PROBLEM: " + problem));
       if (view.logs().stream().anyMatch(log -> log.consumers() == null)) {
         terminal.note(
-            view.node() + " runs an older version of raftlog, which does not know consumers");
+            "%s runs an older version of raftlog, which does not report consumers"
+                .formatted(view.node()));
       }
       return Exit.OK;
     }
@@ -133,9 +134,9 @@ final class SubscriptionsCommand {
             "cannot skip offset %s: %s is at offset %s, and the log ends at %s; nothing was skipped"
                 .formatted(offset, subject(), position, view.endOffset()));
       }
-      if (blocked.stream().anyMatch(Blockages::hangsInBatch)) {
+      if (blocked.isEmpty() && consumers(view, name).stream().anyMatch(Blockages::hangsInBatch)) {
         terminal.note(
-            "offset %s is only the start of the batch that hangs, so this may skip a good record"
+            "any record of the hanging batch may be the cause, so offset %s may be a good record"
                 .formatted(offset));
       }
       announce(

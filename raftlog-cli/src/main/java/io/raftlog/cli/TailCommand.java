@@ -4,7 +4,7 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(name = "tail", description = "Print the last records, and with -f the new ones.")
+@Command(name = "tail", description = "Print the last records of a log, or follow it with -f.")
 final class TailCommand extends RecordsCommand {
   @Option(
       names = {"-n", "--last"},

@@ -35,7 +35,7 @@ final class Terminal {
   @Option(
       names = "--json",
       scope = ScopeType.INHERIT,
-      description = "Print JSON, one object a line.")
+      description = "Print JSON, one object per line.")
   boolean json;
 
   final InputStream in;

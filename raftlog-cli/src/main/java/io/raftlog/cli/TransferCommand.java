@@ -14,14 +14,17 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "transfer",
-    description = "Move leadership. The leader must be among the nodes that are asked.")
+    description = "Transfer leadership. --node must include the current leader.")
 final class TransferCommand extends Action {
   private static final int ATTEMPTS = 3;
   private static final long ELECTION_MILLIS = 500;
 
   @Mixin final Connection connection = new Connection();
 
-  @Parameters(arity = "0..1", paramLabel = "LOG", description = "Default: all logs.")
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "LOG",
+      description = "Transfer only this log. Default: all logs.")
   @Nullable String onlyLog;
 
   @Option(
@@ -41,7 +44,7 @@ final class TransferCommand extends Action {
   @Override
   Exit run(Terminal terminal) throws IOException, InterruptedException {
     if (onlyLog == null && to == null && from == null) {
-      throw new Failure(Exit.USAGE, "give a log, --to or --from");
+      throw new Failure(Exit.USAGE, "specify a log, --to or --from");
     }
     Cluster cluster = connection.open(terminal);
     Cluster.Survey survey = cluster.survey(onlyLog);
@@ -50,7 +53,8 @@ final class TransferCommand extends Action {
     if (from != null && !endpoints.containsKey(from)) {
       throw new Failure(
           Exit.FAILED,
-          from + " is not among the nodes that answered; give its endpoint with --node");
+          "%s is not among the nodes that responded; pass its endpoint with --node"
+              .formatted(from));
     }
     Exit exit = Exit.OK;
     for (NodeView.Log log : newest(survey)) {
@@ -104,7 +108,7 @@ final class TransferCommand extends Action {
   private String move(NodeView.Log log) {
     String leader = log.leader();
     if (leader == null) {
-      throw new Failure(Exit.UNAVAILABLE, "log " + log.log() + " has no leader");
+      throw new Failure(Exit.UNAVAILABLE, "log %s has no leader".formatted(log.log()));
     }
     if (leader.equals(to) || (from != null && !from.equals(leader))) {
       return leader;
@@ -113,10 +117,8 @@ final class TransferCommand extends Action {
     if (endpoint == null) {
       throw new Failure(
           Exit.FAILED,
-          leader
-              + " leads "
-              + log.log()
-              + "; give its endpoint with --node, or run this on its host");
+          "%s leads %s; pass its endpoint with --node, or run this command on its host"
+              .formatted(leader, log.log()));
     }
     return endpoint
         .post(

@@ -11,21 +11,23 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "trim",
-    description = "Delete the oldest records of a log, whatever its retention keeps.")
+    description = "Delete the oldest records of a log, regardless of its retention.")
 final class TrimCommand extends Action {
   @Mixin final Connection connection = new Connection();
 
-  @Parameters(paramLabel = "LOG")
+  @Parameters(paramLabel = "LOG", description = "The name of the log.")
   String log = "";
 
   @Option(
       names = "--before",
       required = true,
       paramLabel = "PLACE",
-      description = "The first record that stays: " + Place.FORMS + ".")
+      description = "The first record to keep: " + Place.FORMS + ".")
   String before = "";
 
-  @Option(names = "--yes", description = "Do it. Without this option, only say what it does.")
+  @Option(
+      names = "--yes",
+      description = "Delete the records. Without this option, only preview the change.")
   boolean yes;
 
   @Override
@@ -41,7 +43,7 @@ final class TrimCommand extends Action {
       done = cluster.any(true, node -> node.post(trim, NodeView.Done.class));
     }
     terminal.data(done);
-    terminal.text("Log " + log + " begins at offset " + done.offset() + ".");
+    terminal.text("Log %s begins at offset %s.".formatted(log, done.offset()));
     return Exit.OK;
   }
 
@@ -52,13 +54,8 @@ final class TrimCommand extends Action {
     if (needed != null && place.offset() > needed) {
       throw new Failure(
           Exit.FAILED,
-          "the state machine of "
-              + log
-              + " needs the records from offset "
-              + needed
-              + " on; run `raftlog machine snapshot "
-              + log
-              + "`, and trim before the offset that it prints");
+          "the state machine of %s needs the records from offset %s on; run `raftlog machine snapshot %s`, and trim before the offset that it prints"
+              .formatted(log, needed, log));
     }
   }
 
@@ -69,16 +66,14 @@ final class TrimCommand extends Action {
             .filter(subscription -> subscription.position() < place.offset())
             .map(SubscriptionStatus::name)
             .toList();
-    return "this deletes "
-        + Values.count(place.offset() - start, "record")
-        + " of "
-        + log
-        + " on every node, offsets "
-        + start
-        + " to "
-        + (place.offset() - 1)
-        + (behind.isEmpty()
-            ? ""
-            : ". The subscriptions " + behind + " have not handled all of them");
+    return "this deletes %s of %s on every node, offsets %s to %s%s"
+        .formatted(
+            Values.count(place.offset() - start, "record"),
+            log,
+            start,
+            place.offset() - 1,
+            behind.isEmpty()
+                ? ""
+                : ". The subscriptions " + behind + " have not handled all of them");
   }
 }

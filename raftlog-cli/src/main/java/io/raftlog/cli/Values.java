@@ -28,7 +28,7 @@ final class Values {
   static long natural(String text) {
     if (!text.matches("[0-9]{1,18}")) {
       throw new TypeConversionException(
-          "'" + text + "' is not a number from 0 up, of at most 18 digits");
+          "'%s' is not a non-negative integer of at most 18 digits".formatted(text));
     }
     return Long.parseLong(text);
   }
@@ -37,7 +37,7 @@ final class Values {
     Matcher parts = DURATION.matcher(text);
     if (!parts.matches()) {
       throw new TypeConversionException(
-          "'" + text + "' is not a duration such as 500ms, 10s, 5m, 2h or 7d");
+          "'%s' is not a duration such as 500ms, 10s, 5m, 2h or 7d".formatted(text));
     }
     long count = Long.parseLong(parts.group(1));
     return switch (parts.group(2)) {
@@ -67,7 +67,8 @@ final class Values {
           : OffsetDateTime.parse(text).toInstant();
     } catch (DateTimeException e) {
       throw new TypeConversionException(
-          "'" + text + "' is neither an age such as 15m nor a time such as 2026-01-31T12:00Z");
+          "'%s' is neither an age such as 15m nor a time such as 2026-01-31T12:00Z"
+              .formatted(text));
     }
   }
 
@@ -84,7 +85,8 @@ final class Values {
         return bytes.longValue();
       }
     }
-    throw new Failure(Exit.USAGE, "'" + text + "' is not a size such as 500MB, 10GiB or 1.5G");
+    throw new Failure(
+        Exit.USAGE, "'%s' is not a size such as 500MB, 10GiB or 1.5G".formatted(text));
   }
 
   /** Whether a size is a small number without a unit, such as a 50 that was meant as 50 GiB. */
@@ -98,16 +100,8 @@ final class Values {
       String number = size.strip();
       throw new Failure(
           Exit.USAGE,
-          option
-              + " "
-              + number
-              + " has no unit; write "
-              + number
-              + "GiB or "
-              + number
-              + "MiB, or "
-              + number
-              + "B if you mean bytes");
+          "%s %s has no unit; write %sGiB or %sMiB, or %sB if you mean bytes"
+              .formatted(option, number, number, number, number));
     }
     return bytes(size);
   }

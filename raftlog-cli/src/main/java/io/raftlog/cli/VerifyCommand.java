@@ -78,7 +78,7 @@ final class VerifyCommand extends Action {
   private void verifyDirectory(Terminal terminal) throws IOException {
     try (StoredLogs logs = new StoredLogs(path, terminal)) {
       terminal.text(
-          "Node " + logs.directory.nodeId() + " of cluster " + logs.directory.clusterId());
+          "Node %s of cluster %s".formatted(logs.directory.nodeId(), logs.directory.clusterId()));
       logs.catalogProblem().ifPresent(problems::add);
       for (String log : logs.names()) {
         try {

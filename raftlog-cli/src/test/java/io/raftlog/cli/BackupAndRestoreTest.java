@@ -269,7 +269,7 @@ class BackupAndRestoreTest {
     damage("n1", 10);
 
     assertThat(shell.ok("backup --salvage", file(), "--dir", folder.resolve("n1")))
-        .contains("forgets its producers")
+        .contains("loses its producers' deduplication state")
         .doesNotContain("no snapshot");
 
     restore("a");

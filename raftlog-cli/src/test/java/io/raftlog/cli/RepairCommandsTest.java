@@ -414,8 +414,8 @@ class RepairCommandsTest {
     String status =
         """
         {"node": "n1", "logs": [{"log": "orders", "subscriptions": [], "consumers": [
-          {"name": "mails", "node": "n1", "state": "BLOCKED", "blockedOffset": 0,
-           "problem": "batch of 50 records has not returned"}]}]}
+          {"name": "mails", "node": "n1", "state": "BLOCKED",
+           "problem": "batch of offsets 0 to 49: the handler has not returned"}]}]}
         """;
 
     assertThat(Blockages.of(List.of(Protocol.JSON.fromJson(status, NodeView.class))))

@@ -252,7 +252,7 @@ class RunningClusterTest {
     assertThat(certificates.check()).isPresent();
 
     assertThat(shell.fails(Exit.PROBLEM_FOUND, "status --wait 1ms --node", address, "--ca", chain))
-        .contains("n1 refuses its new certificate", "the key does not work");
+        .contains("n1 rejected its renewed certificate", "the key does not work");
   }
 
   @Test

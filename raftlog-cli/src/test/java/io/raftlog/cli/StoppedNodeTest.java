@@ -56,7 +56,8 @@ class StoppedNodeTest {
 
     assertThat(shell.ok("verify --json", directory)).contains("\"endOffset\":3");
     assertThat(shell.ok("dump --raw --from 2", directory, "orders")).isEqualTo("third\n");
-    assertThat(shell.fails(Exit.FAILED, "dump", directory, "typo")).contains("only [orders]");
+    assertThat(shell.fails(Exit.FAILED, "dump", directory, "typo"))
+        .contains("its logs are [orders]");
     shell.ok("export orders", file, "--dir", directory);
 
     assertThat(fingerprint()).isEqualTo(before);

@@ -69,6 +69,20 @@ class RaftLogMetricsTest {
   }
 
   @Test
+  void shouldReportNoLagForAReplayBookmark() throws Exception {
+    RaftLogNode member = observed(1);
+    member.log("orders").subscription("replay/events/mails").get();
+    member.log("orders").subscription("shipping").get();
+
+    until(
+        () ->
+            registry.find("raftlog.subscription.lag").tag("subscription", "shipping").gauge()
+                != null);
+
+    assertThat(registry.find("raftlog.subscription.lag").gauges()).hasSize(1);
+  }
+
+  @Test
   void shouldCountEveryAppendAndRead() throws Exception {
     RaftLog log = observed(1).log("orders");
     Producer producer = log.producer("p").get();

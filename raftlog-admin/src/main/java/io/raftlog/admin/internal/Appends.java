@@ -25,7 +25,8 @@ public record Appends(
     Objects.requireNonNull(payloads, "payloads are missing");
     if (payloads.isEmpty() || payloads.size() > Protocol.MAX_RECORDS) {
       throw new IllegalArgumentException(
-          "an append takes 1 to " + Protocol.MAX_RECORDS + " payloads, not " + payloads.size());
+          "an append must have 1 to %s payloads, but had %s"
+              .formatted(Protocol.MAX_RECORDS, payloads.size()));
     }
     payloads = List.copyOf(payloads);
     headers = headers == null ? null : List.copyOf(headers);

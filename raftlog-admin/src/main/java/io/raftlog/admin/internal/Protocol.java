@@ -63,11 +63,8 @@ public final class Protocol {
     return nodes.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "subscription \""
-                + name
-                + "\" has consumers on "
-                + nodes
-                + ", which would create it again at their start. Stop them first, or move it with `raftlog subscriptions seek`");
+            "cannot remove subscription \"%s\": its consumers on %s would recreate it. Stop them first"
+                .formatted(name, nodes));
   }
 
   public static String readToken(Path file) throws IOException {

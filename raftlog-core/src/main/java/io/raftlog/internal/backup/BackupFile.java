@@ -21,7 +21,7 @@ public final class BackupFile implements Closeable {
   public BackupFile(Path file) throws IOException {
     if (Files.exists(file)) {
       throw new FileAlreadyExistsException(
-          file.toString(), null, "an export replaces no file; choose another name");
+          file.toString(), null, "the file already exists; choose another name");
     }
     this.file = file;
     directory = Objects.requireNonNull(file.toAbsolutePath().getParent());

@@ -43,10 +43,8 @@ final class BackupReader {
     int version = in.readUnsignedByte();
     if (version != BackupWriter.VERSION) {
       throw new IOException(
-          file
-              + " has the unknown format version "
-              + version
-              + "; use the version of raftlog that exported it");
+          "%s has the unknown format version %s; use the version of raftlog that exported it"
+              .formatted(file, version));
     }
     BackupHeader header =
         new BackupHeader(in.readUTF(), in.readLong(), in.readLong(), readBlock(in));
@@ -64,9 +62,9 @@ final class BackupReader {
     try {
       return pass.run(new BackupReader(activity, file, bytes));
     } catch (EOFException e) {
-      throw new IOException(file + " is cut off" + REMEDY, e);
+      throw new IOException("%s is truncated%s".formatted(file, REMEDY), e);
     } catch (MalformedEntryException | UTFDataFormatException e) {
-      throw new IOException(file + " is damaged: " + e.getMessage() + REMEDY, e);
+      throw new IOException("%s is corrupted: %s%s".formatted(file, e.getMessage(), REMEDY), e);
     }
   }
 
@@ -79,7 +77,7 @@ final class BackupReader {
   private static ByteBuffer readBlock(DataInputStream in) throws IOException {
     int length = in.readInt();
     if (length < 0 || length > StorageWrite.MAX_CHECKPOINT_BYTES) {
-      throw new MalformedEntryException("a block of " + length + " bytes");
+      throw new MalformedEntryException("invalid block length %s".formatted(length));
     }
     byte[] bytes = in.readNBytes(length);
     if (bytes.length < length) {

@@ -28,7 +28,7 @@ final class BackupScan {
     this.replay = new LogReplay(header.checkpoint());
     this.subject = "log=" + header.logId() + " file=" + file + " " + activity;
     this.committedOffset = replay.last().endOffset();
-    LOG.info("{} begins: entries={}", subject, header.lastIndex() - replay.last().index());
+    LOG.info("{} started: entries={}", subject, header.lastIndex() - replay.last().index());
   }
 
   boolean hasNext() {
@@ -50,7 +50,7 @@ final class BackupScan {
     }
     if (progress.isDue(System.nanoTime())) {
       LOG.info(
-          "{} continues: bytes={} entriesLeft={}",
+          "{} in progress: bytes={} entriesLeft={}",
           subject,
           bytes,
           header.lastIndex() - entry.index());

@@ -36,7 +36,8 @@ public final class ClusterArchive implements Closeable {
     this.file = file;
     if (!isArchive(file)) {
       throw new IOException(
-          file + " is not a backup of a cluster; the export of one log is for `raftlog import`");
+          "%s is not a backup of a cluster; if it is the export of one log, use `raftlog import`"
+              .formatted(file));
     }
     try {
       zip = new ZipFile(file.toFile());
@@ -91,17 +92,15 @@ public final class ClusterArchive implements Closeable {
   private InputStream open(String name) throws IOException {
     ZipEntry entry = zip.getEntry(name);
     if (entry == null) {
-      throw new ZipException("it lacks " + name);
+      throw new ZipException("%s is missing".formatted(name));
     }
     return zip.getInputStream(entry);
   }
 
   private IOException damaged(Exception e) {
     return new IOException(
-        file
-            + " is cut off or damaged: "
-            + e.getMessage()
-            + "; copy it again, or use another backup",
+        "%s is truncated or corrupted: %s; copy it again, or use another backup"
+            .formatted(file, e.getMessage()),
         e);
   }
 

@@ -71,7 +71,7 @@ public final class ClusterRestore {
     archive
         .manifest
         .omissions()
-        .forEach(omission -> LOG.warn("the backup is not whole: {}", omission));
+        .forEach(omission -> LOG.warn("the backup is incomplete: {}", omission));
   }
 
   private void run() throws IOException {
@@ -133,9 +133,8 @@ public final class ClusterRestore {
 
   private static IllegalStateException inUse(String what) {
     return new IllegalStateException(
-        "the storage already has "
-            + what
-            + ", and nothing was changed; start the node to use that, or restore into an empty directory");
+        "the storage already has %s, and nothing was changed; start the node to use the existing data, or restore into an empty directory"
+            .formatted(what));
   }
 
   /**

@@ -28,7 +28,7 @@ record IntactPart(BackupHeader header, @Nullable String omission) {
       while (rewind.last().index() < whole.lastIndex()) {
         if (Thread.currentThread().isInterrupted()) {
           throw new InterruptedIOException(
-              "the export of log " + whole.logId() + " was interrupted");
+              "the export of log %s was interrupted".formatted(whole.logId()));
         }
         log.read(rewind.last().index() + 1, whole.lastIndex()).forEach(rewind::add);
       }
@@ -47,21 +47,15 @@ record IntactPart(BackupHeader header, @Nullable String omission) {
     BackupHeader whole = log.header();
     long lastIndex = rewind.last().index();
     String omission =
-        "log "
-            + whole.logId()
-            + ": the records from offset "
-            + rewind.last().endOffset()
-            + upToEnd(log, stored)
-            + " are left out, with the changes of positions among them ("
-            + why
-            + ")";
+        "log %s: the records from offset %s%s are left out, as are the offset commits in that range (%s)"
+            .formatted(whole.logId(), rewind.last().endOffset(), upToEnd(log, stored), why);
     ByteBuffer checkpoint = whole.checkpoint();
     if (lastIndex < stored.appliedIndex() && stored.marks().base().index() == 0) {
       checkpoint = ByteBuffer.allocate(0); // the tables follow from the entries
     } else if (lastIndex < stored.appliedIndex()) {
       checkpoint = rewind.checkpoint().encode();
       omission +=
-          ". The log forgets its producers, and positions may be later than they were there";
+          ". The log loses its producers' deduplication state, and committed offsets may be higher than they were at that point";
       omission += rewind.losesState() ? ". Its state machine has no snapshot left" : "";
     }
     long commitIndex = Math.min(whole.commitIndex(), lastIndex);

@@ -59,7 +59,7 @@ final class LogCopies {
       }
     }
     if (copies.isEmpty()) {
-      throw new StorageException("the storage has none of its entries", null);
+      throw new StorageException("the storage has no entries of this log", null);
     }
     long formations =
         copies.stream()

@@ -79,7 +79,11 @@ public final class LogExport {
         if (await(holds.repair(index, e), isRunning, logId)) {
           return entries.from(index);
         }
-        throw failure(logId, e.getMessage() + "; it was not repaired, export on another node", e);
+        throw failure(
+            logId,
+            "%s; the entry could not be repaired, so export on another node"
+                .formatted(e.getMessage()),
+            e);
       }
     };
   }
@@ -93,10 +97,13 @@ public final class LogExport {
         // The replica may have stopped, and then never answers.
       } catch (ExecutionException e) {
         Throwable cause = Objects.requireNonNull(e.getCause());
-        throw failure(logId, cause.getMessage() + "; export later, or on another node", cause);
+        throw failure(
+            logId,
+            "%s; retry later, or export on another node".formatted(cause.getMessage()),
+            cause);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new InterruptedIOException("the export of log " + logId + " was interrupted");
+        throw new InterruptedIOException("the export of log %s was interrupted".formatted(logId));
       }
     }
     throw failure(
@@ -160,14 +167,14 @@ public final class LogExport {
   }
 
   static IOException failure(String logId, String problem, @Nullable Throwable cause) {
-    return new IOException("log " + logId + " was not exported: " + problem, cause);
+    return new IOException("log %s was not exported: %s".formatted(logId, problem), cause);
   }
 
   static IOException unreadable(String logId, RuntimeException e) {
     return failure(
         logId,
-        e.getMessage()
-            + "; use another node's storage, or keep what is intact with `raftlog backup --dir --salvage`",
+        "%s; use another node's storage. If no intact copy exists, `raftlog backup --dir --salvage` keeps only the records before the corruption"
+            .formatted(e.getMessage()),
         e);
   }
 }

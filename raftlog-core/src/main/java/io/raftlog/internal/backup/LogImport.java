@@ -78,9 +78,7 @@ public final class LogImport {
       throw failure(e);
     }
     LOG.warn(
-        "log={} file={} imported: any records of the old cluster from offset {} on are missing, as are"
-            + " its changes of producers and positions after {}. Import the same file for every member,"
-            + " then start them all. unconfirmedRecords={} checksum={}",
+        "log={} file={} imported: offsets from {} on will be reused. Any later records of the old cluster are missing, as are its producer and offset changes after {}. Import the same file for every member, then start them all. unconfirmedRecords={} checksum={}",
         backup.logId(),
         file,
         backup.endOffset(),
@@ -91,22 +89,22 @@ public final class LogImport {
   }
 
   static IOException failure(StorageException e) {
-    return new IOException("the storage failed: " + e.getMessage() + "; check the disk", e);
+    return new IOException("the storage failed: %s; check the disk".formatted(e.getMessage()), e);
   }
 
   private static LogBackup into(NodeStorage node, BackupReader reader) throws IOException {
     String logId = reader.scan.header.logId();
     if (!StoredCatalog.storageId(node, logId).equals(logId)) {
       throw new IllegalStateException(
-          "the storage already has the created log " + logId + "; import into an empty directory");
+          "the storage already has the created log %s; import into an empty directory"
+              .formatted(logId));
     }
     WriteWaiter waiter = new WriteWaiter("import the file again");
     LogStorage storage = node.openLog(logId, waiter);
     if (!ImportState.isVacant(storage.storedState())) {
       throw new IllegalStateException(
-          "the storage already has log "
-              + logId
-              + ", and nothing was changed; start the node to use that log, or import into an empty directory");
+          "the storage already has log %s, and nothing was changed; start the node to use that log, or import into an empty directory"
+              .formatted(logId));
     }
     return new LogImport(reader, storage, waiter).run(0, tables -> {});
   }

@@ -39,7 +39,8 @@ final class LogReplay {
   void add(LogEntry entry) {
     EntryHeader header = entry.mustBe(last.index() + 1).header();
     if (header.firstOffset() != last.endOffset() || header.term() < lastTerm) {
-      throw new MalformedEntryException("entry " + entry.index() + " does not continue the log");
+      throw new MalformedEntryException(
+          "entry %s does not continue the log".formatted(entry.index()));
     }
     if (entry.isCompressed()) {
       entry.inflated().checkBody();
@@ -84,11 +85,8 @@ final class LogReplay {
   Checkpoint finish() {
     if (last.index() < from.appliedIndex()) {
       throw new MalformedEntryException(
-          "the log ends at entry "
-              + last.index()
-              + ", before its snapshot at "
-              + from.appliedIndex()
-              + ": the node had not caught up");
+          "the log ends at entry %s, before its snapshot at %s: the node had not caught up"
+              .formatted(last.index(), from.appliedIndex()));
     }
     ReplicatedTables tables = from.tables();
     tables.setTrim(tables.trim().startingAt(0)); // only a trimmed log's checkpoint stores the base

@@ -84,14 +84,13 @@ record Manifest(String clusterId, List<Log> logs, List<String> omissions) {
 
   private static Manifest read(DataInputStream in) throws IOException {
     if (in.readLong() != MAGIC) {
-      throw new MalformedEntryException("the manifest is not one of raftlog");
+      throw new MalformedEntryException("the manifest was not written by raftlog");
     }
     int version = in.readUnsignedByte();
     if (version != VERSION) {
       throw new MalformedEntryException(
-          "the manifest has the unknown format version "
-              + version
-              + ", perhaps of a newer raftlog");
+          "the manifest has the unknown format version %s; a newer raftlog may have written it"
+              .formatted(version));
     }
     return new Manifest(
         in.readUTF(), Fields.readList(in, Log::read), Fields.readList(in, from -> from.readUTF()));

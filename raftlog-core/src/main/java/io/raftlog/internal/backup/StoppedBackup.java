@@ -83,9 +83,8 @@ public final class StoppedBackup {
       }
       if (created != null && plain.contains(name)) {
         omissions.add(
-            "log "
-                + name
-                + ": a builder's log of this name is left out, since the created one hides it");
+            "log %s: the statically configured log is left out, because a log created at runtime has the same name"
+                .formatted(name));
       }
     }
   }
@@ -99,9 +98,8 @@ public final class StoppedBackup {
           .orElseGet(() -> CatalogState.configured(Map.of()));
     } catch (StorageException | MalformedEntryException e) {
       throw new IOException(
-          "the list of created logs cannot be read: "
-              + e.getMessage()
-              + "; use another node's storage",
+          "the list of created logs cannot be read: %s; use another node's storage"
+              .formatted(e.getMessage()),
           e);
     }
   }
@@ -124,7 +122,7 @@ public final class StoppedBackup {
       if (!salvage) {
         throw LogExport.unreadable(name, e);
       }
-      omissions.add("log " + name + " is left out: " + e.getMessage());
+      omissions.add("log %s is left out: %s".formatted(name, e.getMessage()));
       return;
     }
     try {

@@ -158,7 +158,7 @@ public final class StoredLog {
   }
 
   private List<LogEntry> read(LogStorage log, long index, long lastIndex) {
-    progress.accept(name + ": at entry " + index + " of " + lastIndex);
+    progress.accept("%s: at entry %s of %s".formatted(name, index, lastIndex));
     return LogEntry.read(log, index, READ_BYTES);
   }
 }

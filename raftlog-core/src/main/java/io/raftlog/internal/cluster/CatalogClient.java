@@ -61,10 +61,8 @@ final class CatalogClient {
     failure =
         new LogFailedException(
             RaftLogException.Fate.UNKNOWN,
-            "node "
-                + node.id()
-                + " cannot follow the cluster's logs and members; use another node: "
-                + cause,
+            "node %s failed to apply a change to the cluster's logs or members; use another node: %s"
+                .formatted(node.id(), cause),
             cause);
   }
 
@@ -83,7 +81,7 @@ final class CatalogClient {
         () ->
             awaitBeforeSubmit(
                     new Founded(removed),
-                    "the cluster's catalog is not there yet. The logs must be formed, a majority up, and this node a member")
+                    "the cluster's catalog is not available yet. The logs must have bootstrapped, a majority must be up, and this node must be a member")
                 .thenCompose(local -> steps.get()));
   }
 
@@ -122,9 +120,8 @@ final class CatalogClient {
       } else if (node.nowNanos() - leaderlessNanos
           >= VERSION_TIMEOUTS * node.timing().electionTimeout().toNanos()) {
         throw new IllegalStateException(
-            "one of the members "
-                + (excused.containsAll(lost) ? older : lost)
-                + " runs an older version, or has not been heard since the others started; update, start or remove it, and call again");
+            "one of the members %s runs an older version, or has been unreachable since the others started; update, start or remove it, and retry"
+                .formatted(excused.containsAll(lost) ? older : lost));
       }
       return Optional.empty();
     }
@@ -158,7 +155,7 @@ final class CatalogClient {
           Optional<T> value = condition.apply(local);
           if (value.isEmpty() && local.isRemoved()) {
             throw new NodeClosedException(
-                "node " + node.id() + " was removed from the cluster; use another node");
+                "node %s was removed from the cluster; use another node".formatted(node.id()));
           }
           return value;
         });
@@ -175,11 +172,8 @@ final class CatalogClient {
             condition,
             () ->
                 new NoLeaderException(
-                    "node "
-                        + node.id()
-                        + ": nothing was done, since "
-                        + whyLate
-                        + "; call again")));
+                    "node %s: nothing was done, because %s; retry the call"
+                        .formatted(node.id(), whyLate))));
   }
 
   /**
@@ -192,9 +186,8 @@ final class CatalogClient {
                 CompletableFuture.failedFuture(
                     thrown instanceof NodeClosedException
                         ? new AppendOutcomeUnknownException(
-                            "node "
-                                + node.id()
-                                + " was closed or removed, but the cluster goes on with the call; repeat it on another node")
+                            "node %s was closed or removed, but the cluster may still complete the call; retry it on another node"
+                                .formatted(node.id()))
                         : thrown));
   }
 

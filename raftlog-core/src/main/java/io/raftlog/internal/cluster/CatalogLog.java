@@ -225,9 +225,8 @@ final class CatalogLog {
                 CompletableFuture.failedFuture(
                     Futures.cause(thrown) instanceof StaleReadException
                         ? new NoLeaderException(
-                            "node "
-                                + node.id()
-                                + ": nothing was done, since its catalog has not caught up; call again")
+                            "node %s: nothing was done, because its catalog has not caught up; retry the call"
+                                .formatted(node.id()))
                         : thrown));
   }
 

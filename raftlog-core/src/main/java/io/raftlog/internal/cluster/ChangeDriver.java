@@ -63,7 +63,8 @@ final class ChangeDriver {
       progress.restart(nowNanos);
     } else if (progress.isDue(nowNanos)) {
       obstacle(local)
-          .ifPresent(what -> LOG.info("node={} the change of members waits: {}", node.id(), what));
+          .ifPresent(
+              what -> LOG.info("node={} the membership change is waiting: {}", node.id(), what));
     }
     boolean isFree =
         submitted.isCompletedExceptionally()
@@ -157,13 +158,15 @@ final class ChangeDriver {
     for (RosterMember member : roster.members()) {
       Optional<String> ofMember = obstacle(member, local);
       if (ofMember.isPresent()) {
-        return ofMember.map(what -> "node " + member.id() + " " + what);
+        return ofMember.map(what -> "node %s %s".formatted(member.id(), what));
       }
     }
     Optional<String> hidden = hidden(local);
     if (hidden.isPresent()) {
       return hidden.map(
-          name -> "log " + name + " is both created and in the builder of node " + node.id());
+          name ->
+              "log %s was created at runtime, but is also configured in the builder of node %s"
+                  .formatted(name, node.id()));
     }
     boolean isCatchingUp = roster.phase() == Roster.Phase.CATCHING_UP;
     boolean hasVoted =
@@ -185,14 +188,12 @@ final class ChangeDriver {
     if (late.isEmpty()) {
       return Optional.empty();
     }
-    String logs = "logs=" + late.size() + " such as " + late.get(late.size() - 1);
+    String logs = "logs=%s such as %s".formatted(late.size(), late.get(late.size() - 1));
     return Optional.of(
         isCatchingUp
-            ? "this node does not know that all logs are formed: " + logs
-            : "each new voter, and a majority of "
-                + local.plan().voters()
-                + ", must be up and have caught up: "
-                + logs);
+            ? "this node cannot confirm that all logs have bootstrapped: %s".formatted(logs)
+            : "each new voter, and a majority of %s, must be up and have caught up: %s"
+                .formatted(local.plan().voters(), logs));
   }
 
   private Optional<String> obstacle(RosterMember member, DesiredState local) {
@@ -211,14 +212,15 @@ final class ChangeDriver {
         && (isNew ? takesPart : member.target() != MemberRole.NONE)
         && note.logsHash() != node.builderLogsHash()) {
       return Optional.of(
-          "has other logs in its builder than node " + node.id() + "; configure the same");
+          "has different logs in its builder than node %s; configure the same logs on both"
+              .formatted(node.id()));
     }
     if (mustCatchUp && note == null) {
       return Optional.of(
-          "does not answer at "
-              + member.address()
-              + node.connection(member.id()).problem().map(why -> " (" + why + ")").orElse("")
-              + "; start it with an empty storage, or cancel the change");
+          "does not respond at %s%s; start it with an empty storage, or cancel the change"
+              .formatted(
+                  member.address(),
+                  node.connection(member.id()).problem().map(why -> " (" + why + ")").orElse("")));
     }
     return mustCatchUp && note != null && note.kind() != Note.Kind.CAUGHT_UP
         ? Optional.of(catchingUp(member.id()))
@@ -236,7 +238,8 @@ final class ChangeDriver {
                     .flatMap(peer -> peer.problem().stream())
                     .map(
                         problem ->
-                            "is catching up; log " + replica.config().logId() + " " + problem))
+                            "is catching up; log %s %s"
+                                .formatted(replica.config().logId(), problem)))
         .findFirst()
         .orElse("is catching up");
   }

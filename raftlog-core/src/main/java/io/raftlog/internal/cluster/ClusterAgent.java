@@ -193,7 +193,7 @@ public final class ClusterAgent {
     } catch (Throwable e) {
       client.fail(e);
       LOG.error(
-          "node={} cannot follow the cluster's logs and members; correct the cause, and restart it",
+          "node={} failed to apply a change to the cluster's logs or members; fix the cause, and restart the node",
           node.id(),
           e);
     }

@@ -98,6 +98,6 @@ public record ClusterContext(
   }
 
   NodeClosedException closed() {
-    return new NodeClosedException("node " + id() + " is closed; use another node");
+    return new NodeClosedException("node %s is closed; use another node".formatted(id()));
   }
 }

@@ -55,7 +55,7 @@ final class KnownCluster {
       removed();
     } else if (node.configured().size() == 1 && stored.roster().members().size() > 1) {
       LOG.warn(
-          "node={} is configured as the only member, so with an empty storage it may form a second cluster; configure the others too: {}",
+          "node={} is configured as the only member, so it may bootstrap a second cluster if its storage is wiped; configure all members: {}",
           node.id(),
           stored.roster());
     }
@@ -112,7 +112,7 @@ final class KnownCluster {
     if (!isRemoved) {
       isRemoved = true;
       LOG.error(
-          "node={} has formed a second cluster, and closes its logs: node {} counts it among {}. Export what was appended here if it is needed, and start this node with an empty storage and all members",
+          "node={} has bootstrapped a second cluster, and is closing its logs: node {} lists it as a member of {}. Export any records that you need from this node, then start it with an empty storage and the full member list",
           node.id(),
           caller,
           first);
@@ -131,7 +131,7 @@ final class KnownCluster {
   private void removed() {
     isRemoved = true;
     LOG.warn(
-        "node={} was removed from the cluster, and closes its logs; stop it. To add it again, start it with an empty storage",
+        "node={} was removed from the cluster, and is closing its logs; stop it. To add it again, start it with an empty storage",
         node.id());
   }
 

@@ -68,17 +68,19 @@ public final class LogCalls {
       return waits.call(
           () ->
               client.awaitBeforeSubmit(
-                  local -> ifFormed(name), "log " + name + " of the builder is not formed"));
+                  local -> ifFormed(name),
+                  "the statically configured log %s has not bootstrapped".formatted(name)));
     }
     if (name.startsWith(ReplicaConfig.RESERVED_PREFIX)) {
       throw new IllegalArgumentException(
-          "log ids that begin with \"" + ReplicaConfig.RESERVED_PREFIX + "\" are reserved");
+          "log ids that begin with \"%s\" are reserved".formatted(ReplicaConfig.RESERVED_PREFIX));
     }
     if (node.logs().replica(name).isEmpty()
         && node.logs().replicas().anyMatch(log -> !log.status().fullDisks().isEmpty())) {
       return CompletableFuture.failedFuture(
           new BackpressureException(
-              "log " + name + " was not created: disks are full. Make room on them, then retry"));
+              "log %s was not created: disks are full. Free disk space, then retry"
+                  .formatted(name)));
     }
     return client.call(
         () ->
@@ -88,7 +90,7 @@ public final class LogCalls {
                     state ->
                         client.awaitBeforeSubmit(
                             local -> ifInNoBuilder(name, state),
-                            "a connected member does not answer"))
+                            "a connected member does not respond"))
                 .thenCompose(state -> agree(name, options, 0))
                 .thenCompose(this::applied)
                 .thenAccept(
@@ -101,9 +103,8 @@ public final class LogCalls {
                                 local -> ifFormed(name),
                                 () ->
                                     new AppendOutcomeUnknownException(
-                                        "log "
-                                            + name
-                                            + " exists, but has elected no leader in time; call again")))));
+                                        "log %s exists, but did not elect a leader in time; retry the call"
+                                            .formatted(name))))));
   }
 
   /**
@@ -128,8 +129,8 @@ public final class LogCalls {
               }
               if (attempts == 0) {
                 throw new IllegalStateException(
-                    "nothing was created: a retention with maxBytes waits until all members are known to understand it; update or start "
-                        + older);
+                    "nothing was created: a retention with maxBytes requires a version that supports it on all members; update or start %s"
+                        .formatted(older));
               }
               long dueNanos = node.nowNanos() + node.timing().heartbeatInterval().toNanos();
               return client
@@ -150,11 +151,8 @@ public final class LogCalls {
     }
     if (reconciler.hasUnusedImport(name)) {
       throw new IllegalStateException(
-          "log "
-              + name
-              + " was not created, since that would hide the records that were imported for node "
-              + node.id()
-              + ". Name the log in the builder of every member; createLog then finds it");
+          "log %s was not created, since that would hide the records that were imported for node %s. Name the log in the builder of every member; createLog then finds it"
+              .formatted(name, node.id()));
     }
     boolean hadIt = reconciler.hasConfiguredData(name);
     for (NodeId peer : state.roster().ids(member -> !member.id().equals(node.id()))) {
@@ -166,11 +164,8 @@ public final class LogCalls {
           && note.logsHash() != node.builderLogsHash()
           && (hadIt || note.logsHash() == node.builderLogsHashWith(name))) {
         throw new IllegalStateException(
-            "the builder of node "
-                + peer
-                + " may name the log "
-                + name
-                + ", so nothing was created. Call again when the builders of all nodes name the same logs");
+            "the builder of node %s may configure the log %s, so nothing was created. Retry when all builders configure the same logs"
+                .formatted(peer, name));
       }
     }
     return Optional.of(state);
@@ -182,7 +177,7 @@ public final class LogCalls {
     if (!log.template().isOf(options)
         && !wanted.equals(LogTemplate.of(LogOptions.DEFAULT, log.template().founders()))) {
       LOG.warn(
-          "node={} log={} exists with other options than createLog was given, and keeps its own. Only its retention can be changed, with `raftlog retention`",
+          "node={} log={} already exists with different options, so the options passed to createLog are ignored. Only the retention can be changed, with `raftlog retention`",
           node.id(),
           log.name());
     }
@@ -219,7 +214,7 @@ public final class LogCalls {
                     new LogFailedException(
                         LogFailedException.Reason.LOG_DELETED,
                         RaftLogException.Fate.NOT_APPENDED,
-                        "log " + name + " was deleted meanwhile",
+                        "log %s was deleted concurrently".formatted(name),
                         null));
     return replica.members().committed() != null && replica.status().leader().isPresent()
         ? node.logs().log(name)
@@ -248,9 +243,8 @@ public final class LogCalls {
   public CompletableFuture<Void> delete(String name) {
     if (node.builderLogs().containsKey(name)) {
       throw new IllegalArgumentException(
-          "log \""
-              + name
-              + "\" is named in the builder, so it cannot be deleted; `raftlog trim` frees its space");
+          "log \"%s\" is named in the builder, so it cannot be deleted; `raftlog trim` frees its space"
+              .formatted(name));
     }
     return client.call(
         () ->

@@ -82,9 +82,8 @@ final class MemberCalls implements Members {
         || bytes > MAX_ADDRESS_BYTES
         || address.chars().anyMatch(Character::isISOControl)) {
       throw new IllegalArgumentException(
-          "address must be 1 to "
-              + MAX_ADDRESS_BYTES
-              + " bytes of UTF-8 without control characters");
+          "address must be 1 to %s bytes of UTF-8 without control characters"
+              .formatted(MAX_ADDRESS_BYTES));
     }
     return new Assignment(id(nodeId), address, role);
   }
@@ -115,8 +114,8 @@ final class MemberCalls implements Members {
                             roster -> {
                               if (!roster.leadsTo(change)) {
                                 throw new IllegalStateException(
-                                    "the change was cancelled, or undone by a later one: "
-                                        + roster);
+                                    "the membership change was cancelled, or undone by a later change: %s"
+                                        .formatted(roster));
                               }
                               return roster.has(change);
                             })));
@@ -127,7 +126,7 @@ final class MemberCalls implements Members {
     if (change.stream()
         .anyMatch(wanted -> wanted.role() != MemberRole.NONE && !addresses.canReach(wanted.id()))) {
       throw new IllegalStateException(
-          "no node can be added: the transport, or a wrapper around it, lacks Transport.setMembers");
+          "cannot add a node: the transport, or a wrapper around it, does not implement Transport.setMembers");
     }
     return CatalogCommands.change(change);
   }
@@ -145,11 +144,8 @@ final class MemberCalls implements Members {
                             && member.connected()
                             && !member.address().equals(address)) {
                           throw new IllegalStateException(
-                              "node "
-                                  + id
-                                  + " is connected at "
-                                  + member.address()
-                                  + "; stop it there first");
+                              "cannot change the address: node %s is still connected at %s; stop it there first"
+                                  .formatted(id, member.address()));
                         }
                       }
                       return submit(CatalogCommands.move(id, address), roster -> true);

@@ -70,9 +70,8 @@ final class Reconciler {
       if (isHidden(log) && wasOpen) {
         throw new NodeStartException(
             NodeStartException.Reason.OTHER,
-            "log \""
-                + log.name()
-                + "\" was made by createLog; take it out of this node's builder. If it was deleted while this node was down, start once without it",
+            "log \"%s\" was created at runtime by createLog; remove it from this node's builder. If the log was deleted while this node was down, start the node once without it"
+                .formatted(log.name()),
             null);
       }
       open(log, found);
@@ -167,7 +166,7 @@ final class Reconciler {
     List<String> unnamed = unnamedLogs();
     if (!unnamed.isEmpty()) {
       LOG.warn(
-          "node={} stores the logs {}, which its builder does not name, so they stay on the old members. If they are needed, cancel the change and name them again, or export them",
+          "node={} stores the logs {}, which are not in its builder and will not be copied to new members. If you need them, export them, or cancel the membership change and add them to the builders",
           node.id(),
           unnamed);
     }
@@ -182,14 +181,14 @@ final class Reconciler {
   private void open(CreatedLog log, DesiredState state) {
     if (isHidden(log)) {
       LOG.error(
-          "node={} log={} was also made by createLog on another node. This node keeps the builder's log; run `raftlog logs delete` on a node whose builder does not name it, or take it out of all builders",
+          "node={} log={} is in this node's builder, but was also created by createLog on another node. This node keeps its own log. Export the records that you need; then either remove the log from all builders, or run `raftlog logs delete` on a node whose builder lacks it",
           node.id(),
           log.name());
       return;
     }
     if (hasConfiguredData(log.name())) {
       LOG.warn(
-          "node={} log={} was made by createLog, and hides an imported or formerly configured log of that name. To use that one, delete the created log and name it in the builder",
+          "node={} log={} was created by createLog, and hides an imported or formerly configured log of the same name. To use the hidden log, export and delete the created log, and add the name to the builder",
           node.id(),
           log.name());
     }

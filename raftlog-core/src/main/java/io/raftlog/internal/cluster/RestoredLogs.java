@@ -66,7 +66,7 @@ final class RestoredLogs {
   private void check(Decision decision) {
     if (decision.kind() == Decision.Kind.CONFLICT) {
       LOG.error(
-          "node={} cannot complete the restore: {}. Delete that log there, or empty all directories and restore each",
+          "node={} cannot complete the restore: {}. Export any new records that you need; then delete the conflicting log, or wipe and restore all directories",
           node.id(),
           decision.why());
     }

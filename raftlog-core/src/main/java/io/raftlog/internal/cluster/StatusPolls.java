@@ -121,7 +121,7 @@ final class StatusPolls {
     PeerConnection connection =
         own != null ? PeerConnection.CONNECTED : node.connection(member.id());
     if (own == null && connection.connected() && !catalog.olderMembers().contains(member.id())) {
-      connection = PeerConnection.failed("it does not answer");
+      connection = PeerConnection.failed("it does not respond");
     }
     long behind =
         reports.values().stream()

@@ -54,7 +54,8 @@ final class Waits {
     if (!room.tryAcquire()) {
       return CompletableFuture.failedFuture(
           new BackpressureException(
-              MAX_CALLS + " calls about logs and members are waiting; wait for them first"));
+              "too many pending calls about logs and members (limit %s); retry when some have completed"
+                  .formatted(MAX_CALLS)));
     }
     return Futures.unwrapped(
         steps.get().whenComplete((value, thrown) -> room.release()), callbacks);

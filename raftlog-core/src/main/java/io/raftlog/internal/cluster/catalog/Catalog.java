@@ -122,7 +122,8 @@ public final class Catalog implements StateMachine {
     if (state.logs().size() >= MAX_LOGS) {
       throw new Refusal(
           Decision.Kind.CONFLICT,
-          "a cluster has at most " + MAX_LOGS + " created logs; delete one first");
+          "the limit of %s logs created at runtime is reached; delete a log first"
+              .formatted(MAX_LOGS));
     }
     return with(
         Stream.concat(

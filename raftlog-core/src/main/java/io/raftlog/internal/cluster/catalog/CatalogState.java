@@ -85,7 +85,8 @@ public record CatalogState(
     int version = in.readByte();
     if (version != VERSION && version != RESTORED_VERSION) {
       throw new IOException(
-          "catalog format version " + version + ", this version reads up to " + RESTORED_VERSION);
+          "unsupported catalog format version %s (this build reads up to %s); update this node"
+              .formatted(version, RESTORED_VERSION));
     }
     long revision = in.readLong();
     Roster roster = Roster.read(in);

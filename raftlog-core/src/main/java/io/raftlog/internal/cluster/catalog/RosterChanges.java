@@ -40,14 +40,16 @@ final class RosterChanges {
     }
     if (old.phase() == Phase.CATCHING_UP || old.phase() == Phase.SWITCHING) {
       throw new Refusal(
-          Decision.Kind.CONFLICT, "another change is under way; wait for it, or cancel it: " + old);
+          Decision.Kind.CONFLICT,
+          "another membership change is in progress; wait for it, or cancel it: %s".formatted(old));
     }
     if (members.values().stream().noneMatch(member -> member.target() == MemberRole.VOTER)) {
       throw Refusal.invalid("the cluster would have no voter; add another node first");
     }
     if (members.size() > Membership.MAX_VOTERS) {
       throw Refusal.invalid(
-          "a cluster has at most " + Membership.MAX_VOTERS + " members; remove one first");
+          "the limit of %s members is reached; remove a member first"
+              .formatted(Membership.MAX_VOTERS));
     }
     return in(old.phase() == Phase.SETTLED ? Phase.CATCHING_UP : Phase.SWITCHING);
   }
@@ -59,11 +61,8 @@ final class RosterChanges {
     if (member != null) {
       if (!isRemoval && !member.address().equals(wanted.address())) {
         throw Refusal.invalid(
-            "node "
-                + id
-                + " is a member at "
-                + member.address()
-                + "; if it has moved, replace it by itself");
+            "node %s is already a member at %s; to change its address, call replace with the same id twice"
+                .formatted(id, member.address()));
       }
       members.put(id, member.with(member.role(), wanted.role()));
     } else if (!isRemoval) {
@@ -81,12 +80,13 @@ final class RosterChanges {
     List<NodeId> holders = old.ids(member -> member.address().equals(address));
     if (!holders.isEmpty()) {
       throw Refusal.invalid(
-          "member " + holders.get(0) + " has the address " + address + "; remove it first");
+          "member %s already has the address %s; use another address, or remove that member first"
+              .formatted(holders.get(0), address));
     }
   }
 
   private Refusal noMember(NodeId id) {
-    return Refusal.invalid("node " + id + " is not a member: " + old);
+    return Refusal.invalid("node %s is not a member: %s".formatted(id, old));
   }
 
   /** Ends the present phase, if the sender has seen this very roster. */
