@@ -60,7 +60,9 @@ public final class ClientRights {
       int maxSubscriptions,
       boolean hasScopedRequestIds) {
     if (maxProducers < 0 || maxSubscriptions < 0) {
-      throw new IllegalArgumentException("a quota must not be negative");
+      throw new IllegalArgumentException(
+          "a quota must not be negative, but maxProducers was %s and maxSubscriptions was %s"
+              .formatted(maxProducers, maxSubscriptions));
     }
     this.principal = principal;
     this.rules = rules;
@@ -77,7 +79,7 @@ public final class ClientRights {
    */
   public static ClientRights of(String principal) {
     if (principal.isBlank()) {
-      throw new IllegalArgumentException("a principal needs a name");
+      throw new IllegalArgumentException("the name of a principal must not be blank");
     }
     return new ClientRights(
         principal, List.of(), DEFAULT_MAX_PRODUCERS, DEFAULT_MAX_SUBSCRIPTIONS, false);
@@ -108,7 +110,8 @@ public final class ClientRights {
   public ClientRights allow(Action action, String logs) {
     if (action.hasNames()) {
       throw new IllegalArgumentException(
-          action + " needs a pattern of names after the log, such as " + principal + "-* or *");
+          "%s needs a pattern of names after the log, such as %s-* or *"
+              .formatted(action, principal));
     }
     return allow(action, logs, "*");
   }
@@ -126,14 +129,13 @@ public final class ClientRights {
   public ClientRights allow(Action action, String logs, String names) {
     if (!logs.matches("[A-Za-z0-9._-]+\\*?|\\*") || !isNamePattern(names)) {
       throw new IllegalArgumentException(
-          "a pattern is one name, or a prefix followed by *; these are \""
-              + logs
-              + "\" and \""
-              + names
-              + "\"");
+          "a pattern is one name, or a prefix followed by *, but the log pattern was \"%s\" and the name pattern was \"%s\""
+              .formatted(logs, names));
     }
     if (!action.hasNames() && !names.equals("*")) {
-      throw new IllegalArgumentException(action + " is for a whole log, and takes no names");
+      throw new IllegalArgumentException(
+          "%s applies to a whole log and takes no names; remove the name pattern"
+              .formatted(action));
     }
     List<Rule> more = new ArrayList<>(rules);
     more.add(new Rule(action, logs, names));

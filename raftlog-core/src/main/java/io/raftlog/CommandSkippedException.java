@@ -16,7 +16,9 @@ public final class CommandSkippedException extends IllegalStateException {
    * @param offset the command's offset
    */
   public CommandSkippedException(long offset) {
-    super("the command at offset " + offset + " was skipped, because it stopped the state machine");
+    super(
+        "the command at offset %s was skipped, because it stopped the state machine"
+            .formatted(offset));
     this.offset = offset;
   }
 

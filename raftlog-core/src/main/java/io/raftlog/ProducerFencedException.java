@@ -17,11 +17,8 @@ public final class ProducerFencedException extends RaftLogException {
    */
   public ProducerFencedException(String producerId, long sequence) {
     super(
-        "producer \""
-            + producerId
-            + "\" has been registered again, sequence "
-            + sequence
-            + " was not appended; one writer at a time may use a producer id",
+        "producer \"%s\" was fenced because its id has been registered again, so sequence %s was not appended; only one writer at a time may use a producer id"
+            .formatted(producerId, sequence),
         null);
   }
 

@@ -21,15 +21,13 @@ public final class SequenceGapException extends RaftLogException {
    */
   public SequenceGapException(String producerId, long sequence, int count, long expectedSequence) {
     super(
-        "producer \""
-            + producerId
-            + "\" appended sequence "
-            + sequence
-            + (count == 1 ? "" : " to " + (sequence + count - 1))
-            + ", but the log expects "
-            + expectedSequence
-            + "; nothing was stored, resend from "
-            + expectedSequence,
+        "producer \"%s\" appended sequence %s%s, but the log expects %s; nothing was stored, resend from %s"
+            .formatted(
+                producerId,
+                sequence,
+                count == 1 ? "" : " to " + (sequence + count - 1),
+                expectedSequence,
+                expectedSequence),
         null);
     this.expectedSequence = expectedSequence;
   }

@@ -10,6 +10,7 @@ public final class SequenceReusedException extends RaftLogException {
   private static final long serialVersionUID = 1;
 
   private final long offset;
+  private final long sequence;
 
   /**
    * Creates the exception.
@@ -19,18 +20,13 @@ public final class SequenceReusedException extends RaftLogException {
    * @param offset the offset of the record in the log
    */
   public SequenceReusedException(String producerId, long sequence, long offset) {
+    // Older clients parse " reused sequence N for " out of this message.
     super(
-        "producer \""
-            + producerId
-            + "\" reused sequence "
-            + sequence
-            + " for another payload; the record in the log is at offset "
-            + offset
-            + ". Either two writers use this id, or one has restarted its sequences. Append through"
-            + " log.producer(id), which continues after the last sequence and fences other writers,"
-            + " or use another id",
+        "producer \"%s\" reused sequence %s for another payload; the record in the log is at offset %s. Either two writers use this id, or one has restarted its sequences. Append through log.producer(id), which continues after the last sequence and fences other writers, or use another id"
+            .formatted(producerId, sequence, offset),
         null);
     this.offset = offset;
+    this.sequence = sequence;
   }
 
   /**
@@ -41,18 +37,17 @@ public final class SequenceReusedException extends RaftLogException {
    */
   public SequenceReusedException(String requestId, long offset) {
     super(
-        "request id \""
-            + requestId
-            + "\" belongs to another command, at offset "
-            + offset
-            + "; this command was not applied. Use a new id for each command",
+        "request id \"%s\" was already used for another command, at offset %s; this command was not applied. Use a new id for each command"
+            .formatted(requestId, offset),
         null);
     this.offset = offset;
+    this.sequence = -1;
   }
 
   private SequenceReusedException(SequenceReusedException original) {
     super(original);
     this.offset = original.offset;
+    this.sequence = original.sequence;
   }
 
   /**
@@ -62,6 +57,16 @@ public final class SequenceReusedException extends RaftLogException {
    */
   public long offset() {
     return offset;
+  }
+
+  /**
+   * Returns the sequence number that was reused.
+   *
+   * @return for a list, the first sequence number whose payload differs; -1 if a request id was
+   *     reused
+   */
+  public long sequence() {
+    return sequence;
   }
 
   @Override

@@ -61,14 +61,15 @@ public record StateOptions(
 
   private static void checkPositive(String name, long value) {
     if (value <= 0) {
-      throw new IllegalArgumentException(name + " must be positive, is " + value);
+      throw new IllegalArgumentException("%s must be positive, but was %s".formatted(name, value));
     }
   }
 
   private static void checkRange(String name, Duration value) {
     Objects.requireNonNull(value, name + " must not be null");
     if (value.isNegative() || value.compareTo(LONGEST) > 0) {
-      throw new IllegalArgumentException(name + " must be from 0 to 3,650 days, is " + value);
+      throw new IllegalArgumentException(
+          "%s must be from 0 to 3,650 days, but was %s".formatted(name, value));
     }
   }
 

@@ -52,10 +52,8 @@ public abstract class TypedStateMachine<C, A> implements StateMachine {
 
   private static RuntimeException unknown(Throwable cause) {
     return new IllegalStateException(
-        "this node cannot decode the command: "
-            + cause
-            + ". If another release has submitted it, run a release that knows it on this node;"
-            + " skip it only if no node can decode it",
+        "this node cannot decode the command: %s. If another release has submitted it, run a release that knows it on this node; skip it only if no node can decode it"
+            .formatted(cause),
         cause);
   }
 

@@ -18,12 +18,8 @@ public final class UnknownProducerException extends RaftLogException {
    */
   public UnknownProducerException(String producerId, long sequence) {
     super(
-        "producer \""
-            + producerId
-            + "\" is not known (never seen, or evicted), so sequence "
-            + sequence
-            + " cannot be checked, and was not appended by this call; read what is in the log, then begin"
-            + " again with 0",
+        "producer \"%s\" is not known (never seen, expired or evicted), so sequence %s cannot be deduplicated and was not appended by this call; check which records the log contains, then start again at sequence 0 with a new producer id"
+            .formatted(producerId, sequence),
         null);
   }
 

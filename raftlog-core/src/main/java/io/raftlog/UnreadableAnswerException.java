@@ -19,10 +19,8 @@ public final class UnreadableAnswerException extends IllegalStateException {
    */
   public UnreadableAnswerException(long offset, Throwable cause) {
     super(
-        "the command at offset "
-            + offset
-            + " was applied, but its answer cannot be decoded: "
-            + cause,
+        "the command at offset %s was applied, but its answer cannot be decoded: %s"
+            .formatted(offset, cause),
         cause);
     this.offset = offset;
   }

@@ -77,7 +77,7 @@ class ClientAccessTest {
     assertRefused(client.commands(LOG).submit(bytes("x")), "allow submit orders");
     assertRefused(
         client.commands(LOG).ask("q", bytes(""), ReadOptions.DEFAULT), "allow ask orders q");
-    assertRefused(client.log("other").read(0), "no right on log other");
+    assertRefused(client.log("other").read(0), "no permission on log other");
 
     get(theirs.append(bytes("second")));
     get(their.commit(2));

@@ -130,7 +130,7 @@ public final class StateMachineCheck {
             command.payload());
     steps.add(
         new Step(
-            "command " + commandCount + " " + CheckRun.excerpt(record.payloadBytes(), 0),
+            "command %s %s".formatted(commandCount, CheckRun.excerpt(record.payloadBytes(), 0)),
             nowMillis,
             record));
     commandCount++;
@@ -146,7 +146,8 @@ public final class StateMachineCheck {
    */
   public StateMachineCheck pass(Duration time) {
     nowMillis = Math.addExact(nowMillis, notNegative(time).toMillis());
-    steps.add(new Step("pass(" + time + ") before command " + commandCount, nowMillis, null));
+    steps.add(
+        new Step("pass(%s) before command %s".formatted(time, commandCount), nowMillis, null));
     return this;
   }
 
@@ -164,7 +165,7 @@ public final class StateMachineCheck {
 
   private static Duration notNegative(Duration time) {
     if (time.isNegative()) {
-      throw new IllegalArgumentException("the time must not be negative, is " + time);
+      throw new IllegalArgumentException("the time must not be negative, but was " + time);
     }
     return time;
   }

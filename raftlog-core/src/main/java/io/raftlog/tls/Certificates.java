@@ -64,7 +64,8 @@ public final class Certificates {
     current = new Inspection(source.get());
     current
         .fault(Instant.now())
-        .ifPresent(fault -> LOG.error("certificates={} will be refused: {}", name, fault));
+        .ifPresent(
+            fault -> LOG.error("certificates={} will be rejected by peers: {}", name, fault));
   }
 
   /**
@@ -129,7 +130,8 @@ public final class Certificates {
       refusal = tryRenewal(now).orElse(null);
       boolean reminds = !now.isBefore(remindAt);
       if (refusal != null && (reminds || !refusal.equals(before))) {
-        LOG.warn("certificates={} renewal refused, keeping the old ones: {}", name, refusal);
+        LOG.warn(
+            "certificates={} renewal refused, keeping the current certificates: {}", name, refusal);
       }
       if (reminds) {
         remind(now);
@@ -158,7 +160,9 @@ public final class Certificates {
   private Optional<String> lostTrust(Inspection next) {
     return next.distrust
         .filter(reason -> current.distrust.isEmpty())
-        .map(reason -> "the authorities beside the certificate do not accept it: " + reason);
+        .map(
+            reason ->
+                "the configured certificate authorities do not accept the certificate: " + reason);
   }
 
   private Optional<String> offer(Inspection next) {
@@ -168,7 +172,8 @@ public final class Certificates {
         if (use.host != null && current.failureWhenTrusted(use.host).isEmpty()) {
           Optional<String> failure = next.failureWhenTrusted(use.host);
           if (failure.isPresent()) {
-            return Optional.of("the certificate is not for " + use.host + ": " + failure.get());
+            return Optional.of(
+                "the certificate is not for %s: %s".formatted(use.host, failure.get()));
           }
         }
       }

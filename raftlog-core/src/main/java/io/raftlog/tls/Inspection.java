@@ -84,10 +84,8 @@ final class Inspection {
     if (own.stream().noneMatch(certificate -> isValid(certificate, now))) {
       X509Certificate first = own.get(0);
       return Optional.of(
-          "the certificate is valid only from "
-              + first.getNotBefore().toInstant()
-              + " to "
-              + first.getNotAfter().toInstant());
+          "the certificate is valid only from %s to %s"
+              .formatted(first.getNotBefore().toInstant(), first.getNotAfter().toInstant()));
     }
     return failureWhenTrusted(null)
         .map(reason -> "the key does not work with the certificate: " + reason);
@@ -131,7 +129,7 @@ final class Inspection {
           return Optional.empty();
         }
       }
-      return Optional.of("the handshake does not end");
+      return Optional.of("the test handshake did not complete");
     } catch (SSLException e) {
       return Optional.of(String.valueOf(e.getMessage()));
     }

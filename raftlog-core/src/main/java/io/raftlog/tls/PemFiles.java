@@ -63,11 +63,11 @@ final class PemFiles implements Supplier<TlsKeys> {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
       if (bytes.length > MAX_FILE_BYTES) {
-        throw new IllegalArgumentException(file + " is longer than 1 MiB");
+        throw new IllegalArgumentException("%s is longer than 1 MiB".formatted(file));
       }
       return new String(bytes, ISO_8859_1);
     } catch (IOException e) {
-      throw new IllegalArgumentException("cannot read " + file + ": " + e, e);
+      throw new IllegalArgumentException("cannot read %s: %s".formatted(file, e), e);
     }
   }
 
@@ -83,7 +83,8 @@ final class PemFiles implements Supplier<TlsKeys> {
       own.init(store, password);
       return new TlsKeys(own, trusting(authorities));
     } catch (GeneralSecurityException | IOException e) {
-      throw new IllegalArgumentException("cannot use " + chainFile + ": " + e.getMessage(), e);
+      throw new IllegalArgumentException(
+          "cannot use %s: %s".formatted(chainFile, e.getMessage()), e);
     }
   }
 
@@ -112,21 +113,22 @@ final class PemFiles implements Supplier<TlsKeys> {
         var bytes = new ByteArrayInputStream(Base64.getMimeDecoder().decode(block));
         certificates.add(CertificateFactory.getInstance("X.509").generateCertificate(bytes));
       } catch (GeneralSecurityException | IllegalArgumentException e) {
-        throw new IllegalArgumentException(file + " has a damaged certificate: " + e, e);
+        throw new IllegalArgumentException(
+            "%s has a damaged certificate: %s".formatted(file, e), e);
       }
     }
     return certificates;
   }
 
   private PrivateKey key(String text, String algorithm) {
-    String advice = "; `openssl pkcs8 -topk8 -nocrypt` converts a key of another form";
+    String advice = "; convert a key in another format with `openssl pkcs8 -topk8 -nocrypt`";
     String block = blocks(keyFile, text, "PRIVATE KEY", advice).get(0);
     try {
       var encoded = new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(block));
       return KeyFactory.getInstance(algorithm).generatePrivate(encoded);
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          keyFile + " is damaged, or not the " + algorithm + " key of " + chainFile, e);
+          "%s is damaged, or not the %s key of %s".formatted(keyFile, algorithm, chainFile), e);
     }
   }
 
@@ -136,14 +138,15 @@ final class PemFiles implements Supplier<TlsKeys> {
     for (Matcher block = BLOCK.matcher(text); block.find(); ) {
       if (block.group(1).equals(label)) {
         if (block.group(2) == null) {
-          throw new IllegalArgumentException(file + " is incomplete: a " + label + " has no end");
+          throw new IllegalArgumentException(
+              "%s is incomplete: a %s block has no END line".formatted(file, label));
         }
         blocks.add(block.group(2));
       }
     }
     if (blocks.isEmpty()) {
       throw new IllegalArgumentException(
-          file + " has no line -----BEGIN " + label + "----- in ASCII" + advice);
+          "%s has no line -----BEGIN %s----- in ASCII%s".formatted(file, label, advice));
     }
     return blocks;
   }

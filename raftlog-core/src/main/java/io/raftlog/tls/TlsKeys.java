@@ -32,7 +32,7 @@ public record TlsKeys(KeyManagerFactory own, @Nullable TrustManagerFactory trust
       context.init(own.getKeyManagers(), trusted == null ? null : trusted.getTrustManagers(), null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("cannot make a TLS context: " + e.getMessage(), e);
+      throw new IllegalStateException("cannot create a TLS context: " + e.getMessage(), e);
     }
   }
 }

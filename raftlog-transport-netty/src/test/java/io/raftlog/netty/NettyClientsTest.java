@@ -158,7 +158,7 @@ class NettyClientsTest {
       socket.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
 
       assertThat(socket.getInputStream().read()).isEqualTo(-1);
-      assertThat(lines.linesWith("closes a client's connection")).hasSize(1);
+      assertThat(lines.linesWith("closed a client connection")).hasSize(1);
     }
     assertThat(log.append("p", 0, new byte[1]).get(30, SECONDS).offset()).isZero();
   }

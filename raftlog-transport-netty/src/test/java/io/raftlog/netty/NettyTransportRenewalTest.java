@@ -84,7 +84,7 @@ final class NettyTransportRenewalTest {
       write(OURS.certificateValid(inDays(1), inDays(9)), OURS.pem());
       assertRefused(certificates, "is valid only from " + inDays(1));
       write(NEXT.certificate(), OURS.pem());
-      assertRefused(certificates, "do not accept it");
+      assertRefused(certificates, "do not accept the certificate");
       write(OURS.serverCertificate(), OURS.pem());
       assertRefused(certificates, "client authentication");
       write(OURS.certificateFor("elsewhere.example.org"), OURS.pem());
@@ -92,7 +92,8 @@ final class NettyTransportRenewalTest {
       assertRefused(certificates, "is not for 127.0.0.1");
 
       // and
-      assertThat(log.linesWith("WARN", "keeping the old ones", "is not for")).hasSize(1);
+      assertThat(log.linesWith("WARN", "keeping the current certificates", "is not for"))
+          .hasSize(1);
       assertThat(certificates.keys()).isSameAs(old);
       cluster.start("n2", OURS.member());
       cluster.awaitConnected();

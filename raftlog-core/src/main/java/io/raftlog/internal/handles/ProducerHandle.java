@@ -301,13 +301,8 @@ final class ProducerHandle implements Producer {
 
   private BackpressureException windowIsFull() {
     return new BackpressureException(
-        "producer \""
-            + producer
-            + "\": "
-            + window.size()
-            + " appends of "
-            + windowBytes
-            + " bytes have no outcome yet; nothing was appended, retry when some have completed");
+        "producer \"%s\": %s appends of %s bytes have no outcome yet; nothing was appended, retry when some have completed"
+            .formatted(producer, window.size(), windowBytes));
   }
 
   /** Hands an append to the log. Returns the refusal, if the log has no room or has stopped. */
@@ -492,12 +487,8 @@ final class ProducerHandle implements Producer {
   private Throwable verdict(Unsettled append, Throwable cause) {
     return append.doubtful
         ? new AppendOutcomeUnknownException(
-            "producer \""
-                + producer
-                + "\" sequence "
-                + append.sequence
-                + " may be in the log, and will not be tried again: "
-                + cause.getMessage())
+            "producer \"%s\": sequence %s may be in the log, and will not be retried: %s"
+                .formatted(producer, append.sequence, cause.getMessage()))
         : cause;
   }
 
@@ -544,7 +535,7 @@ final class ProducerHandle implements Producer {
     RaftLogException cause =
         new NodeClosedException(
             NodeClosedException.Reason.HANDLE_CLOSED,
-            "producer \"" + producer + "\" was closed by its owner; nothing was appended");
+            "producer \"%s\" was closed by its owner; nothing was appended".formatted(producer));
     lock.lock();
     try {
       closed = cause;

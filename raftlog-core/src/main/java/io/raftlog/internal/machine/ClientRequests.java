@@ -137,17 +137,12 @@ final class ClientRequests {
     StateOptions ofAll = ofAllClients();
     return new BackpressureException(
         log.message(
-            "no room for another request id: the share of "
-                + (isFull(usage, ofAll) ? "all clients" : "principal \"" + principal + "\"")
-                + " is full. The principal has "
-                + usage.own().requests()
-                + " ids of "
-                + usage.own().bytes()
-                + " bytes through this member, and gets half of what other ids leave of "
-                + ofAll.maxRequests()
-                + " ids and "
-                + ofAll.maxRequestBytes()
-                + " bytes. The command was not applied. Retry when ids have expired, or raise"
-                + " maxRequests and maxRequestBytes in StateOptions"));
+            "request id quota exceeded: the share of %s is full. The principal stores %s ids (%s bytes) through this member. Clients together may store %s ids (%s bytes), and one principal may use half of the part that others leave unused. The command was not applied. Retry when ids have expired, or raise maxRequests and maxRequestBytes in StateOptions"
+                .formatted(
+                    isFull(usage, ofAll) ? "all clients" : "principal \"" + principal + "\"",
+                    usage.own().requests(),
+                    usage.own().bytes(),
+                    ofAll.maxRequests(),
+                    ofAll.maxRequestBytes())));
   }
 }

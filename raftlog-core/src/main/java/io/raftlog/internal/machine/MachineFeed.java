@@ -60,18 +60,12 @@ final class MachineFeed<S extends StateMachine> {
       return "Start it again when the cause is corrected"
           + switch (step) {
             case COMMAND ->
-                ", or run `raftlog machine skip "
-                    + logId
-                    + " "
-                    + offset
-                    + "` if the command stops all nodes";
+                ", or run `raftlog machine skip %s %s` if the command stops all nodes"
+                    .formatted(logId, offset);
             case LOAD ->
                 offset > 0
-                    ? ", or run `raftlog machine rebuild "
-                        + logId
-                        + " "
-                        + (offset - 1)
-                        + "` if the snapshot is bad"
+                    ? ", or run `raftlog machine rebuild %s %s` if the snapshot is bad"
+                        .formatted(logId, offset - 1)
                     : "";
             case OTHER -> "";
           };
@@ -133,7 +127,7 @@ final class MachineFeed<S extends StateMachine> {
   private void resetObservers() {
     schedule = new SnapshotSchedule(log, options.snapshotBytes());
     comparison = new StateComparison(log, signals, options.compareInterval());
-    progress = new Progress(log, "applies the commands after its snapshot: left=");
+    progress = new Progress(log, "is replaying the commands after its snapshot: remaining=");
   }
 
   /** Discards the state first, so that the heap never has two. */
@@ -242,7 +236,7 @@ final class MachineFeed<S extends StateMachine> {
     reading = null;
     Throwable thrown = Futures.failureOf(read);
     if (thrown instanceof OffsetTrimmedException) {
-      log.info("is behind the log's beginning, and continues from the newest snapshot");
+      log.info("needs records that were trimmed, and continues from the newest snapshot");
       restore();
     }
     // Any other failure passes, or has stopped the replica.
@@ -281,10 +275,13 @@ final class MachineFeed<S extends StateMachine> {
     vote.onSignal(signal, offset);
     writer.onSignal(signal);
     if (signal.kind() == Signal.Kind.SKIP && vote.addSkipped(List.of(signal.number()))) {
-      log.warn("skips the command at offset " + signal.number() + ", and rebuilds its state", null);
+      log.warn(
+          "is skipping the command at offset %s and rebuilding its state"
+              .formatted(signal.number()),
+          null);
       restore();
     } else if (signal.kind() == Signal.Kind.RELOAD && mustReload(signal.number(), offset)) {
-      log.warn("loads the snapshot of a rebuild: offset=" + signal.number(), null);
+      log.warn("is loading a rebuilt snapshot: offset=" + signal.number(), null);
       rebuilding = null;
       rebuiltOffset = signal.number();
       restore();

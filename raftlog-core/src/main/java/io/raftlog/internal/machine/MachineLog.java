@@ -91,7 +91,7 @@ public final class MachineLog {
     Subscribed snapshot = replica.positions().get(SubscriptionId.SNAPSHOT);
     if (snapshot == null && hadClaim && !isClosed()) {
       close(removed(config.logId()));
-      warn("was removed from the cluster, and closes", null);
+      warn("was removed from the cluster and is closing", null);
     } else if (snapshot != null && !hadClaim) {
       wasClaimed = true;
     }
@@ -103,7 +103,7 @@ public final class MachineLog {
     return new LogFailedException(
         LogFailedException.Reason.STATE_MACHINE_REMOVED,
         RaftLogException.Fate.NOT_APPENDED,
-        "log " + logId + ": its state machine was removed",
+        "log %s: its state machine was removed".formatted(logId),
         null);
   }
 
@@ -115,10 +115,9 @@ public final class MachineLog {
   String startNeeds() {
     List<NodeId> older = replica.machine().olderMembers();
     return snapshotOffset() == UNCLAIMED && !older.isEmpty()
-        ? "its first start needs all members, in a version that has state machines; one of "
-            + older
-            + " is missing"
-        : "its start needs a leader";
+        ? "its first start needs all members to run a version that supports state machines, but one of %s is down or older"
+            .formatted(older)
+        : "it needs a leader to start";
   }
 
   NodeId self() {

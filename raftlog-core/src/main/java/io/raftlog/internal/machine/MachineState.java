@@ -58,7 +58,8 @@ final class MachineState<S extends StateMachine> {
       wakeAt = machine.wakeAt();
       if (wakeAt <= now) {
         throw new IllegalStateException(
-            "onTime(" + now + ") must handle all due timers, but left wakeAt() at " + wakeAt);
+            "onTime(%s) must handle all due timers, but left wakeAt() at %s"
+                .formatted(now, wakeAt));
       }
     }
   }
@@ -97,13 +98,15 @@ final class MachineState<S extends StateMachine> {
     } else if (version == OWN_EXPIRIES) {
       requests.useOwnExpiries();
     } else if (version != EXPIRY_IN_ORDER) {
-      throw new IOException("snapshot format version " + version + "; update raftlog on this node");
+      throw new IOException(
+          "unsupported snapshot format version %s; upgrade raftlog on this node"
+              .formatted(version));
     }
     requests.load(in);
     machine.load(in);
     if (from.read() >= 0) {
       throw new IOException(
-          "load() has not read all that save() wrote; is this log another machine's?");
+          "load() has not read all the bytes that save() wrote; check that both use the same format, and that this log belongs to this state machine");
     }
     wakeAt = machine.wakeAt();
   }

@@ -51,8 +51,8 @@ final class Mailbox {
         return CompletableFuture.failedFuture(
             new BackpressureException(
                 log.message(
-                    log.config.maxWaitingReads()
-                        + " calls wait for the state machine already; retry when some are done")));
+                    "too many calls are waiting for the state machine (maxWaitingReads is %s); retry when some have completed"
+                        .formatted(log.config.maxWaitingReads()))));
       }
       CompletableFuture<T> future = new CompletableFuture<>();
       unfinished.put(future, effect);

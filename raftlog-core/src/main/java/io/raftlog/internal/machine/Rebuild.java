@@ -58,7 +58,7 @@ final class Rebuild {
   private static Start search(MachineLog log, long latest) {
     log.awaitCurrent();
     awaitLevels(log);
-    Progress progress = new Progress(log, "searches its log for snapshots: offset=");
+    Progress progress = new Progress(log, "is searching its log for snapshots: offset=");
     long start = log.startOffset();
     TreeSet<Long> snapshots = new TreeSet<>(start == 0 ? List.of(0L) : List.of());
     List<Long> skipped = new ArrayList<>();
@@ -80,12 +80,8 @@ final class Rebuild {
     if (chosen == null) {
       throw new IllegalArgumentException(
           log.message(
-              "the log begins at offset "
-                  + start
-                  + ", and has no snapshot at or before "
-                  + latest
-                  + "; nothing was changed. The oldest snapshots are at "
-                  + snapshots.stream().limit(10).toList()));
+              "the log begins at offset %s, and has no snapshot at or before %s; nothing was changed. The oldest snapshots are at %s"
+                  .formatted(start, latest, snapshots.stream().limit(10).toList())));
     }
     if (log.snapshotOffset() == MachineLog.UNCLAIMED) {
       log.checkOpen();
@@ -105,9 +101,8 @@ final class Rebuild {
       if (log.ports.nowNanos() - deadline >= 0) {
         throw new IllegalStateException(
             log.message(
-                "one of the members "
-                    + log.olderPeers()
-                    + " runs a version that cannot rebuild a state; nothing was changed. Update it, and call again"));
+                "one of the members %s runs a version that cannot rebuild a state; nothing was changed. Upgrade that member, then retry"
+                    .formatted(log.olderPeers())));
       }
       log.ports.sleep(log.heartbeatNanos());
     }
@@ -138,7 +133,7 @@ final class Rebuild {
     }
     if (!hasBegun) {
       hasBegun = true;
-      log.warn("rebuilds its state from offset " + search.join().offset(), null);
+      log.warn("is rebuilding its state from offset " + search.join().offset(), null);
       feed.rebuild(search.join());
     } else if (snapshot == null && feed.caughtUpState() != null) {
       snapshot = new CompletableFuture<>();
@@ -155,11 +150,8 @@ final class Rebuild {
     if (stop != null) {
       return new IllegalStateException(
           log.message(
-              "the rebuild has failed at offset "
-                  + stop.offset()
-                  + ": "
-                  + stop.cause()
-                  + ". Correct the code, or rebuild from another offset"),
+              "the rebuild has failed at offset %s: %s. Correct the code, or rebuild from another offset"
+                  .formatted(stop.offset(), stop.cause())),
           stop.cause());
     }
     return Futures.failureOf(snapshot == null ? search : snapshot);

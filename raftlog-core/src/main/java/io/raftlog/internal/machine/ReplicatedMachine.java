@@ -180,11 +180,11 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   private StaleReadException stale(Duration timeout) {
     return new StaleReadException(
         log.message(
-            "this node's state has not caught up within "
-                + timeout
-                + (published.gate() == Submissions.Gate.CUT_OFF ? ": " + log.startNeeds() : "")
-                + "; ask again, here or on another node: "
-                + status()),
+            "this node's state has not caught up within %s%s; retry the query on this or another node. Status: %s"
+                .formatted(
+                    timeout,
+                    published.gate() == Submissions.Gate.CUT_OFF ? ": " + log.startNeeds() : "",
+                    status())),
         published.nextOffset());
   }
 
@@ -193,7 +193,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
       Function<? super S, Optional<T>> question, Duration limit) {
     Objects.requireNonNull(question, "question must not be null");
     if (limit.isNegative()) {
-      throw new IllegalArgumentException("limit must not be negative, is " + limit);
+      throw new IllegalArgumentException("limit must not be negative, but was " + limit);
     }
     long deadline = log.ports.nowNanos() + LogReader.nanos(limit);
     CompletableFuture<Optional<T>> call = mailbox.newCall(Mailbox.Effect.NONE);
@@ -230,7 +230,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     List<String> members = log.members();
     if (!members.containsAll(named)) {
       throw new IllegalArgumentException(
-          log.message("cannot overrule " + named + ": the members are " + members));
+          log.message("cannot overrule %s: the members are %s".formatted(named, members)));
     }
     CompletableFuture<Void> call = mailbox.newCall(Mailbox.Effect.POSSIBLE);
     mailbox.post(
@@ -247,7 +247,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   @Override
   public CompletableFuture<Long> rebuildFrom(long offset) {
     if (offset < 0) {
-      throw new IllegalArgumentException("offset must not be negative, is " + offset);
+      throw new IllegalArgumentException("offset must not be negative, but was " + offset);
     }
     CompletableFuture<Long> call = mailbox.newCall(Mailbox.Effect.POSSIBLE);
     mailbox.post(
@@ -259,7 +259,8 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
             completions.fail(
                 call,
                 new IllegalStateException(
-                    log.message("this node is rebuilding its state already; wait for that call")));
+                    log.message(
+                        "this node is already rebuilding its state; wait for that rebuild to finish")));
           }
         });
     return call;
@@ -341,7 +342,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   private RaftLogException unknown() {
     return new AppendOutcomeUnknownException(
         log.message(
-            "the state machine was closed before it could answer. The call may take effect; a command with a request id can be repeated on another node"));
+            "the state machine was closed before it could respond. The call may take effect; a command with a request id can be retried on another node"));
   }
 
   /** Whether the machine is closed, and all calls have failed. Machine's thread. */

@@ -28,7 +28,8 @@ record Request(RequestId id, long expiryNanos, int maxRequests, long maxBytes) {
         || utf8.length > MAX_ID_BYTES
         || !id.text().equals(new String(utf8, StandardCharsets.UTF_8))) {
       throw new IllegalArgumentException(
-          "a request id must be valid Unicode text of 1 to 255 bytes of UTF-8, has " + utf8.length);
+          "a request id must be valid Unicode text of 1 to 255 bytes of UTF-8, but had %s bytes"
+              .formatted(utf8.length));
     }
     ByteBuffer to = ByteBuffer.allocate(FIXED_BYTES + utf8.length);
     to.putLong(options.requestExpiry().toNanos()).putInt(options.maxRequests());

@@ -251,12 +251,8 @@ final class RequestTable {
 
   private static BackpressureException noRoom(Request request) {
     return new BackpressureException(
-        "no room for another request id (maxRequests "
-            + request.maxRequests()
-            + ", maxRequestBytes "
-            + request.maxBytes()
-            + "); the command was not applied. Retry when ids have expired, or raise these"
-            + " limits in StateOptions. By default they follow the heap");
+        "the request id table is full (maxRequests %s, maxRequestBytes %s); the command was not applied. Retry when ids have expired, or raise these limits in StateOptions. Their defaults depend on the heap size"
+            .formatted(request.maxRequests(), request.maxBytes()));
   }
 
   private void add(Known known) {

@@ -48,7 +48,7 @@ final class Restore<S extends StateMachine> {
     Progress waiting =
         new Progress(
             log,
-            "waits for a leader, and for these members to run a version with state machines: ");
+            "is waiting for a leader, and for these members to run a version that supports state machines: ");
     while (true) {
       log.checkOpen();
       try {
@@ -65,7 +65,7 @@ final class Restore<S extends StateMachine> {
           | BackpressureException
           | OffsetTrimmedException
           | StaleReadException e) {
-        log.info("begins its restore again: " + e.getMessage());
+        log.info("is retrying its restore: " + e.getMessage());
       } catch (NodeClosedException e) {
         log.close(e); // a node that closes refuses the claim; the machine has not failed
       }
@@ -95,7 +95,7 @@ final class Restore<S extends StateMachine> {
     MachineState<S> state = new MachineState<>(factory);
     if (chosen > 0) {
       long bytes = new SnapshotInput(log, chosen).load(state);
-      log.info("has loaded a snapshot: offset=" + chosen + " bytes=" + bytes);
+      log.info("has loaded a snapshot: offset=%s bytes=%s".formatted(chosen, bytes));
     }
     return state;
   }
@@ -103,11 +103,12 @@ final class Restore<S extends StateMachine> {
   private void checkRetained(long start, long from) {
     if (start > from) {
       throw new IllegalStateException(
-          "the records before offset "
-              + start
-              + (log.snapshotOffset() > from
-                  ? " were trimmed"
-                  : " were trimmed before the log had a state machine; use a new log. If its machine was removed by mistake, run `raftlog machine rebuild` with the log's end"));
+          "the records before offset %s%s"
+              .formatted(
+                  start,
+                  log.snapshotOffset() > from
+                      ? " were trimmed"
+                      : " were trimmed before the log had a state machine; use a new log. If its machine was removed by mistake, run `raftlog machine rebuild` with the log's end"));
     }
   }
 }

@@ -97,7 +97,8 @@ record Signal(Kind kind, long number, ByteBuffer body) {
     Kind kind = Kind.of(code);
     if (kind == null) {
       throw new IllegalStateException(
-          "internal record of the unknown kind " + code + "; update raftlog on this node");
+          "cannot read an internal record of unknown kind %s; upgrade raftlog on this node"
+              .formatted(code));
     }
     long number = from.getLong();
     Kind inner = kind == Kind.TICK && from.remaining() >= HEAD_BYTES ? Kind.of(from.get()) : null;

@@ -65,9 +65,8 @@ final class Skips {
       completions.fail(
           future,
           refusal(
-              "only the command that has stopped this node's state machine can be skipped, and offset "
-                  + offset
-                  + " is not that"));
+              "cannot skip offset %s: only the command that has stopped this node's state machine can be skipped; `raftlog machine` shows its offset"
+                  .formatted(offset)));
     }
   }
 
@@ -113,27 +112,20 @@ final class Skips {
 
   private IllegalStateException objection(long offset) {
     return refusal(
-        "another node has applied the command at offset "
-            + offset
-            + ", or is skipping it. If this state machine stays stopped, start it again: it continues from the other node's snapshot");
+        "another node has applied the command at offset %s, or is skipping it. If this state machine stays stopped, restart it so that it loads the other node's snapshot"
+            .formatted(offset));
   }
 
   private IllegalStateException answered(long offset) {
     return refusal(
-        "all members have stopped, but an earlier release has applied the command at offset "
-            + offset
-            + ". A skip would take back answers, so start code that can apply it."
-            + " To drop it all the same, overrule any member with `raftlog machine skip --overrule`");
+        "all members have stopped, but an earlier release has applied the command at offset %s. Skipping it would invalidate responses that callers have received, so deploy code that can apply it. To skip it anyway, overrule any member with `raftlog machine skip --overrule`"
+            .formatted(offset));
   }
 
   private IllegalStateException unconfirmed(long offset, Set<String> silent) {
     return refusal(
-        "the members "
-            + silent
-            + " have not confirmed that they have stopped at the command at offset "
-            + offset
-            + ", so nothing was skipped. They may be down or busy, or run no machine or an older raftlog."
-            + " Call again when they run, or overrule them with `raftlog machine skip --overrule`: that takes back their answers since the command");
+        "the members %s have not confirmed that they have stopped at the command at offset %s, so nothing was skipped. They may be down or busy, or run no state machine or an older raftlog version. Retry when they are running, or overrule them with `raftlog machine skip --overrule`, which invalidates their responses from that command on"
+            .formatted(silent, offset));
   }
 
   private IllegalStateException refusal(String text) {

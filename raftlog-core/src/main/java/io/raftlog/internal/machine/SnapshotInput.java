@@ -23,7 +23,7 @@ final class SnapshotInput extends InputStream {
 
   SnapshotInput(MachineLog log, long beginOffset) {
     this.log = log;
-    this.progress = new Progress(log, "loads a snapshot: bytes=");
+    this.progress = new Progress(log, "is loading a snapshot: bytes=");
     this.nextOffset = beginOffset + 1;
   }
 
@@ -95,12 +95,8 @@ final class SnapshotInput extends InputStream {
     if (signal.kind() == Signal.Kind.PART || signal.kind() == Signal.Kind.END) {
       if (signal.number() != length) {
         throw new IllegalStateException(
-            "the snapshot part at offset "
-                + offset
-                + " follows "
-                + length
-                + " bytes instead of "
-                + signal.number());
+            "the snapshot part at offset %s follows %s bytes instead of %s"
+                .formatted(offset, length, signal.number()));
       }
       part = signal.body();
       length += part.remaining();

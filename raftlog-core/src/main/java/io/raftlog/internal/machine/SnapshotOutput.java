@@ -41,7 +41,7 @@ final class SnapshotOutput extends OutputStream {
   SnapshotOutput(MachineLog log, Function<Signal, CompletableFuture<?>> sink) {
     this.log = log;
     this.sink = sink;
-    this.progress = new Progress(log, "writes a snapshot: bytes=");
+    this.progress = new Progress(log, "is writing a snapshot: bytes=");
     this.part = ByteBuffer.allocate(Math.min(MAX_PART_BYTES, log.config.maxBatchBytes() / 2));
   }
 

@@ -60,7 +60,7 @@ final class SnapshotWriter {
         log.await(lease.append(new Signal(Signal.Kind.RELOAD, frozen.offset())));
       }
       lease.commit(frozen.offset());
-      log.info("has written a snapshot: offset=" + frozen.offset() + " bytes=" + bytes);
+      log.info("has written a snapshot: offset=%s bytes=%s".formatted(frozen.offset(), bytes));
       return frozen.offset();
     }
 
@@ -135,7 +135,9 @@ final class SnapshotWriter {
 
   private static Problem hang(long offset, String node) {
     return new Problem(
-        offset, "save hangs on node " + node + "; restart that node if it stays so", false);
+        offset,
+        "save hangs on node %s; restart that node if the problem persists".formatted(node),
+        false);
   }
 
   private @Nullable Problem currentProblem() {
@@ -179,7 +181,8 @@ final class SnapshotWriter {
     } else if (!saving.hangs && quietNanos >= longestQuietNanos) {
       saving.hangs = true;
       log.warn(
-          "has saved nothing for " + Duration.ofNanos(quietNanos) + "; another node takes over",
+          "has made no progress in save() for %s; another node will write the snapshot"
+              .formatted(Duration.ofNanos(quietNanos)),
           null);
       signals.send(
           Signal.ofText(Signal.Kind.SAVE_HANGS, saving.frozen.join().offset(), log.self().value()));
@@ -196,9 +199,10 @@ final class SnapshotWriter {
       log.info("leaves the snapshot to another node");
       pausedUntilNanos = nowNanos + log.electionNanos();
     } else {
-      log.warn("could not write a snapshot; the log is not trimmed until a node can", failure);
+      log.warn(
+          "could not write a snapshot; the log is not trimmed until a node writes one", failure);
       pausedUntilNanos = nowNanos + PAUSE_TIMEOUTS * log.electionNanos();
-      report(done, "node " + log.self() + " could not write a snapshot: " + failure);
+      report(done, "node %s could not write a snapshot: %s".formatted(log.self(), failure));
     }
     done.calls.forEach(call -> completions.add(() -> call.completeExceptionally(failure)));
   }

@@ -119,17 +119,13 @@ final class StateComparison {
     if (isUnsettled) {
       isUnsettled = false;
       difference = describe();
-      log.error(difference + "; apply or save is not deterministic", null);
+      log.error("%s; apply or save is not deterministic".formatted(difference), null);
     }
   }
 
   private String describe() {
-    return "differs from the other nodes at offset "
-        + offset
-        + ": checksum="
-        + own
-        + " reported="
-        + checksums;
+    return "differs from the other nodes at offset %s: checksum=%s reported=%s"
+        .formatted(offset, own, checksums);
   }
 
   @Nullable String difference() {

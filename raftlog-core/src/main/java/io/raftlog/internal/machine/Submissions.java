@@ -131,10 +131,8 @@ final class Submissions {
     int length = command.longest();
     if (length > log.maxCommandBytes) {
       throw new IllegalArgumentException(
-          "the command, with its request id, has "
-              + length
-              + " bytes, maxPayloadBytes is "
-              + log.maxCommandBytes);
+          "the command is too large: it has %s bytes including its request id, but maxPayloadBytes is %s"
+              .formatted(length, log.maxCommandBytes));
     }
     log.replica.machine().checkCommands(command);
     Submission submission = new Submission(command);
@@ -161,10 +159,8 @@ final class Submissions {
         || bytes + length > log.config.maxInFlightBytes()) {
       return new BackpressureException(
           log.message(
-              count
-                  + " commands of "
-                  + bytes
-                  + " bytes have no answer yet; nothing was appended, retry when some have completed"));
+              "too many commands are in flight (%s commands, %s bytes); nothing was appended, retry when some have completed"
+                  .formatted(count, bytes)));
     }
     isDirect = isDirect && log.mayAppend.getAsBoolean();
     if (isDirect) {
@@ -249,7 +245,7 @@ final class Submissions {
   private RaftLogException covered() {
     return new AppendOutcomeUnknownException(
         log.message(
-            "the command is in the log, but this node has continued from a later snapshot and does not know the answer; a command with a request id can be repeated"));
+            "the command is in the log, but its response is unknown because this node has loaded a later snapshot; a command with a request id can be retried"));
   }
 
   /**
@@ -339,7 +335,8 @@ final class Submissions {
       failNumbered(
           new AppendOutcomeUnknownException(
               log.message(
-                  "the command may be in the log, and is not sent again: " + cause.getMessage())));
+                  "the command may be in the log, and will not be retried: "
+                      + cause.getMessage())));
     } else {
       failAll(cause, cause);
     }

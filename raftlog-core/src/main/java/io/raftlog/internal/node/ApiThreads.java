@@ -65,7 +65,7 @@ final class ApiThreads {
           () -> {
             if (!done.await(CONSUMER_CLOSE_SECONDS, TimeUnit.SECONDS)) {
               LOG.warn(
-                  "node={} closes before its consumers have returned and committed; their last records are handled again",
+                  "node={} is closing before its consumers have finished and committed; their last records will be redelivered",
                   id);
             }
           });

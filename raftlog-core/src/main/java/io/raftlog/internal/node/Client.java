@@ -81,7 +81,7 @@ public final class Client {
       return client;
     } catch (RuntimeException | Error e) {
       client.threads.release(
-          new NodeClosedException("client " + id + " has not started"), () -> {});
+          new NodeClosedException("client %s failed to start".formatted(id)), () -> {});
       throw e;
     }
   }
@@ -220,7 +220,7 @@ public final class Client {
   }
 
   private void closeFirst(Duration timeout) {
-    NodeClosedException cause = new NodeClosedException("client " + id + " is closed");
+    NodeClosedException cause = new NodeClosedException("client %s is closed".formatted(id));
     link.unflushed.beginClose();
     threads.endConsumers(consumers, cause);
     new ClientFlush(id, link, timeout).run(cause);

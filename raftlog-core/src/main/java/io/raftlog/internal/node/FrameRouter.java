@@ -108,18 +108,21 @@ public final class FrameRouter implements TransportListener {
     if (replica == null) {
       // Logs that come and go at run time do so on one node after the other.
       if (!addressed.logId().startsWith(ReplicaConfig.RESERVED_PREFIX)) {
-        warn(from, "it sends for log \"" + addressed.logId() + "\", which is not configured here");
+        warn(
+            from,
+            "the peer sent a message for log \"%s\", which is not configured here"
+                .formatted(addressed.logId()));
       }
     } else if (!envelope.from().equals(from) || !envelope.to().equals(self)) {
-      warn(from, "it sends as " + envelope.from() + " to " + envelope.to());
+      warn(
+          from,
+          "the message has an unexpected sender or recipient (from %s to %s); check the member lists"
+              .formatted(envelope.from(), envelope.to()));
     } else if (damagedData != null && isOfFirstElection(envelope)) {
       warn(
           from,
-          "it lacks log \""
-              + addressed.logId()
-              + "\"; if that is a new log, delete "
-              + damagedData
-              + " and restart this node to form it");
+          "the peer lacks log \"%s\"; if the log is new, delete %s and restart this node to bootstrap it"
+              .formatted(addressed.logId(), damagedData));
     } else {
       replica.receive(envelope, frame.body());
     }

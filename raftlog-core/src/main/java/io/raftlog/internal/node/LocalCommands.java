@@ -59,7 +59,8 @@ record LocalCommands(LocalLog log) implements Commands, Host.Machine {
       return Objects.requireNonNull(queries.answer(name, arguments), "the query has returned null");
     }
     throw new IllegalArgumentException(
-        "there is no query \"" + name + "\": the state machine does not implement NamedQueries");
+        "there is no query \"%s\": the state machine does not implement NamedQueries"
+            .formatted(name));
   }
 
   private <T> CompletableFuture<T> call(Function<ReplicatedMachine<?>, CompletableFuture<T>> call) {
@@ -75,10 +76,7 @@ record LocalCommands(LocalLog log) implements Commands, Host.Machine {
         over != null
             ? over
             : new NoLeaderException(
-                "log "
-                    + log.api.id()
-                    + ": node "
-                    + log.replica.config().core().self()
-                    + " runs no state machine on it; nothing was done"));
+                "log %s: node %s runs no state machine on this log, so the call had no effect; start the state machine, or use another member"
+                    .formatted(log.api.id(), log.replica.config().core().self())));
   }
 }

@@ -66,11 +66,8 @@ final class LocalLog {
             });
     if (!machine.compareAndSet(null, threads)) {
       throw new IllegalStateException(
-          "log \""
-              + api.id()
-              + "\" has a state machine on node "
-              + node
-              + " already; close that first");
+          "log \"%s\" already has a state machine on node %s; close that state machine first"
+              .formatted(api.id(), node));
     }
     watch.add(threads);
     replica

@@ -156,7 +156,7 @@ final class LocalLogs implements LogHost {
   LocalLog require(String logId) {
     LocalLog log = byLogId(logId);
     if (log == null) {
-      throw new IllegalArgumentException("node " + config.id() + " has no log \"" + logId + "\"");
+      throw new IllegalArgumentException("node %s has no log \"%s\"".formatted(config.id(), logId));
     }
     return log;
   }
@@ -214,7 +214,7 @@ final class LocalLogs implements LogHost {
     try {
       checkOpen();
       if (byLogId.containsKey(logId) || byStorageId.containsKey(storageId)) {
-        throw new IllegalStateException("log \"" + logId + "\" is open already");
+        throw new IllegalStateException("log \"%s\" is already open".formatted(logId));
       }
       LocalLog log = recover(replicaConfig(logId, storageId, options, plan), options, prepare);
       if (isCreatedByUser(logId, storageId)) {
@@ -352,7 +352,7 @@ final class LocalLogs implements LogHost {
 
   private void checkOpen() {
     if (isClosed) {
-      throw new NodeClosedException("node " + config.id() + " is closed");
+      throw new NodeClosedException("node %s is closed".formatted(config.id()));
     }
   }
 

@@ -116,7 +116,7 @@ public final class Node {
     } catch (NodeStartException e) {
       NodeStorage empty = replacement(config, e).orElseThrow(() -> e);
       LOG.error(
-          "node={} sets its damaged data aside, and fetches its logs from the other members; check its disk",
+          "node={} is setting its corrupted data aside, and will fetch its logs from the other members; check its disk",
           config.id(),
           e);
       return startOnce(config.with(empty));
@@ -235,7 +235,7 @@ public final class Node {
         new Endpoint(new NodeHost(config, this, cluster(), logs, threads.timer), acceptor, access);
     if ((last != null && !last.isClosed()) || !endpoint.compareAndSet(last, next)) {
       throw new IllegalStateException(
-          "node " + id() + " serves clients already; close that endpoint first");
+          "node %s already serves clients; close the existing endpoint first".formatted(id()));
     }
     try {
       checkOpen();
@@ -250,7 +250,7 @@ public final class Node {
 
   private void checkOpen() {
     if (closed.get()) {
-      throw new NodeClosedException("node " + id() + " is closed");
+      throw new NodeClosedException("node %s is closed".formatted(id()));
     }
   }
 
@@ -363,7 +363,7 @@ public final class Node {
     try {
       Optional.ofNullable(endpoint.get()).ifPresent(Endpoint::close);
       threads.endConsumers(
-          logs.consumers, new NodeClosedException("node " + config.id() + " is closed"));
+          logs.consumers, new NodeClosedException("node %s is closed".formatted(config.id())));
       long beganNanos = System.nanoTime();
       logs.all().forEach(log -> log.awaitHeldAppends(beganNanos));
       NodeThreads.uninterruptibly(agentThread::stop);
@@ -394,7 +394,8 @@ public final class Node {
     logs.endReads();
     closeQuietly("storage", config.storage());
     threads.release(
-        new NodeClosedException("node " + config.id() + " is closed; subscribe on another node"),
+        new NodeClosedException(
+            "node %s is closed; subscribe on another node".formatted(config.id())),
         () -> logs.all().forEach(log -> log.api.closed()));
   }
 

@@ -218,7 +218,10 @@ public final class NodeLoop implements Runnable {
     isPausing = true;
     try {
       if (isNews) {
-        LOG.error("thread={} a round of the loop failed, will try again", thread.getName(), thrown);
+        LOG.error(
+            "thread={} an iteration of the event loop failed and will be retried",
+            thread.getName(),
+            thrown);
       }
     } catch (Throwable e) {
       // Out of memory for the log line too.

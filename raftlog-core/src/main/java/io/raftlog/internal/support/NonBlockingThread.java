@@ -27,10 +27,8 @@ public final class NonBlockingThread extends Thread {
   public static void checkMayWait() {
     if (isCurrent()) {
       throw new IllegalStateException(
-          "nothing was done: a blocking call on thread "
-              + Thread.currentThread().getName()
-              + ", which futures depend on, may deadlock; use the asynchronous method, or"
-              + " another thread");
+          "a blocking call on thread %s may deadlock, because futures depend on that thread; nothing was done. Use the asynchronous method, or call from another thread"
+              .formatted(Thread.currentThread().getName()));
     }
   }
 

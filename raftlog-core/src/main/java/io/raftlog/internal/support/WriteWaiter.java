@@ -28,7 +28,8 @@ public final class WriteWaiter implements StorageListener {
   @Override
   public void onFailure(long writeId, Throwable cause) {
     failure =
-        new IOException("the storage failed: " + cause + "; check the disk, and " + advice, cause);
+        new IOException(
+            "the storage failed: %s; check the disk, and %s".formatted(cause, advice), cause);
     reports.release();
   }
 

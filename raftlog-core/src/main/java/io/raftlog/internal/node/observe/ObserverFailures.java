@@ -12,7 +12,7 @@ record ObserverFailures(NodeId node, RateLimit warnings) {
   void report(String logId, Throwable thrown) {
     try {
       if (warnings.isDue(System.nanoTime())) {
-        LOG.warn("node={} log={} ignores an exception from an observer", node, logId, thrown);
+        LOG.warn("node={} log={} ignored an exception from an observer", node, logId, thrown);
       }
     } catch (Throwable ignored) {
       // No memory, or an exception that cannot be printed. The caller may be a replica.

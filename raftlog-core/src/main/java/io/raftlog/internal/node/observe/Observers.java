@@ -149,7 +149,7 @@ public final class Observers {
 
     void nodeClosed() {
       locked(() -> end(this));
-      ended.completeExceptionally(new NodeClosedException("node " + node + " is closed"));
+      ended.completeExceptionally(new NodeClosedException("node %s is closed".formatted(node)));
     }
   }
 }

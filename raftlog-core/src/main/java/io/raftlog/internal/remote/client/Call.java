@@ -90,7 +90,7 @@ final class Call {
       return cause;
     }
     String message =
-        "the call was sent to a member that was lost, and may have had its effect; then: "
+        "the call may have taken effect, because the connection to its member was lost before the response. It then failed with: "
             + cause.getMessage();
     return cause instanceof LogFailedException failed
         ? new LogFailedException(failed.reason(), RaftLogException.Fate.UNKNOWN, message, failed)

@@ -83,11 +83,8 @@ final class LogChannel {
     }
     if (!call.isInOrder() && outbox.otherCalls() >= MAX_OTHER_CALLS) {
       return new BackpressureException(
-          "log "
-              + logId
-              + ": "
-              + MAX_OTHER_CALLS
-              + " calls of this client wait already; call again when some are done");
+          "log %s: this client has too many pending calls (limit %s); retry when some have completed"
+              .formatted(logId, MAX_OTHER_CALLS));
     }
     if (isTooLarge(call)) {
       return tooLarge(call);
@@ -107,10 +104,8 @@ final class LogChannel {
 
   private IllegalArgumentException tooLarge(Call call) {
     return new RefusedArgumentException(
-        "the call needs "
-            + call.bytes
-            + " bytes, maxBatchBytes is "
-            + mirror.state.getMaxBatchBytes());
+        "the call is too large: it needs %s bytes, but maxBatchBytes is %s"
+            .formatted(call.bytes, mirror.state.getMaxBatchBytes()));
   }
 
   private void send(Call call, boolean resumes) {
@@ -159,7 +154,9 @@ final class LogChannel {
     mirror.isAttached = false;
     mirror.publish();
     for (Call call : outbox.lost()) {
-      fail(call, new NoLeaderException(why + ". Only a command with a request id is repeated"));
+      fail(
+          call,
+          new NoLeaderException("%s. Only a command with a request id is retried".formatted(why)));
     }
   }
 
@@ -218,7 +215,7 @@ final class LogChannel {
     if (!reply.hasFault()) {
       if (mirror.isKnown()
           && !known.getFormation().equals(reply.getView().getState().getFormation())) {
-        deleted("it was deleted or restored, and the log of this name is another one");
+        deleted("it was deleted or restored, and its name now refers to a different log");
         return;
       }
       isAbsent = false;
@@ -310,9 +307,8 @@ final class LogChannel {
       fail(
           call,
           new AppendOutcomeUnknownException(
-              "log "
-                  + logId
-                  + ": the member's state machine is stopped or far behind, and has not answered in time. The command may take effect; a command with a request id can be repeated"));
+              "log %s: the member's state machine is stopped or far behind, and has not answered in time. The command may take effect; a command with a request id can be retried"
+                  .formatted(logId)));
     }
   }
 
@@ -320,16 +316,13 @@ final class LogChannel {
     if (mirror.isAttached) {
       return new BackpressureException(
           call.delay.isEmpty()
-              ? "log "
-                  + logId
-                  + ": earlier calls of this client have not ended in time; nothing was done"
+              ? "log %s: the call timed out behind earlier calls of this client, and had no effect; retry later"
+                  .formatted(logId)
               : call.delay);
     }
     return new NoLeaderException(
-        "log "
-            + logId
-            + ": no member has taken the call in time: "
-            + link.problem().orElse(problem));
+        "log %s: no member accepted the call before its timeout: %s"
+            .formatted(logId, link.problem().orElse(problem)));
   }
 
   /** Why the member does not serve the log; empty if it does, or the log is absent. */
@@ -337,14 +330,15 @@ final class LogChannel {
     if (isAbsent || isServed()) {
       return !isAbsent && usesMachine && mirror.state.getMachineStalled()
           ? Optional.of(
-              "the member's state machine on log " + logId + " is missing, stopped or far behind")
+              "the member's state machine on log %s is missing, stopped or far behind"
+                  .formatted(logId))
           : Optional.empty();
     }
     boolean isExplained = !mirror.isAttached && attachId == 0 && !problem.isEmpty();
     return Optional.of(
         isExplained
             ? problem
-            : "the member has no leader for log " + logId + ", or has not caught up");
+            : "the member has no leader for log %s, or has not caught up".formatted(logId));
   }
 
   private boolean isServed() {

@@ -103,7 +103,7 @@ public final class MemberLink {
   private @Nullable RaftLogException closed;
   private @Nullable RuntimeException refusal;
   private @Nullable ByteString report;
-  private String problem = "it has not reached a member yet";
+  private String problem = "the client has not reached a member yet";
   private long lastId;
   private int lastLog;
   private long attachments;
@@ -138,7 +138,7 @@ public final class MemberLink {
           onReply(this, Messages.parse(frame, Reply.parser()));
         }
       } catch (RuntimeException | OutOfMemoryError e) {
-        leave(channel.remote() + " has sent what this client cannot take: " + e);
+        leave("cannot process a response from %s: %s".formatted(channel.remote(), e));
       } finally {
         lock.unlock();
       }
@@ -200,7 +200,8 @@ public final class MemberLink {
     try {
       String token = config.token().get().replace("\uFEFF", "").strip();
       if (token.getBytes(StandardCharsets.UTF_8).length > MAX_TOKEN_BYTES) {
-        throw new IllegalArgumentException("the token has more than " + MAX_TOKEN_BYTES + " bytes");
+        throw new IllegalArgumentException(
+            "the token has more than %s bytes".formatted(MAX_TOKEN_BYTES));
       }
       connection = new Connection();
       send(
@@ -213,7 +214,7 @@ public final class MemberLink {
                       .setClient(config.client().value())
                       .setAttachment(++attachments)));
     } catch (RuntimeException e) {
-      leave("cannot begin a connection: " + e);
+      leave("cannot open a connection: " + e);
     }
   }
 
@@ -280,13 +281,13 @@ public final class MemberLink {
       last.channel.close();
     }
     if (last != null && last.member != null) {
-      problem = "it has left member " + last.member + ": " + why;
+      problem = "disconnected from member %s: %s".formatted(last.member, why);
       failures = now - last.dialedNanos >= LONGEST_PAUSE_NANOS ? 0 : failures;
       logs.values().forEach(log -> log.detached(problem));
-      LOG.info("client={} leaves member={}: {}", config.client(), last.member, why);
+      LOG.info("client={} disconnected from member={}: {}", config.client(), last.member, why);
     }
     if (failures >= 3) {
-      warn("finds no member that serves it, and keeps trying: " + why);
+      warn("cannot connect to any member, and keeps retrying: " + why);
     }
     long longest = Math.min(LONGEST_PAUSE_NANOS, FIRST_PAUSE_NANOS << Math.min(failures, 10));
     long pauseNanos =
@@ -319,10 +320,10 @@ public final class MemberLink {
     }
     if (present.member == null) {
       if (now - present.dialedNanos >= GREETING_NANOS * (1 + Math.min(failures / 3, 2))) {
-        leave("no answer from " + present.channel.remote());
+        leave("timed out connecting to " + present.channel.remote());
       }
     } else if (present.isAsked && !wasPaused && now - present.askedNanos >= SILENCE_NANOS) {
-      leave("it does not answer");
+      leave("the member does not respond to pings");
     } else if (unserved.isPresent() && !wasPaused) {
       leave(unserved.get());
     } else if (now - present.pingedNanos >= (isBusy ? BUSY_PING_NANOS : IDLE_PING_NANOS)) {
@@ -380,7 +381,7 @@ public final class MemberLink {
     locked(
         () -> {
           closed = cause;
-          problem = "it is closed";
+          problem = "the client is closed";
           Optional.ofNullable(connection).ifPresent(present -> present.channel.close());
           connection = null;
           logs.values().forEach(log -> log.end(cause));

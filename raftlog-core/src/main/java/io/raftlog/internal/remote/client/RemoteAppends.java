@@ -154,13 +154,8 @@ final class RemoteAppends {
       return refusalOfRecords();
     }
     return new BackpressureException(
-        "log "
-            + log.logId
-            + ": "
-            + appends
-            + " appends of "
-            + bytes
-            + " bytes have no outcome yet on this client; nothing was appended, retry when some have completed");
+        "log %s: %s appends of %s bytes have no outcome yet on this client; nothing was appended, retry when some have completed"
+            .formatted(log.logId, appends, bytes));
   }
 
   @Nullable BackpressureException refusalOfRecords() {
@@ -168,11 +163,8 @@ final class RemoteAppends {
     return state.getFullDisksCount() == 0 || !log.mirror.isAttached
         ? null
         : new BackpressureException(
-            "log "
-                + log.logId
-                + ": the disks of "
-                + state.getFullDisksList()
-                + " are full, and nothing was appended. `raftlog status` says how to make room; then retry");
+            "log %s: the disks of %s are full, and nothing was appended. Run `raftlog status` to see how to free disk space, then retry"
+                .formatted(log.logId, state.getFullDisksList()));
   }
 
   private void report(Call call, @Nullable Reply reply, @Nullable Throwable failure) {

@@ -171,10 +171,8 @@ public final class RemoteLog implements LogBackend, Commands {
   private byte[] checked(byte[] command) {
     if (command.length > mirror.state.getMaxPayloadBytes()) {
       throw new IllegalArgumentException(
-          "the command has "
-              + command.length
-              + " bytes, maxPayloadBytes is "
-              + mirror.state.getMaxPayloadBytes());
+          "the command is too large: it has %s bytes, but maxPayloadBytes is %s"
+              .formatted(command.length, mirror.state.getMaxPayloadBytes()));
     }
     return command;
   }
@@ -188,7 +186,8 @@ public final class RemoteLog implements LogBackend, Commands {
   @Override
   public CompletableFuture<NodeId> transferLeadership(List<String> candidates) {
     return CompletableFuture.failedFuture(
-        new IllegalStateException("a client never leads, so it has nothing to transfer"));
+        new IllegalStateException(
+            "a client cannot transfer leadership; call transferLeadership on the leader"));
   }
 
   // ---- reads

@@ -79,7 +79,8 @@ final class Attachment {
         case OFFSET_AT -> reads.offsetAt(id, request.getOffsetAt());
         case ASK -> reads.ask(id, request.getAsk());
         default ->
-            throw new MalformedEntryException("no request of a log: " + request.getKindCase());
+            throw new MalformedEntryException(
+                "unexpected request type for a log: " + request.getKindCase());
       }
     } catch (IllegalArgumentException | AccessRefusedException | UnsupportedOperationException e) {
       reply(id, Reply.newBuilder().setFault(Faults.encode(e).setMayHaveEffect(false)), Detail.NONE);
@@ -133,13 +134,8 @@ final class Attachment {
     later(
         id,
         PAUSE_MILLIS,
-        "log "
-            + log.id()
-            + ": member "
-            + session.endpoint.host.id()
-            + " has no room for more "
-            + what
-            + " of this client");
+        "log %s: member %s has no capacity for more %s from this client; retry later"
+            .formatted(log.id(), session.endpoint.host.id(), what));
   }
 
   void reply(long id, Reply.Builder reply, Detail detail) {

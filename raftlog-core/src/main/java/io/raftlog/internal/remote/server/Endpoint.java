@@ -92,7 +92,7 @@ public final class Endpoint implements ClientEndpoint {
 
   private Session accept(ClientChannel channel) {
     if (strangers.size() >= MAX_STRANGERS) {
-      strangers.iterator().next().drop("too many connections have not shown a token");
+      strangers.iterator().next().drop("too many unauthenticated connections");
     }
     Session session = new Session(this, channel);
     strangers.add(session);
@@ -145,9 +145,9 @@ public final class Endpoint implements ClientEndpoint {
    */
   void logDrop(String who, String why) {
     if (drops.isDue(System.nanoTime())) {
-      LOG.warn("node={} closes a client's connection: {}: {}", host.id(), who, why);
+      LOG.warn("node={} closed a client connection: {}: {}", host.id(), who, why);
     } else {
-      LOG.debug("node={} closes a client's connection: {}: {}", host.id(), who, why);
+      LOG.debug("node={} closed a client connection: {}: {}", host.id(), who, why);
     }
   }
 

@@ -83,22 +83,16 @@ final class NameQuotas {
     long commonRoom = maxProducers - maxProducers / 4 - (long) known.size();
     if (ownRoom <= 0 || commonRoom <= 0) {
       throw new AccessRefusedException(
-          "log "
-              + log.logId()
-              + " takes no new producer \""
-              + producer
-              + "\": "
-              + (ownRoom <= 0
-                  ? "it has "
-                      + own
-                      + " that match the patterns of principal \""
-                      + rights.principal()
-                      + "\", whose quota is "
-                      + rights.maxProducers()
-                      + " (max-producers); give principals prefixes of their own"
-                  : "clients may fill three quarters of its maxProducers, " + maxProducers)
-              + ". Use ids again; an idle one expires after "
-              + Duration.ofNanos(log.producerExpiryNanos()));
+          "log %s rejected the new producer \"%s\": %s. Reuse producer ids; an idle id expires after %s"
+              .formatted(
+                  log.logId(),
+                  producer,
+                  ownRoom <= 0
+                      ? "%s producers match the patterns of principal \"%s\", whose quota is %s (max-producers); give each principal its own prefix"
+                          .formatted(own, rights.principal(), rights.maxProducers())
+                      : "clients may fill only three quarters of maxProducers, which is "
+                          + maxProducers,
+                  Duration.ofNanos(log.producerExpiryNanos())));
     }
     long members = log.peers().size() + 1L;
     // What all members admit by outdated copies must fit into the quarter that is kept free.
@@ -156,15 +150,8 @@ final class NameQuotas {
             .count();
     if (own + slicesUnderWay.getOrDefault(principal, 0) + added > who.rights().maxSubscriptions()) {
       throw new AccessRefusedException(
-          "log "
-              + log.logId()
-              + " takes no new subscription \""
-              + group
-              + "\": principal \""
-              + principal
-              + "\" would exceed its quota of "
-              + who.rights().maxSubscriptions()
-              + " (max-subscriptions), in which each slice counts. Remove one with `raftlog subscriptions remove`");
+          "log %s rejected the new subscription \"%s\": principal \"%s\" would exceed its quota of %s (max-subscriptions), in which each slice counts. Raise the quota, or remove a subscription with `raftlog subscriptions remove`"
+              .formatted(log.logId(), group, principal, who.rights().maxSubscriptions()));
     }
     slicesUnderWay.merge(principal, added, Integer::sum);
     return () ->

@@ -52,13 +52,7 @@ record Permissions(ClientRights rights) {
 
   private AccessRefusedException refusal(Action action, String logId, String name) {
     return new AccessRefusedException(
-        "principal \""
-            + rights.principal()
-            + "\" lacks the rule \"allow "
-            + action.name().toLowerCase(Locale.ROOT)
-            + " "
-            + logId
-            + name
-            + "\"; nothing was done");
+        "permission denied: principal \"%s\" lacks the rule \"allow %s %s%s\"; the call had no effect"
+            .formatted(rights.principal(), action.name().toLowerCase(Locale.ROOT), logId, name));
   }
 }

@@ -52,7 +52,7 @@ final class ServedReads {
       session.permissions().check(Action.READ, log.id());
       if (read.getOffset() < 0 || read.getMaxRecords() < 1) {
         throw new IllegalArgumentException(
-            "a read needs an offset from 0, and at least one record");
+            "a read needs a non-negative offset and a limit of at least one record");
       }
     }
     long calledNanos = System.nanoTime();
@@ -117,7 +117,9 @@ final class ServedReads {
     if (bytes > ClientChannel.MAX_FRAME_BYTES - (1 << 19)) {
       attachment.fail(
           id,
-          new IllegalStateException("the result has " + bytes + " bytes; a client takes 16 MiB"));
+          new IllegalStateException(
+              "the query result is too large: it has %s bytes, but the limit for clients is 16 MiB"
+                  .formatted(bytes)));
     } else if (session.hasRoomFor(bytes)) {
       attachment.reply(id, reply, Attachment.Detail.OWNERS);
     } else {

@@ -118,7 +118,9 @@ final class ServedWrites {
     boolean isAdmitted = log.names.tryAdmit(permissions, producer);
     if (!isAdmitted) {
       attachment.later(
-          id, NAME_PAUSE_MILLIS, "log " + log.id() + ": too many new producers are under way");
+          id,
+          NAME_PAUSE_MILLIS,
+          "log %s: too many new producers are being registered; retry later".formatted(log.id()));
     }
     return isAdmitted;
   }
@@ -210,7 +212,7 @@ final class ServedWrites {
   void trim(long id, long offset) {
     permissions.check(Action.TRIM, log.id());
     if (offset < 0) {
-      throw new IllegalArgumentException("offset must not be negative, is " + offset);
+      throw new IllegalArgumentException("offset must not be negative, but was " + offset);
     }
     if (!controls.hasRoom()) {
       attachment.laterForRoom(id, "calls");

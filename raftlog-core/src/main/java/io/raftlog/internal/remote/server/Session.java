@@ -135,7 +135,7 @@ final class Session implements ClientChannel.Receiver, ClientSession {
       return;
     }
     if (unsent.taken() > MAX_UNSENT_BYTES) {
-      drop("it does not take its replies");
+      drop("the client is not reading its responses");
       return;
     }
     switch (request.getKindCase()) {
@@ -147,7 +147,8 @@ final class Session implements ClientChannel.Receiver, ClientSession {
               request,
               Faults.of(
                   Fault.Kind.UNSUPPORTED,
-                  "member " + endpoint.host.id() + " does not know this call; update it"));
+                  "member %s does not support this call; upgrade the member"
+                      .formatted(endpoint.host.id())));
       default -> {
         // Without an attachment, the request has crossed the news of its end.
         Attachment attachment = attachments.get(request.getLog());
@@ -169,7 +170,8 @@ final class Session implements ClientChannel.Receiver, ClientSession {
     if (greeting.getProtocol() != Messages.PROTOCOL) {
       refuse(
           Fault.Kind.UNSUPPORTED,
-          "does not speak protocol " + greeting.getProtocol() + "; update the members first");
+          "does not support protocol %s; upgrade the members first"
+              .formatted(greeting.getProtocol()));
     } else if (!greeting.getCluster().equals(endpoint.host.clusterId())) {
       refuse(
           Fault.Kind.ACCESS_REFUSED,
@@ -183,19 +185,19 @@ final class Session implements ClientChannel.Receiver, ClientSession {
   private void open(Optional<ClientRights> rights, @Nullable Throwable thrown) {
     rights.ifPresent(found -> permissions = new Permissions(found));
     if (thrown != null) {
-      refuse(Fault.Kind.UNAVAILABLE, "cannot check tokens now; see its log");
+      refuse(
+          Fault.Kind.UNAVAILABLE, "cannot check tokens at the moment; see the member's log output");
     } else if (rights.isEmpty()) {
       refuse(
           Fault.Kind.ACCESS_REFUSED,
-          "does not know the token; check it against the member's rules of access");
+          "does not know the token; check it against the member's access rules");
     } else if (!endpoint.host.isMember()) {
       refuse(Fault.Kind.UNAVAILABLE, "has left its cluster");
     } else if (!endpoint.tryAdmit(this)) {
       refuse(
           Fault.Kind.UNAVAILABLE,
-          "has as many connections as it may: "
-              + Endpoint.MAX_CONNECTIONS
-              + ", or half of that of one principal");
+          "rejected the connection: connection limit reached (%s in total, %s per principal)"
+              .formatted(Endpoint.MAX_CONNECTIONS, Endpoint.MAX_CONNECTIONS / 2));
     } else {
       stage = Stage.OPEN;
       channel.limitFrames(frameLimit);
@@ -238,14 +240,15 @@ final class Session implements ClientChannel.Receiver, ClientSession {
         || attachments.containsKey(request.getLog())
         || attaching.contains(request.getLog())) {
       throw new MalformedEntryException(
-          "an Attach has a used number or too long a name, or there are too many");
+          "invalid Attach request: its log number is in use, its log name is too long, or the connection has too many logs");
     }
     if (!permissions.maySee(logId)) {
       fail(
           request,
           Faults.of(
               Fault.Kind.ACCESS_REFUSED,
-              "principal \"" + principal() + "\" has no right on log " + logId));
+              "principal \"%s\" has no permission on log %s; add an \"allow\" rule for that log"
+                  .formatted(principal(), logId)));
       return;
     }
     attaching.add(request.getLog());
@@ -262,7 +265,7 @@ final class Session implements ClientChannel.Receiver, ClientSession {
       attaching.remove(request.getLog());
       boolean isSure = unsure == null && endpoint.host.isMember();
       String message =
-          "member " + endpoint.host.id() + " has no log \"" + request.getAttach() + "\"";
+          "member %s has no log \"%s\"".formatted(endpoint.host.id(), request.getAttach());
       fail(request, Faults.of(isSure ? Fault.Kind.NO_SUCH_LOG : Fault.Kind.UNAVAILABLE, message));
       return;
     }
@@ -336,13 +339,13 @@ final class Session implements ClientChannel.Receiver, ClientSession {
   void sweep(long nowNanos) {
     if (stage != Stage.OPEN) {
       if (nowNanos - openedNanos >= HELLO_NANOS) {
-        drop("its greeting has not ended within 5 s");
+        drop("the handshake did not complete within 5 s");
       }
     } else if (nowNanos - heardNanos >= DEAD_NANOS) {
-      drop("it has been silent for 30 s");
+      drop("the client has sent nothing for 30 s");
     } else if (unsent.taken() > SMALL_BYTES
         && nowNanos - writtenNanos >= (endpoint.unsent.isUsedUp() ? STUCK_NANOS : DEAD_NANOS)) {
-      drop("it does not take its replies");
+      drop("the client is not reading its responses");
     } else if (!isRechecking && rechecks.isDue(nowNanos)) {
       isRechecking = true;
       endpoint.authenticate(
@@ -350,7 +353,7 @@ final class Session implements ClientChannel.Receiver, ClientSession {
           (rights, thrown) -> {
             isRechecking = false;
             if (thrown == null && !rights.equals(Optional.of(permissions.rights()))) {
-              drop("its rights have changed");
+              drop("the client's permissions have changed");
             }
           });
     }

@@ -95,7 +95,8 @@ public final class Controls {
         yield seek(group, ControlRun.Seek.Mode.SLICE, control.getSlices(), control);
       }
       case KIND_UNSPECIFIED, UNRECOGNIZED ->
-          throw new UnsupportedOperationException("the member does not know this call; update it");
+          throw new UnsupportedOperationException(
+              "the member does not support this call; upgrade the member");
     };
   }
 
@@ -118,7 +119,8 @@ public final class Controls {
 
   private static void check(boolean isValid, String field) {
     if (!isValid) {
-      throw new IllegalArgumentException("the " + field + " of a control request is out of range");
+      throw new IllegalArgumentException(
+          "the %s of a control request is out of range".formatted(field));
     }
   }
 
@@ -144,7 +146,7 @@ public final class Controls {
           case FENCED -> PositionTable.Answer.FENCED;
           case OUTCOME_UNSPECIFIED, UNRECOGNIZED ->
               throw new AppendOutcomeUnknownException(
-                  "this client does not know the member's answer; update it");
+                  "this client does not understand the member's response; upgrade the client");
         };
     return new ControlOutcome(
         answer, controlled.getInForce(), controlled.getNext(), controlled.getLastOffset());

@@ -30,6 +30,7 @@ public final class Faults {
   /** The longest message, in characters: a query's exception may have any text. */
   private static final int MAX_MESSAGE_CHARS = 2_000;
 
+  /** Finds the sequence in the message of an older member, which does not send it as a field. */
   private static final Pattern REUSED =
       Pattern.compile("(?s).* reused sequence ([0-9]{1,18}) for .*");
 
@@ -73,6 +74,9 @@ public final class Faults {
       fault.setKind(Fault.Kind.SEQUENCE_GAP).setNumber(gap.expectedSequence());
     } else if (cause instanceof SequenceReusedException reused) {
       fault.setKind(Fault.Kind.SEQUENCE_REUSED).setNumber(reused.offset());
+      if (reused.sequence() >= 0) {
+        fault.setSequence(reused.sequence());
+      }
     } else if (cause instanceof OffsetOutOfRangeException beyond) {
       fault.setKind(Fault.Kind.OFFSET_OUT_OF_RANGE).setNumber(beyond.requestedOffset());
       fault.setStartOffset(beyond.startOffset()).setEndOffset(beyond.endOffset());
@@ -128,7 +132,7 @@ public final class Faults {
       case BACKPRESSURE -> new BackpressureException(message);
       case SEQUENCE_GAP ->
           new SequenceGapException(about.name(), about.sequence(), about.count(), number);
-      case SEQUENCE_REUSED -> reused(message, about, number);
+      case SEQUENCE_REUSED -> reused(fault, about, number);
       case PRODUCER_FENCED -> new ProducerFencedException(about.name(), about.sequence());
       case UNKNOWN_PRODUCER -> new UnknownProducerException(about.name(), about.sequence());
       case OFFSET_OUT_OF_RANGE ->
@@ -149,12 +153,14 @@ public final class Faults {
     };
   }
 
-  /** Only the message says which record of a list it was. */
-  private static SequenceReusedException reused(String message, About about, long offset) {
+  private static SequenceReusedException reused(Fault fault, About about, long offset) {
     if (about.count() == 0) {
       return new SequenceReusedException(about.name(), offset);
     }
-    Matcher named = REUSED.matcher(message);
+    if (fault.hasSequence()) {
+      return new SequenceReusedException(about.name(), fault.getSequence(), offset);
+    }
+    Matcher named = REUSED.matcher(fault.getMessage());
     return new SequenceReusedException(
         about.name(), named.matches() ? Long.parseLong(named.group(1)) : about.sequence(), offset);
   }

@@ -208,9 +208,7 @@ public final class CallbackQueue implements Callbacks {
     }
     if (warnings.isDue(System.nanoTime())) {
       LOG.warn(
-          "node={} a callback blocks thread {} while other futures are due; they {}. In a callback,"
-              + " compose futures (thenCompose) instead of waiting for them, or give the node a"
-              + " callbackExecutor",
+          "node={} a callback blocks thread {} while other futures are due; they {}. In a callback, compose futures (thenCompose) instead of waiting for them, or give the node a callbackExecutor",
           node,
           thread.getName(),
           passed ? "complete on another thread" : "wait for it",

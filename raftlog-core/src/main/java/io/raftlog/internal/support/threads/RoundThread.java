@@ -72,7 +72,7 @@ public final class RoundThread {
         pauseNanos = round.getAsLong();
       } catch (Throwable e) {
         pauseNanos = TimeUnit.SECONDS.toNanos(1);
-        LOG.error("thread={} a round failed, will try again", thread.getName(), e);
+        LOG.error("thread={} an iteration failed and will be retried", thread.getName(), e);
       }
     }
   }

@@ -62,9 +62,7 @@ public final class SharedCallbacks implements Callbacks {
     } else if (nowNanos - seenSinceNanos >= CallbackQueue.PATIENCE_NANOS
         && warnings.isDue(nowNanos)) {
       LOG.warn(
-          "the callbackExecutor has run nothing for {} s though futures are due: all its threads"
-              + " are busy, or blocked by callbacks that wait for these futures. Give it more"
-              + " threads, or compose futures (thenCompose) instead of waiting for them",
+          "the callbackExecutor has run nothing for {} s though futures are due: all its threads are busy, or blocked by callbacks that wait for these futures. Give it more threads, or compose futures (thenCompose) instead of waiting for them",
           TimeUnit.NANOSECONDS.toSeconds(nowNanos - seenSinceNanos));
     }
   }
