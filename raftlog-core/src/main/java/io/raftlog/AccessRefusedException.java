@@ -1,9 +1,9 @@
 package io.raftlog;
 
 /**
- * A member has refused a client's call: the token or the cluster's name is wrong, the principal
- * lacks a {@linkplain ClientRights right}, or its quota of names is used up. The call had no
- * effect.
+ * A member denied a client's call, and the call had no effect. The token or cluster name is wrong,
+ * the principal lacks a {@linkplain ClientRights permission}, or its quota of producer ids or
+ * subscriptions is exhausted. The message says which.
  */
 public final class AccessRefusedException extends IllegalStateException {
   private static final long serialVersionUID = 1;

@@ -3,7 +3,7 @@ package io.raftlog;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The result of a command. Immutable. */
+/** A state machine's response to a command. Immutable. */
 public final class Answer {
   private final long offset;
   private final byte[] value;
@@ -12,7 +12,7 @@ public final class Answer {
    * Creates an answer.
    *
    * @param offset the command's offset
-   * @param value copied
+   * @param value the encoded response; copied
    */
   public Answer(long offset, byte[] value) {
     this.offset = offset;
@@ -20,17 +20,17 @@ public final class Answer {
   }
 
   /**
-   * Where the command is in the log. A query with {@code atLeast} of one more sees its effect on
-   * any node.
+   * Returns the command's offset in the log. On any node, a query with {@code withAtLeast(offset +
+   * 1)} sees the command's effect.
    *
-   * @return the offset; for a repeated request, that of its first command
+   * @return the offset; for a retried request, the offset of the original command
    */
   public long offset() {
     return offset;
   }
 
   /**
-   * What {@link StateMachine#apply} returned.
+   * Returns the bytes that {@link StateMachine#apply} returned.
    *
    * @return a copy
    */

@@ -18,9 +18,9 @@ public record AppendResult(long offset, long timestamp, Outcome outcome) {
   /** Whether this call or an earlier one appended the record. Both are successes. */
   public enum Outcome {
     /**
-     * This call appended the record. If the node had to resend the append, because an answer was
-     * late or the leader was lost, this also stands for a duplicate, since that may be the node's
-     * own first attempt. The record is in the log once in any case.
+     * This call appended the record. If the node had to resend the append, because a response was
+     * late or the leader was lost, a duplicate is also reported this way, since that may be the
+     * node's own first attempt. The record is in the log once in any case.
      */
     APPENDED,
     /**

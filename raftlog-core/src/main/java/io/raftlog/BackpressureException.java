@@ -1,15 +1,16 @@
 package io.raftlog;
 
 /**
- * Too much is in flight on this node, so the call was refused at once and nothing was appended.
- * Retry the same sequence when earlier appends have completed.
+ * A limit was reached, so the call was rejected and had no effect. Retry later, with the same
+ * sequence number. {@link Producer#whenRoom} and {@link RaftLog#whenRoom} do that for you.
  *
- * <p>An append of records is also refused while disks are full, see {@link LogStatus#fullDisks}.
- * Retry the same sequence when there is room.
+ * <p>An append is rejected while too many appends are in flight, or while {@linkplain
+ * LogStatus#fullDisks disks are full}. A command is also rejected while the table of request ids is
+ * full.
  *
- * <p>A read fails with this exception when {@link LogOptions#maxWaitingReads} reads already wait. A
- * read that needs the disk also fails when 10,000 already wait for this node's disk, counting those
- * of all its logs and calls of {@link RaftLog#offsetAt}. Read again when some have completed.
+ * <p>A read is rejected if {@link LogOptions#maxWaitingReads} reads are already waiting. A read
+ * from disk is also rejected if 10,000 disk reads are waiting on this node, counting all logs and
+ * calls of {@link RaftLog#offsetAt}.
  */
 public final class BackpressureException extends RaftLogException {
   private static final long serialVersionUID = 1;

@@ -3,19 +3,19 @@ package io.raftlog;
 import java.util.List;
 
 /**
- * A producer with blocking methods. Each append does the same as that of {@link Producer}, and
- * returns when its future would complete, however long that takes. Created by {@link
- * Producer#blocking}. Thread-safe; appends of concurrent threads are numbered in any order.
+ * A {@link Producer} whose appends block until they have an outcome, without a time limit. Created
+ * by {@link Producer#blocking}. Thread-safe; concurrent appends are numbered in an unspecified
+ * order.
  *
- * <p>These methods throw what those of {@link BlockingRaftLog} throw, and may not be called on the
- * same threads. Only {@link InterruptedException} differs: it is thrown after the append was
- * called, even if the thread was already interrupted. Such an append keeps its sequence and
- * continues in the background. Later appends follow it, and {@link #lastSequence} tells when it is
+ * <p>As with {@link BlockingRaftLog}, exceptions are thrown unwrapped, and the methods must not be
+ * called from a future's callback. {@link InterruptedException} is thrown only after the append has
+ * started, even if the thread was already interrupted. That append keeps its sequence number and
+ * continues in the background. Later appends follow it, and {@link #lastSequence} shows when it is
  * in the log.
  */
 public interface BlockingProducer extends AutoCloseable {
   /**
-   * The producer's id.
+   * Returns the producer id.
    *
    * @return the id with which it was registered
    */
@@ -38,8 +38,8 @@ public interface BlockingProducer extends AutoCloseable {
    *
    * @param payloads at least one
    * @return the first record's offset
-   * @throws RaftLogException as above
-   * @throws InterruptedException as above
+   * @throws RaftLogException if the append failed
+   * @throws InterruptedException if the thread was interrupted; the append continues
    */
   AppendResult append(List<byte[]> payloads) throws InterruptedException;
 
@@ -48,8 +48,8 @@ public interface BlockingProducer extends AutoCloseable {
    *
    * @param message payload, key and headers
    * @return the record's offset
-   * @throws RaftLogException as above
-   * @throws InterruptedException as above
+   * @throws RaftLogException if the append failed
+   * @throws InterruptedException if the thread was interrupted; the append continues
    */
   AppendResult append(Message message) throws InterruptedException;
 
@@ -58,8 +58,8 @@ public interface BlockingProducer extends AutoCloseable {
    *
    * @param messages at least one
    * @return the first record's offset
-   * @throws RaftLogException as above
-   * @throws InterruptedException as above
+   * @throws RaftLogException if the append failed
+   * @throws InterruptedException if the thread was interrupted; the append continues
    */
   AppendResult appendMessages(List<Message> messages) throws InterruptedException;
 

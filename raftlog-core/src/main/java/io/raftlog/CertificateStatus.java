@@ -7,13 +7,13 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * When a certificate expires that a node shows or trusts, and whether its renewal is refused.
+ * The expiry and renewal status of a certificate that a node presents or trusts.
  *
  * @param subject whose certificate it is, such as {@code CN=n1}
  * @param expiresAt the last moment at which it is valid
- * @param dueAt from when on it should have been renewed, and causes warnings
- * @param refusal why the node refuses the files, or other source, that should replace it. A node
- *     that restarts would have only those. Empty when the source has the keys in use
+ * @param dueAt when the node starts warning that the certificate expires soon
+ * @param refusal why the node rejected the replacement certificate; empty if none was rejected. Fix
+ *     the cause before a restart, after which only the replacement is available
  */
 public record CertificateStatus(
     String subject, Instant expiresAt, Instant dueAt, Optional<String> refusal) {
@@ -29,19 +29,20 @@ public record CertificateStatus(
   }
 
   /**
-   * A status without a refused renewal.
+   * Creates a status without a rejected renewal.
    *
    * @param subject whose certificate it is
    * @param expiresAt the last moment at which it is valid
-   * @param dueAt from when on it should have been renewed
+   * @param dueAt when the node starts warning that the certificate expires soon
    */
   public CertificateStatus(String subject, Instant expiresAt, Instant dueAt) {
     this(subject, expiresAt, dueAt, Optional.empty());
   }
 
   /**
-   * Describes a certificate. It is due 30 days before its end, or for the last quarter of its life
-   * if that is shorter: a short-lived certificate that is renewed in time causes no warning.
+   * Returns the status of a certificate. Warnings start 30 days before it expires, or in the last
+   * quarter of its lifetime if that is shorter. A short-lived certificate that is renewed on time
+   * therefore causes no warning.
    *
    * @param certificate any certificate
    * @return its status
@@ -56,10 +57,10 @@ public record CertificateStatus(
   }
 
   /**
-   * Whether the certificate expires soon, or has expired.
+   * Returns whether the certificate expires soon or has expired.
    *
-   * @param now the present time
-   * @return whether {@link #dueAt} has come
+   * @param now the current time
+   * @return true from {@link #dueAt} on
    */
   public boolean isDue(Instant now) {
     return !now.isBefore(dueAt);

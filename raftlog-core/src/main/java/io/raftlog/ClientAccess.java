@@ -4,26 +4,32 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/** Decides who a client is, and what it may do; see {@link RaftLogNode#serveClients}. */
+/**
+ * Authenticates clients by their tokens and supplies their permissions. Pass it to {@link
+ * RaftLogNode#serveClients}. Use {@link #ofToken} or {@link #ofFile}, or implement it to consult
+ * your own identity service.
+ */
 @FunctionalInterface
 public interface ClientAccess {
   /**
-   * Looks up a token. Called for each new connection, and again every 10 seconds; a connection
-   * whose rights have changed is closed. Up to four threads call at once, and may block. If it
-   * throws, a new client tries another member, and a connected one keeps its rights.
+   * Looks up a token. The member calls this method for each new connection and again every 10
+   * seconds, and closes a connection whose permissions have changed. Up to four threads call it
+   * concurrently, and it may block. If it throws, a new client tries another member, and a
+   * connected client keeps its permissions.
    *
-   * @param token as the client has sent it
-   * @return the rights of its principal; empty to refuse the client
+   * @param token the token that the client sent
+   * @return the permissions of the token's principal; empty to reject the client
    */
   Optional<ClientRights> authenticate(String token);
 
   /**
-   * Admits the holders of one token.
+   * Accepts a single token, which all clients share.
    *
    * @param token at least 16 characters; white space around it is ignored
-   * @param rights what they may do
-   * @return the access
-   * @throws IllegalArgumentException when the token is too short
+   * @param rights the permissions of clients with this token
+   * @return an access control for that token
+   * @throws IllegalArgumentException if the token is too short, or is an unresolved placeholder
+   *     such as <code>${TOKEN}</code>
    */
   static ClientAccess ofToken(String token, ClientRights rights) {
     Map<String, ClientRights> byDigest = Map.of(Tokens.digestOfNew(token), rights);
@@ -31,24 +37,30 @@ public interface ClientAccess {
   }
 
   /**
-   * Reads principals from a file in UTF-8, now and whenever it changes. A change with a mistake is
-   * logged, and the rules before it stay.
+   * Reads an access control list (ACL) from a UTF-8 file, and reloads it whenever the file changes.
+   * If a changed file is invalid, an error is logged and the previous rules stay in force.
    *
    * <pre>{@code
    * # A principal may have several tokens.
    * principal billing
-   *   token 9f2c41d07be84a6e
+   *   token ${BILLING_TOKEN}
+   *   request-ids scoped
    *   allow read orders
    *   allow append,subscribe orders billing-*
    *   max-subscriptions 100
    * principal shop
-   *   token 51aa07c3d9e2486b
+   *   token ${SHOP_TOKEN}
+   *   request-ids scoped
    *   allow all *
    * }</pre>
    *
-   * @param file see {@link ClientRights} for the actions, the patterns and {@code max-producers}
-   * @return the access
-   * @throws IllegalArgumentException when the file cannot be read, or has a mistake
+   * <p><code>${NAME}</code> is replaced with that environment variable. Values may be quoted, and
+   * commas separate several actions, logs or names.
+   *
+   * @param file the rules file; {@link ClientRights} describes its actions, patterns and quotas
+   * @return an access control that follows the file
+   * @throws IllegalArgumentException if the file cannot be read, is invalid, or has an unresolved
+   *     placeholder
    */
   static ClientAccess ofFile(Path file) {
     return new AccessFile(file, System.getenv());

@@ -1,22 +1,28 @@
 package io.raftlog;
 
-/** Serves clients on a member; see {@link RaftLogNode#serveClients}. Any thread may call. */
+/**
+ * The port on which a member serves clients; created by {@link RaftLogNode#serveClients}.
+ * Thread-safe.
+ */
 public interface ClientEndpoint extends AutoCloseable {
   /**
-   * Where clients connect.
+   * Returns the address that the endpoint listens on.
    *
-   * @return the address that the endpoint listens on, with the real port
+   * @return the address, with the assigned port if port 0 was requested
    */
   String address();
 
   /**
-   * Counts the clients.
+   * Returns the number of connected clients.
    *
-   * @return how many are connected and have shown a valid token
+   * @return the number of authenticated connections
    */
   int connections();
 
-  /** Stops serving; the clients move to other members. Closing the node does this too. */
+  /**
+   * Stops serving clients, which then fail over to other members. Closing the node also closes its
+   * endpoint.
+   */
   @Override
   void close();
 }

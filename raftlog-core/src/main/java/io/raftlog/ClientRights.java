@@ -7,7 +7,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the clients of one principal may do. Everything else is refused. Immutable.
+ * The permissions and quotas of a principal, which is the identity that a client authenticates as.
+ * Anything that is not allowed is denied. Immutable.
  *
  * <pre>{@code
  * ClientRights.of("billing")
@@ -15,27 +16,33 @@ import org.jspecify.annotations.Nullable;
  *     .allow(Action.SUBSCRIBE, "orders", "billing-*");
  * }</pre>
  *
- * <p>A pattern is an exact name, or a prefix followed by {@code *}. Principals whose patterns match
- * the same producer or subscription share it, and so do the members.
+ * <p>A pattern is an exact name, or a prefix followed by {@code *}. A principal can take over any
+ * producer id or subscription that its patterns match, even from a member or another principal, so
+ * give each principal its own prefix.
  */
 public final class ClientRights {
-  /** A quarter of the producers that a log remembers by default. */
+  /** The default quota of producer ids per log: 2,500, a quarter of a log's default capacity. */
   public static final int DEFAULT_MAX_PRODUCERS = 2_500;
 
-  /** Half of the durable subscriptions that a log may have. */
+  /** The default quota of durable subscriptions per log: 500, half of a log's capacity. */
   public static final int DEFAULT_MAX_SUBSCRIPTIONS = 500;
 
-  /** What a rule allows. Any rule for a log also allows to see its status. */
+  /**
+   * An operation that a rule can allow. Any rule for a log also lets the principal see the log's
+   * status.
+   */
   public enum Action {
     /** Reading all records, and listing the durable subscriptions. */
     READ,
-    /** Appending under a producer's name, and committing results under a subscription's. */
+    /**
+     * Appending with a matching producer id, and committing results with a matching subscription.
+     */
     APPEND,
     /** Claiming, consuming, moving and removing a durable subscription. Needs {@link #READ} too. */
     SUBSCRIBE,
     /** Submitting commands. On a state machine's log, {@link #APPEND} needs this too. */
     SUBMIT,
-    /** Asking a named query. */
+    /** Running a named query of a state machine. */
     ASK,
     /** Deleting records with {@link RaftLog#trimBefore}. */
     TRIM;
@@ -72,10 +79,10 @@ public final class ClientRights {
   }
 
   /**
-   * Creates a principal that may do nothing.
+   * Creates a principal without any permissions.
    *
-   * @param principal its name in messages; limits count for all clients with this name
-   * @return its rights
+   * @param principal the principal's name; all clients with this name share its quotas
+   * @return empty permissions with the default quotas
    */
   public static ClientRights of(String principal) {
     if (principal.isBlank()) {
@@ -86,10 +93,10 @@ public final class ClientRights {
   }
 
   /**
-   * Allows every action under every name, for instances that are trusted like the members.
+   * Allows every action with every name. Use it for clients that you trust as much as the members.
    *
    * @param logs the pattern of the logs
-   * @return the wider rights
+   * @return a copy with the added permissions
    */
   public ClientRights allowAll(String logs) {
     ClientRights wider = this;
@@ -100,11 +107,11 @@ public final class ClientRights {
   }
 
   /**
-   * Allows an action that has no names.
+   * Allows an action that applies to a whole log.
    *
    * @param action {@code READ}, {@code SUBMIT} or {@code TRIM}
    * @param logs the pattern of the logs
-   * @return the wider rights
+   * @return a copy with the added permission
    * @throws IllegalArgumentException for another action, or a malformed pattern
    */
   public ClientRights allow(Action action, String logs) {
@@ -117,13 +124,13 @@ public final class ClientRights {
   }
 
   /**
-   * Allows an action under some names.
+   * Allows an action for the producer ids, subscriptions or queries that match a pattern.
    *
    * @param action the action
    * @param logs the pattern of the logs
    * @param names the pattern of the producers, subscriptions or queries; {@code *} for an action
    *     without names
-   * @return the wider rights
+   * @return a copy with the added permission
    * @throws IllegalArgumentException when a pattern is malformed
    */
   public ClientRights allow(Action action, String logs, String names) {
@@ -144,21 +151,22 @@ public final class ClientRights {
   }
 
   /**
-   * Sets the quota of producers. All that a log remembers and the principal may use count.
+   * Sets the quota of producer ids per log. Every unexpired id that matches the principal's
+   * patterns counts, whoever created it.
    *
-   * @param quota for each log; {@link #DEFAULT_MAX_PRODUCERS} by default
-   * @return the changed rights
+   * @param quota the maximum number of ids; {@link #DEFAULT_MAX_PRODUCERS} by default
+   * @return a copy with this quota
    */
   public ClientRights withMaxProducers(int quota) {
     return new ClientRights(principal, rules, quota, maxSubscriptions, hasScopedRequestIds);
   }
 
   /**
-   * Sets the quota of durable subscriptions. All that the principal may use count, each slice as
-   * one.
+   * Sets the quota of durable subscriptions per log. Every subscription that matches the
+   * principal's patterns counts, and each slice of a consumer group counts as one subscription.
    *
-   * @param quota for each log; {@link #DEFAULT_MAX_SUBSCRIPTIONS} by default
-   * @return the changed rights
+   * @param quota the maximum number of subscriptions; {@link #DEFAULT_MAX_SUBSCRIPTIONS} by default
+   * @return a copy with this quota
    */
   public ClientRights withMaxSubscriptions(int quota) {
     return new ClientRights(principal, rules, maxProducers, quota, hasScopedRequestIds);
@@ -200,7 +208,7 @@ public final class ClientRights {
   }
 
   /**
-   * The principal.
+   * Returns the principal that these permissions belong to.
    *
    * @return its name
    */
@@ -209,25 +217,25 @@ public final class ClientRights {
   }
 
   /**
-   * The quota of producers.
+   * Returns the quota of producer ids.
    *
-   * @return see {@link #withMaxProducers}
+   * @return the maximum number of ids per log
    */
   public int maxProducers() {
     return maxProducers;
   }
 
   /**
-   * The quota of durable subscriptions.
+   * Returns the quota of durable subscriptions.
    *
-   * @return see {@link #withMaxSubscriptions}
+   * @return the maximum number of subscriptions and slices per log
    */
   public int maxSubscriptions() {
     return maxSubscriptions;
   }
 
   /**
-   * Whether a rule allows an action under some name.
+   * Returns whether any rule allows an action on a log, regardless of the rule's name pattern.
    *
    * @param action the action
    * @param logId the log
@@ -238,7 +246,7 @@ public final class ClientRights {
   }
 
   /**
-   * Whether a rule allows an action under a name.
+   * Returns whether a rule allows an action for a specific producer id, subscription or query.
    *
    * @param action the action
    * @param logId the log

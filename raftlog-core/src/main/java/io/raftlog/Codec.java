@@ -10,16 +10,17 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * Turns the commands or answers of a {@link TypedStateMachine} into bytes and back. Called by
- * several threads at once.
+ * Serializes and deserializes the commands or responses of a {@link TypedStateMachine}. A codec
+ * must be thread-safe, and must not block: it also validates commands on the thread that serves a
+ * member's clients.
  *
- * <p>The bytes are stored, so later releases must decode them too. Equal values must have equal
- * bytes, on every node: a repeated request is recognised by them.
+ * <p>The bytes are stored in the log, so later releases must be able to decode them. Equal values
+ * must encode to equal bytes on every node, because a retried request is compared by its bytes.
  *
  * @param <T> the type of the values, which are never null
  */
 public interface Codec<T> {
-  /** Text as UTF-8. Refuses malformed bytes, and half of a surrogate pair. */
+  /** Encodes text as UTF-8. Rejects malformed bytes and unpaired surrogates. */
   Codec<String> TEXT =
       of(
           text -> {
@@ -56,21 +57,21 @@ public interface Codec<T> {
   byte[] encode(T value) throws IOException;
 
   /**
-   * Decodes a value. Refuse an unknown kind or field: a node that ignores it would apply another
-   * command than the newer release that wrote it.
+   * Decodes a value. Reject unknown types and fields: a node that ignored them would apply a
+   * different command than the newer release that wrote it.
    *
    * @param bytes a copy, which the value may keep
    * @return the value
-   * @throws IOException when the bytes are no value; an unchecked exception means the same
+   * @throws IOException if the bytes are not a valid value; an unchecked exception means the same
    */
   T decode(byte[] bytes) throws IOException;
 
   /**
-   * Makes a codec of two functions, such as Jackson's {@code writeValueAsBytes} and {@code
+   * Creates a codec from two functions, such as Jackson's {@code writeValueAsBytes} and {@code
    * readValue}.
    *
-   * @param encoder see {@link #encode}
-   * @param decoder see {@link #decode}
+   * @param encoder converts a value to bytes
+   * @param decoder converts bytes to a value
    * @param <T> the type of the values
    * @return the codec
    */
@@ -91,7 +92,8 @@ public interface Codec<T> {
   }
 
   /**
-   * Makes a codec of another type, such as {@code TEXT.map(Long::valueOf, Object::toString)}.
+   * Derives a codec for another type, for example {@code TEXT.map(Long::valueOf,
+   * Object::toString)}.
    *
    * @param parse runs after {@link #decode}
    * @param format runs before {@link #encode}

@@ -1,8 +1,9 @@
 package io.raftlog;
 
 /**
- * The command is in the log, but an operator has made all nodes leave it out, see {@link
- * Replicated#skip(long)}. It has no effect. Do not submit it again: it has stopped the machines.
+ * The command is in the log but has no effect, because an operator {@linkplain
+ * Replicated#skip(long) skipped} it. Do not submit it again: it stopped the state machine on all
+ * members.
  */
 public final class CommandSkippedException extends IllegalStateException {
   private static final long serialVersionUID = 1;
@@ -23,9 +24,9 @@ public final class CommandSkippedException extends IllegalStateException {
   }
 
   /**
-   * Where the command is in the log.
+   * Returns the command's offset in the log.
    *
-   * @return the offset; for a repeated request, that of its first command
+   * @return the offset; for a retried request, the offset of the original command
    */
   public long offset() {
     return offset;

@@ -3,41 +3,49 @@ package io.raftlog;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The calls of a state machine that work on a member and on a client; see {@link
- * RaftLogs#commands}. Any thread may call, and no method blocks. The futures fail as those of
- * {@link Replicated} do, and with {@link NoLeaderException} while no machine runs on the log. A
- * member whose machine was removed says so with a {@link LogFailedException}, until it is
- * restarted.
+ * Sends commands and named queries to a state machine, from a member or a client; see {@link
+ * RaftLogs#commands}. Thread-safe and non-blocking.
+ *
+ * <p>Futures fail with the same exceptions as those of {@link Replicated}, and with {@link
+ * NoLeaderException} while no state machine runs on the log. After a state machine is removed, a
+ * member reports {@link LogFailedException} instead, until it restarts.
+ *
+ * <p>A command that a {@link TypedStateMachine} cannot decode is not appended. On a member, the
+ * call throws {@link IllegalArgumentException}; on a client, the future fails with it.
  */
 public interface Commands {
   /**
-   * Submits a command, which is applied at most once; see {@link Replicated#submit(byte[])}. If a
-   * client loses its member before the answer, the future fails with {@link
+   * Submits a command that is applied at most once; see {@link Replicated#submit(byte[])}. If a
+   * client loses its connection before the response arrives, the future fails with {@link
    * AppendOutcomeUnknownException}.
    *
-   * @param command copied
-   * @return the answer
+   * @param command the encoded command; copied
+   * @return the state machine's response
    */
   CompletableFuture<Answer> submit(byte[] command);
 
   /**
-   * Submits a command that may be repeated; see {@link Replicated#submit(String, byte[])}. A client
-   * that loses its member repeats it on the next one, so it is applied exactly once.
+   * Submits a command with a request id, which deduplicates retries; see {@link
+   * Replicated#submit(String, byte[])}. A client that loses its connection retries on another
+   * member, and the command is applied exactly once. All callers share the request ids, unless they
+   * are {@linkplain ClientRights#withScopedRequestIds scoped by principal}.
    *
    * @param requestId 1 to 255 bytes of UTF-8
-   * @param command copied
-   * @return the answer
+   * @param command the encoded command; copied
+   * @return the state machine's response
    */
   CompletableFuture<Answer> submit(String requestId, byte[] command);
 
   /**
-   * Asks one of the machine's {@link NamedQueries}. It sees every command that was answered on this
-   * instance. The future fails with {@link IllegalArgumentException} if the machine has no such
-   * query. On a client, any other exception of the query becomes an {@link IllegalStateException}.
+   * Runs one of the state machine's {@link NamedQueries}. The query sees every command that has
+   * completed on this instance. The future fails with {@link IllegalArgumentException} if there is
+   * no such query. On a client, any other exception from the query becomes an {@link
+   * IllegalStateException}.
    *
    * @param name the query's name
-   * @param arguments copied
-   * @param options as for {@link Replicated#query(ReadOptions, java.util.function.Function)}
+   * @param arguments the query's arguments; copied
+   * @param options the query's {@code consistency}, {@code atLeast}, {@code maxStaleness} and
+   *     {@code timeout}
    * @return the query's result
    */
   CompletableFuture<byte[]> ask(String name, byte[] arguments, ReadOptions options);

@@ -1,17 +1,17 @@
 package io.raftlog;
 
 /**
- * The queries that clients may ask a {@link StateMachine} which also implements this interface. A
- * lambda cannot cross a network, so {@link Commands#ask} names its query.
+ * Lets clients query a {@link StateMachine}. A client cannot send a lambda, so it passes the name
+ * of a query to {@link Commands#ask}. Implement this interface in the state machine's class.
  */
 public interface NamedQueries {
   /**
-   * Answers a query. Runs between two commands, so it must be quick. It must not change the state.
-   * An exception fails only the query.
+   * Runs a query. The method is called between commands, so it must be quick, and it must not
+   * change the state. An exception fails only this query.
    *
    * @param name the query's name
-   * @param arguments as the caller gave them
-   * @return the result, at most 16 MiB; not changed afterwards
+   * @param arguments the bytes that the caller passed
+   * @return the result, at most 16 MiB; the array must not be changed afterwards
    * @throws IllegalArgumentException when there is no such query, or the arguments are wrong
    */
   byte[] answer(String name, byte[] arguments);

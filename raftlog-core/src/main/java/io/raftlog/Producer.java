@@ -6,33 +6,33 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Appends records exactly once, as the only writer of its producer id. It numbers its appends,
- * keeps many in flight, and repeats each with the same sequence until its outcome is known. Created
- * by {@link RaftLog#producer(String)}. Thread-safe. Only {@link #whenRoom} blocks. Futures complete
- * on the node's callback executor.
+ * An idempotent producer, which appends each record exactly once and in order. It assigns sequence
+ * numbers, keeps many appends in flight, and retries each append until its outcome is known. The
+ * log deduplicates the retries. Created by {@link RaftLog#producer(String)}. Thread-safe; only
+ * {@link #whenRoom} blocks. Futures complete on the callback executor.
  *
- * <p>A later registration of the same id, on any node, fences this producer. None of its appends in
- * flight is appended after that; they fail with {@link ProducerFencedException}.
+ * <p>Only one producer at a time can use an id. Registering the id again, on any node, fences this
+ * producer: its remaining appends fail with {@link ProducerFencedException}.
  *
- * <p>An application can resume an outbox exactly: after a restart, {@link #lastSequence} is the
- * number of the last item in the log, so item {@code lastSequence() + 1} is the next one to append.
- * It is -1 for a new id, and for an id that the log has forgotten: see {@link
- * LogOptions.Builder#producerExpiry}.
+ * <p>After a restart, {@link #lastSequence} tells how far the previous producer got. If the input
+ * has a fixed order without gaps, like the lines of a file, resume with item {@code lastSequence()
+ * + 1}. Do not use this for a database table, whose ids have gaps and commit out of order. The
+ * value is -1 for a new id, and for an id that has {@linkplain LogOptions.Builder#producerExpiry
+ * expired} or was evicted.
  *
- * <p>An open producer does not expire: while it is idle, it renews its registration. It is not
- * evicted for plain ids either. The log forgets it only if its node is cut off for half of the
- * expiry, or if other registered producers fill half of {@link LogOptions.Builder#maxProducers}
- * after its last append or renewal. Plain ids count as well until the leader knows that all members
- * run this version or a later one.
+ * <p>An open producer renews its registration while it is idle. Its id expires only if its node is
+ * partitioned for half of the expiry time. The id is evicted only if other registered producers
+ * fill half of {@link LogOptions.Builder#maxProducers} after its last append or renewal. Ids used
+ * with explicit sequence numbers count too, until all members are known to have feature level 6.
  *
- * <p>A producer ends when it is fenced, when the log has forgotten it, or when another writer has
- * used its id without registering. Appends that were already handed to the log still get their own
- * outcome. Every later append fails with the exception that ended the producer. Register a new
- * producer then.
+ * <p>A producer stops permanently when it is fenced, when its id expires or is evicted, or when
+ * another writer uses the id without registering. Appends that were already sent still get their
+ * own outcome, and later appends fail with the exception that stopped the producer. Register a new
+ * producer to continue.
  */
 public interface Producer extends AutoCloseable {
   /**
-   * The producer's id.
+   * Returns the producer id.
    *
    * @return the id with which it was registered
    */
@@ -40,20 +40,19 @@ public interface Producer extends AutoCloseable {
 
   /**
    * Appends one record, exactly once, after all earlier appends of this producer. This call assigns
-   * the sequence, unless the append is refused at once.
+   * the sequence, unless the append is rejected immediately.
    *
-   * <p>The producer repeats the append until its outcome is known, through any number of leader
+   * <p>The producer retries the append until its outcome is known, through any number of leader
    * changes. {@link CompletableFuture#orTimeout} limits how long the caller waits, not how long the
    * producer tries.
    *
-   * <p>When too many appends are in flight, the future fails at once with {@link
+   * <p>When too many appends are in flight, the future fails immediately with {@link
    * BackpressureException} and no sequence is used; {@link #whenRoom} waits for capacity instead.
    * The following failures end the producer:
    *
    * <ul>
    *   <li>{@link ProducerFencedException}: the id was registered again.
-   *   <li>{@link UnknownProducerException}: the log has forgotten the producer, because it was idle
-   *       for too long.
+   *   <li>{@link UnknownProducerException}: the producer id has expired or was evicted.
    *   <li>{@link SequenceReusedException}: another writer appends under this id.
    *   <li>{@link LogFailedException} or {@link NodeClosedException}: this node cannot append any
    *       more. Register the producer on another node.
@@ -63,8 +62,8 @@ public interface Producer extends AutoCloseable {
    * fails with {@link AppendOutcomeUnknownException}.
    *
    * @param payload copied before this method returns; may be empty
-   * @return the record's offset, with the outcome {@code APPENDED} also after a repetition, unless
-   *     the offset is no longer known
+   * @return the record's offset, with the outcome {@code APPENDED} even after a retry, unless the
+   *     offset is no longer known
    * @throws IllegalArgumentException when the payload is over the limit; no sequence was used
    */
   CompletableFuture<AppendResult> append(byte[] payload);
@@ -129,23 +128,24 @@ public interface Producer extends AutoCloseable {
   }
 
   /**
-   * The last sequence that this producer knows to be in the log: at first the id's last sequence at
-   * registration, then the highest that was acknowledged to this producer.
+   * Returns the last sequence number that is known to be in the log. Initially this is the id's
+   * last sequence number at registration; it advances as appends are acknowledged.
    *
    * @return the sequence, -1 when there is none
    */
   long lastSequence();
 
   /**
-   * The offset of the record with {@link #lastSequence}.
+   * Returns the offset of the record with {@link #lastSequence}.
    *
    * @return the offset; -1 when there is no such record, or the log no longer remembers its offset
    */
   long lastOffset();
 
   /**
-   * Returns a future for all appends that were called on this producer before, including those that
-   * it has to repeat. Wait for it before {@link #close}.
+   * Returns a future for all appends of this producer that are still in flight, including those
+   * being retried. Wait for it before calling {@link #close}. Appends that have already failed are
+   * not included.
    *
    * @return completes when each of those appends has its outcome; fails if one of them fails, with
    *     the same exception
@@ -153,7 +153,7 @@ public interface Producer extends AutoCloseable {
   CompletableFuture<Void> flush();
 
   /**
-   * The same producer with methods that block. Closing either closes both.
+   * Returns a blocking view of this producer. Closing either closes both.
    *
    * @return this producer, with methods that block
    */
@@ -162,11 +162,13 @@ public interface Producer extends AutoCloseable {
   }
 
   /**
-   * Stops this producer: it neither appends nor repeats any more. To wait for its appends, call
-   * {@link #flush} first. Appends that were already handed to the log still get their own outcome.
-   * An append that was waiting to be repeated fails with {@link AppendOutcomeUnknownException}, or
-   * with {@link NodeClosedException} if it is definitely not in the log. The log still remembers
-   * the id, so its next producer resumes. Does not block; may be called more than once.
+   * Closes the producer without waiting; wait for {@link #flush} first. Appends that were already
+   * sent still get their own outcome, but are no longer retried. An append that was waiting for a
+   * retry fails with {@link AppendOutcomeUnknownException}, or with {@link NodeClosedException} if
+   * it is definitely not in the log. A warning gives the number of abandoned records.
+   *
+   * <p>The log keeps the producer id, so the next producer with this id continues its sequence.
+   * This method may be called more than once.
    */
   @Override
   void close();

@@ -15,9 +15,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Uses the logs of a cluster without being a member: it has no disk and no vote. One member serves
- * it at a time, and it moves to another by itself. Its logs, producers and consumers keep the
- * promises of a member's. Thread-safe.
+ * Connects an application to a cluster without making it a member. A client stores no data and does
+ * not vote. It uses one member at a time and fails over automatically. Its producers and consumers
+ * have the same guarantees as those on a member. Thread-safe.
  *
  * <pre>{@code
  * RaftLogClient client = RaftLogClient.builder()
@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  * RaftLog log = client.log("orders");
  * }</pre>
  *
- * <p>Every future may also fail with {@link AccessRefusedException}. A call that no member has
- * taken in time fails with {@link NoLeaderException}. A call that was sent to a member which is
- * lost, and does not succeed on the next one, fails with {@link AppendOutcomeUnknownException}. A
- * client cannot change the retention or transfer the leadership.
+ * <p>Every future may also fail with {@link AccessRefusedException}. A call that no member accepts
+ * before its timeout fails with {@link NoLeaderException}. If the connection is lost after a write
+ * was sent, and the retry on another member does not succeed, the write fails with {@link
+ * AppendOutcomeUnknownException}. A client cannot change the retention or transfer leadership.
  */
 public final class RaftLogClient implements RaftLogs {
   /** The default of {@link Builder#closeTimeout}: 10 seconds, which is enough for a failover. */
@@ -60,9 +60,10 @@ public final class RaftLogClient implements RaftLogs {
   }
 
   /**
-   * Returns a log, also before a member was reached. Its status has the role {@code FOLLOWER}, no
-   * peers and no disk. Status and subscriptions are those that the member has last sent, up to two
-   * seconds ago; its consumers are this client's.
+   * Returns a log immediately, even before the client is connected. The log's status and
+   * subscriptions are copies of the member's, up to two seconds old. The status reports the role
+   * {@code FOLLOWER}, and no peers or disk. {@link RaftLog#consumers} lists only this client's
+   * consumers.
    *
    * @param logId the log's name
    * @return the log. Its futures fail with {@link IllegalArgumentException} while the cluster has
@@ -80,9 +81,9 @@ public final class RaftLogClient implements RaftLogs {
   }
 
   /**
-   * The logs on which this client has a right, as its member has last sent them.
+   * Returns the logs on which this client has any permission, as last reported by its member.
    *
-   * @return their names, in order; empty until a member was reached
+   * @return the sorted names; empty until the first connection
    */
   @Override
   public Set<String> logs() {
@@ -100,7 +101,7 @@ public final class RaftLogClient implements RaftLogs {
   }
 
   /**
-   * The member that serves this client now.
+   * Returns the member that this client is currently connected to.
    *
    * @return its id; empty while the client is not connected
    */
@@ -109,16 +110,17 @@ public final class RaftLogClient implements RaftLogs {
   }
 
   /**
-   * Why this client is not {@linkplain #isReady ready}.
+   * Returns why this client is not {@linkplain #isReady ready}.
    *
-   * @return for people; empty if it is ready
+   * @return a human-readable reason; empty if the client is ready
    */
   public Optional<String> problem() {
     return client.problem();
   }
 
   /**
-   * Whether this client is open. It never needs a restart.
+   * Returns whether this client is open. A client reconnects by itself, so it never needs a
+   * restart.
    *
    * @return false after {@link #close}
    */
@@ -128,8 +130,8 @@ public final class RaftLogClient implements RaftLogs {
   }
 
   /**
-   * Whether this client is connected to a member that can serve its logs. A log counts from the
-   * first call of {@link #log}, unless it does not exist or the client has no right on it.
+   * Returns whether this client is connected to a member that can serve every log requested with
+   * {@link #log}. Logs that do not exist, or on which the client has no permission, are ignored.
    *
    * @return whether it is ready
    */
@@ -179,9 +181,9 @@ public final class RaftLogClient implements RaftLogs {
     }
 
     /**
-     * Sets the cluster's name. Members of other clusters refuse the client.
+     * Sets the name of the cluster. Required. Members of other clusters reject the client.
      *
-     * @param name as given to the members
+     * @param name the name that the members were configured with
      * @return this builder
      */
     public Builder cluster(String name) {
@@ -190,7 +192,8 @@ public final class RaftLogClient implements RaftLogs {
     }
 
     /**
-     * Sets the token that the members' {@link ClientAccess} knows.
+     * Sets the token with which the client authenticates. The members check it with their {@link
+     * ClientAccess}. A token is required.
      *
      * @param secret at most 7,000 bytes of UTF-8; white space around it is ignored
      * @return this builder
@@ -201,7 +204,7 @@ public final class RaftLogClient implements RaftLogs {
     }
 
     /**
-     * Sets a token that may change.
+     * Sets a supplier of the token, so that the token can be rotated without a restart.
      *
      * @param source called for each connection; must return quickly
      * @return this builder
@@ -212,9 +215,10 @@ public final class RaftLogClient implements RaftLogs {
     }
 
     /**
-     * Sets the way to the members. The client starts and closes it.
+     * Sets the transport that connects to the members, usually {@code
+     * NettyClients.dial(addresses)}. Required. The client starts and closes the transport.
      *
-     * @param dialer one that was never started
+     * @param dialer a transport that has not been started
      * @return this builder
      */
     public Builder transport(ClientDialer dialer) {

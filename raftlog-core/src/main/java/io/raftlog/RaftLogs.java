@@ -5,25 +5,25 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The logs of a cluster, as one instance of a service sees them. A {@link RaftLogNode} is a member
- * and keeps them; a {@link RaftLogClient} uses a member. Code that takes this interface runs on
- * both. Any thread may call; only {@link #close} blocks.
+ * Gives an application access to the logs of a cluster. It is implemented by {@link RaftLogNode}, a
+ * member that stores the logs, and by {@link RaftLogClient}, which connects to a member. Write
+ * against this interface to run the same code on both. Thread-safe; only {@link #close} blocks.
  */
 public interface RaftLogs extends AutoCloseable {
   /**
-   * Names this instance.
+   * Returns the id of this instance.
    *
    * @return the id of the member or client
    */
   NodeId id();
 
   /**
-   * Returns a log.
+   * Returns the log with the given name.
    *
    * @param logId the log's name
    * @return the log
-   * @throws IllegalArgumentException when a member has no such log. On a client the log's futures
-   *     fail with that instead
+   * @throws IllegalArgumentException on a member, if the log does not exist. On a client, the log's
+   *     futures fail with this exception instead
    */
   RaftLog log(String logId);
 
@@ -36,44 +36,49 @@ public interface RaftLogs extends AutoCloseable {
   Optional<RaftLog> findLog(String logId);
 
   /**
-   * The logs that this instance knows of now.
+   * Returns the logs that this instance currently knows.
    *
-   * @return their names, in order; a copy
+   * @return a sorted copy of their names
    */
   Set<String> logs();
 
   /**
-   * Returns the calls of the state machine that the members run on a log.
+   * Returns an interface for sending commands and named queries to the state machine that the
+   * members run on a log.
    *
-   * @param logId the machine's log
+   * @param logId the state machine's log
    * @return its commands and named queries
-   * @throws IllegalArgumentException as {@link #log} does
+   * @throws IllegalArgumentException on a member, if the log does not exist
    */
   Commands commands(String logId);
 
   /**
-   * Adds an observer of all present and future logs, for metrics.
+   * Adds an observer of all existing and future logs, for example to collect metrics.
    *
-   * @param observer is called for the present logs before this method returns
-   * @return removes the observer when it is closed
+   * @param observer called for the existing logs before this method returns
+   * @return a feed; close it to remove the observer
    */
   Feed observe(NodeObserver observer);
 
   /**
-   * Whether this instance works without a restart, for a liveness probe.
+   * Returns whether this instance can keep working without a restart. Use it for a liveness probe.
    *
    * @return whether it is alive
    */
   boolean isAlive();
 
   /**
-   * Whether this instance can serve its logs now, for a readiness probe.
+   * Returns whether this instance can currently serve its logs. Use it for a readiness probe.
    *
    * @return whether it is ready
    */
   boolean isReady();
 
-  /** Ends the consumers, fails the calls that are left, and releases threads and sockets. */
+  /**
+   * Stops the consumers, waits a limited time for unacknowledged appends, and releases threads and
+   * sockets. Calls that are still pending fail, and a warning gives the number of abandoned
+   * records.
+   */
   @Override
   void close();
 }

@@ -7,92 +7,98 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Runs a {@link StateMachine} on this node; created by {@link RaftLogNode#replicated}. Every method
- * works on every node and any thread. Only {@link #close} blocks. Futures complete on the node's
- * callback executor.
+ * A running {@link StateMachine} on this node; created by {@link RaftLogNode#replicated}. Use it to
+ * submit commands and query the state. Every method works on the leader and on followers.
+ * Thread-safe; only {@link #close} blocks. Futures complete on the node's callback executor.
  *
- * <p>Every future may fail with {@link StateMachineStoppedException}, {@link NodeClosedException},
- * {@link LogFailedException}, or {@link BackpressureException} when too many calls wait.
+ * <p>Every future may fail with {@link StateMachineStoppedException}, {@link NodeClosedException}
+ * or {@link LogFailedException}, or with {@link BackpressureException} if too many calls are
+ * pending.
  *
  * @param <S> the application's state machine
  */
 public interface Replicated<S extends StateMachine> extends AutoCloseable {
   /**
-   * Submits a command, which is applied at most once. The future completes when the command is
-   * durable on a majority, and this node has applied it. Commands are applied in the order of the
-   * calls on this node.
+   * Submits a command that is applied at most once. The future completes when the command is
+   * durable on a majority and this node has applied it. Commands from this node are applied in the
+   * order of the calls.
    *
-   * <p>After the log's append timeout the future fails with {@link NoLeaderException} or {@link
-   * AppendOutcomeUnknownException}, and so do the commands behind it. After an unknown outcome,
-   * only a command with a request id can be repeated safely; see also {@link #submitUntilAnswered}.
+   * <p>After the log's append timeout, the future fails with {@link NoLeaderException} or {@link
+   * AppendOutcomeUnknownException}, and so do the commands queued behind it. If the outcome is
+   * unknown, a retry may apply the command twice. To retry safely, use a request id or {@link
+   * #submitUntilAnswered}.
    *
-   * @param command copied
-   * @return the answer
-   * @throws IllegalArgumentException when the command is over the log's payload limit
+   * @param command the encoded command; copied
+   * @return the state machine's response
+   * @throws IllegalArgumentException if the command exceeds the log's payload limit, or a typed
+   *     state machine cannot decode it
    */
   CompletableFuture<Answer> submit(byte[] command);
 
   /**
-   * Submits a command that a client may repeat, for example with an {@code Idempotency-Key}. The
-   * same id again, on any node and after any crash, changes nothing and gets the first answer, for
-   * at least {@link StateOptions#requestExpiry}.
+   * Submits a command with a request id, such as an HTTP {@code Idempotency-Key}. A retry with the
+   * same id is not applied again, and returns the original response. This holds on every node and
+   * across crashes, for at least {@link StateOptions#requestExpiry}.
    *
-   * <p>The future fails as that of {@link #submit(byte[])} does; also with {@link
-   * SequenceReusedException} when the id is known with another command, and with {@link
-   * BackpressureException} when there is no room to remember another id. Then the command was not
+   * <p>Besides the failures of {@link #submit(byte[])}, the future fails with {@link
+   * SequenceReusedException} if the id was used for a different command, and with {@link
+   * BackpressureException} if the table of request ids is full. In both cases the command was not
    * applied.
    *
    * @param requestId 1 to 255 bytes of UTF-8
    * @param command copied; with the id and 45 more bytes it must fit into the log's payload limit
-   * @return the answer
-   * @throws IllegalArgumentException when the id or the command is over its limit
+   * @return the state machine's response
+   * @throws IllegalArgumentException if the id or the command exceeds its limit, or a typed state
+   *     machine cannot decode the command
    */
   CompletableFuture<Answer> submit(String requestId, byte[] command);
 
   /**
-   * Submits a command that is applied exactly once, and has no time limit. Without a leader or
-   * after an unknown outcome, this node sends it again by itself, as a {@link Producer} does. That
-   * takes no room for request ids. Commands are applied in the order of these calls on this node; a
-   * command of {@link #submit} may pass one that is sent again.
+   * Submits a command that is applied exactly once, without a time limit. Like a {@link Producer},
+   * this node retries until the outcome is known, so no request id is needed. Commands from this
+   * method are applied in the order of the calls, but a command from {@link #submit} may overtake a
+   * command that is being retried.
    *
-   * <p>{@link BackpressureException} comes at once or never. Later the future fails only when the
-   * machine stops or is closed, or with {@link AppendOutcomeUnknownException} when this node was
-   * cut off for so long that the log has dropped the command's record or its producer. Cancelling
-   * the future does not withdraw the command.
+   * <p>If too many commands are pending, the returned future has already failed with {@link
+   * BackpressureException}. Otherwise it fails only if the state machine stops or is closed, or
+   * with {@link AppendOutcomeUnknownException} if this node was partitioned until the command's
+   * record was trimmed or its producer id was dropped. Cancelling the future does not withdraw the
+   * command.
    *
-   * @param command copied
-   * @return the answer
-   * @throws IllegalArgumentException when the command is over the log's payload limit
+   * @param command the encoded command; copied
+   * @return the state machine's response
+   * @throws IllegalArgumentException if the command exceeds the log's payload limit, or a typed
+   *     state machine cannot decode it
    */
   default CompletableFuture<Answer> submitUntilAnswered(byte[] command) {
     throw new UnsupportedOperationException("submitUntilAnswered");
   }
 
   /**
-   * Reads the state. A local query sees every command that was answered on this node, also before a
-   * crash; so after a start it waits until the node has had a leader. A linearizable one sees every
-   * command that was answered on any node before this call.
+   * Queries the state. A local query sees every command that has completed on this node, even
+   * before a crash, so after a restart it waits until the node has reached a leader. A linearizable
+   * query sees every command that completed on any node before this call.
    *
-   * <p>After the timeout the future fails with {@link NoLeaderException} or {@link
-   * StaleReadException}. It also fails with an exception of the question, which does not stop the
-   * machine.
+   * <p>After the timeout, the future fails with {@link NoLeaderException} or {@link
+   * StaleReadException}. If the function throws, the future fails with that exception, and the
+   * state machine keeps running.
    *
    * @param options {@code consistency}, {@code atLeast}, {@code maxStaleness} and {@code timeout}
    *     apply
-   * @param question runs between two commands, so it must be quick. It must not change the state,
-   *     nor return a part of it that may change
+   * @param question a function that reads the state. It runs between commands, so it must be quick.
+   *     It must not change the state or return a mutable part of it
    * @param <T> the type of the result
-   * @return the question's result
+   * @return the function's result
    */
   <T> CompletableFuture<T> query(ReadOptions options, Function<? super S, ? extends T> question);
 
   /**
    * Reads the state, with a timeout of 10 seconds; see {@link #query(ReadOptions, Function)}.
    *
-   * @param consistency which commands the question must see
+   * @param consistency which commands the query must see
    * @param question reads the state
    * @param <T> the type of the result
-   * @return the question's result
+   * @return the function's result
    */
   default <T> CompletableFuture<T> query(
       Consistency consistency, Function<? super S, ? extends T> question) {
@@ -100,11 +106,11 @@ public interface Replicated<S extends StateMachine> extends AutoCloseable {
   }
 
   /**
-   * Waits until this node's state has a result, such as a job that is ready. The question is asked
-   * at once, and after each batch of commands, so it may miss a state that lasts for a moment only.
-   * Waiting uses no thread; cancel the future to end it.
+   * Waits until a condition holds in this node's state, for example until a job is ready. The
+   * function is evaluated immediately and after each batch of commands, so it can miss a
+   * short-lived state. Waiting occupies no thread; cancel the future to stop waiting.
    *
-   * @param question as for {@link #query(ReadOptions, Function)}; returns empty to wait longer
+   * @param question a quick, read-only function of the state; returns empty to keep waiting
    * @param limit the longest wait
    * @param <T> the type of the result
    * @return the result, or empty when the time is up
@@ -113,27 +119,26 @@ public interface Replicated<S extends StateMachine> extends AutoCloseable {
       Function<? super S, Optional<T>> question, Duration limit);
 
   /**
-   * Writes a snapshot on this node now, for example before an update that changes the meaning of
-   * old commands. Snapshots are also written without this call.
+   * Writes a snapshot on this node now, for example before a release that changes the meaning of
+   * old commands. Snapshots are also written automatically.
    *
-   * <p>The future fails as an append does, with an exception of {@link StateMachine#save}, or with
-   * {@link ProducerFencedException} when another node has begun a snapshot meanwhile. Calling again
-   * is safe.
+   * <p>The future fails if an append fails or {@link StateMachine#save} throws, and with {@link
+   * ProducerFencedException} if another node starts a snapshot meanwhile. It is safe to retry.
    *
-   * @return the snapshot's offset; it has the effects of all commands before that
+   * @return the snapshot's offset; the snapshot includes all commands before that offset
    */
   CompletableFuture<Long> snapshot();
 
   /**
-   * Makes all nodes leave out the command at which this node has stopped. Use it only when the
-   * command stops every node. Each member's machine must confirm that it has stopped too. The
-   * decision is stored in the log; each node then rebuilds its state and goes on. A repeated
-   * request with that command's id fails with {@link CommandSkippedException}.
+   * Makes all nodes skip the command that stopped this node's state machine. Use it only if the
+   * command stops every node: each member must confirm that it has stopped too. The decision is
+   * stored in the log, and each node then rebuilds its state and continues. A retry with the
+   * command's request id fails with {@link CommandSkippedException}.
    *
-   * <p>The future fails with {@link IllegalStateException} when this node has not stopped at that
-   * command, when another node or an earlier release has applied it, or when a member has not
-   * confirmed within 20 election timeouts. It may also fail as an append does; calling again is
-   * safe.
+   * <p>The future fails with {@link IllegalStateException} if this node did not stop at that
+   * command, if another node or an earlier release has applied it, or if a member does not confirm
+   * within 20 election timeouts. It also fails if the decision cannot be appended. It is safe to
+   * retry.
    *
    * @param offset the command's offset, see {@link StateMachineStoppedException#offset}
    * @return completes when the decision is committed, and this node accepts calls again
@@ -141,36 +146,38 @@ public interface Replicated<S extends StateMachine> extends AutoCloseable {
   CompletableFuture<Void> skip(long offset);
 
   /**
-   * Skips a command although some members do not confirm; see {@link #skip(long)}. This may take
-   * back answers: an overruled member discards what the command and the later ones did there. With
-   * any member named, it also counts no more that an earlier release has applied the command.
+   * Skips a command without the confirmation of some members; see {@link #skip(long)}. This can
+   * invalidate responses that callers have received, because an overruled member recomputes its
+   * state without the command. Overruling any member also disables the check that no earlier
+   * release has applied the command.
    *
-   * <p>An overruled member that runs and has applied the command can still refuse the skip, within
-   * four election timeouts.
+   * <p>An overruled member that is running and has applied the command can still veto the skip
+   * within four election timeouts.
    *
    * @param offset the command's offset
    * @param overruled the ids of the members whose confirmation is not needed
    * @return completes when the decision is committed, and this node accepts calls again
-   * @throws IllegalArgumentException when one of them is no member
+   * @throws IllegalArgumentException if an id is not that of a member
    */
   default CompletableFuture<Void> skip(long offset, Set<String> overruled) {
     throw new UnsupportedOperationException("skip");
   }
 
   /**
-   * Replaces a bad snapshot. This node loads an older snapshot, or none, and applies all commands
-   * after it with its present code. It writes the result as a new snapshot, which all nodes then
-   * load. No command is lost. Works on a running and on a stopped machine; calls on this node wait
-   * meanwhile. Correct {@link StateMachine#save} first, and have code for all those commands.
+   * Replaces a faulty snapshot. This node starts from an older snapshot or an empty state, replays
+   * all later commands with its current code, and writes a new snapshot that all nodes load. No
+   * command is lost. The state machine may be running or stopped; calls on this node wait during
+   * the rebuild. Fix {@link StateMachine#save} first, and make sure that the code can still apply
+   * all those commands.
    *
-   * <p>The future fails with {@link IllegalArgumentException} when the log was trimmed beyond the
-   * offset. It fails with {@link IllegalStateException} when all members are up and one runs an
-   * older raftlog, or when {@code load} or {@code apply} throws; and as that of {@link #snapshot}.
-   * This node then continues from the newest snapshot, and calling again is safe.
+   * <p>The future fails with {@link IllegalArgumentException} if the required records were trimmed.
+   * It fails with {@link IllegalStateException} if {@code load} or {@code apply} throws, or if all
+   * members are up and one of them is too old to rebuild. It can also fail like {@link #snapshot}.
+   * After a failure this node continues from the newest snapshot, and it is safe to retry.
    *
    * @param offset the rebuild begins with the last snapshot at or before it, or else with the first
    *     command. One less than {@link StateStatus#snapshotOffset} selects the previous snapshot
-   * @return the new snapshot's offset, when this node runs with it
+   * @return the new snapshot's offset, once this node has loaded it
    * @throws IllegalArgumentException when the offset is negative
    */
   default CompletableFuture<Long> rebuildFrom(long offset) {
@@ -178,16 +185,17 @@ public interface Replicated<S extends StateMachine> extends AutoCloseable {
   }
 
   /**
-   * The machine's condition on this node.
+   * Returns the status of the state machine on this node.
    *
-   * @return the present values
+   * @return the current status
    */
   StateStatus status();
 
   /**
-   * Stops the machine on this node, and fails the calls that wait. Waits up to 5 seconds for a
-   * command that is being applied, and then interrupts and abandons its thread. The node and the
-   * log go on, and a new machine may be started. Closing the node does this too.
+   * Stops the state machine on this node, fails pending calls, and logs how many commands got no
+   * response. Waits up to 5 seconds for a running {@code apply}, then interrupts and abandons its
+   * thread. The node and the log keep running, and a new state machine may be started. Closing the
+   * node also closes its state machines.
    */
   @Override
   void close();

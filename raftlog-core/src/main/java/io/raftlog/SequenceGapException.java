@@ -1,10 +1,10 @@
 package io.raftlog;
 
 /**
- * The sequence is not the next one of its producer, or a list begins before the next one and ends
- * after it. Nothing of the call was appended, and it never will be. Resend from {@link
- * #expectedSequence}, in order. A leader reports a gap only after a quorum has confirmed that it
- * leads.
+ * An append's sequence number is ahead of the producer's next expected number, or a list overlaps
+ * stored records only in part. Nothing from this call was or will be appended. Resend in order from
+ * {@link #expectedSequence}. A leader reports a gap only after a quorum has confirmed its
+ * leadership.
  */
 public final class SequenceGapException extends RaftLogException {
   private static final long serialVersionUID = 1;
@@ -38,7 +38,7 @@ public final class SequenceGapException extends RaftLogException {
   }
 
   /**
-   * The producer's next sequence.
+   * Returns the sequence number that the log expects next from the producer.
    *
    * @return one more than the producer's last sequence that the leader knew to be committed when it
    *     refused the append. If other appends were in flight, their records may be in the log by

@@ -1,10 +1,12 @@
 package io.raftlog;
 
 /**
- * The log already holds a different payload with this producer id and sequence. This is a bug of
- * the application: two writers use one producer id, or a writer restarted its numbering. This
- * call's payload is not in the log. Do not retry with this sequence: append through {@link
- * RaftLog#producer}, which resumes after the last sequence, or use another id.
+ * A sequence number or request id was already used for a different payload, so this call had no
+ * effect. This indicates a bug in the application, and retrying does not help.
+ *
+ * <p>For an append, either two writers share a producer id, or a writer restarted its numbering.
+ * Use {@link RaftLog#producer}, which continues after the last sequence number, or use another
+ * producer id. For a command, choose a new request id.
  */
 public final class SequenceReusedException extends RaftLogException {
   private static final long serialVersionUID = 1;
@@ -51,7 +53,7 @@ public final class SequenceReusedException extends RaftLogException {
   }
 
   /**
-   * The offset of the record that the log holds with this sequence.
+   * Returns the offset of the record that first used the sequence number or request id.
    *
    * @return the offset
    */

@@ -5,34 +5,35 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 
 /**
- * An application's state, which follows from a log's records alone. Each node has one instance, see
- * {@link RaftLogNode#replicated}. It needs no locks: calls never overlap, except that queries run
- * beside {@link #save}.
+ * Application state that is replicated by applying the same commands in the same order on every
+ * member. Start one instance on each member with {@link RaftLogNode#replicated}. It needs no locks:
+ * calls never overlap, except that queries may run concurrently with {@link #save}.
  *
- * <p>Every result must follow from the state and the record. Use no clock but {@link
- * LogRecord#timestamp}, no random numbers, no configuration, no iteration order of a {@code
- * HashMap}, and no other service.
+ * <p>An implementation must be deterministic: every result depends only on the state and the
+ * record. Use {@link LogRecord#timestamp} instead of the system clock. Do not use random numbers,
+ * configuration, the iteration order of a {@code HashMap}, or other services.
  */
 public interface StateMachine {
   /** The result of {@link #wakeAt} when no timer is set. */
   long NEVER = Long.MAX_VALUE;
 
   /**
-   * Applies one command. Commands come in the log's order, each once for this instance. A record
-   * that was appended to the log directly is a command too.
+   * Applies one command. Each instance receives each command once, in log order. A record that was
+   * appended directly to the log is also a command.
    *
-   * <p>A refusal such as "out of stock" is an answer. An exception stops the machine on this node,
-   * and this instance is discarded; see {@link StateMachineStoppedException}.
+   * <p>Return a business failure such as "out of stock" as a response. An exception stops the state
+   * machine on this node and discards this instance; see {@link StateMachineStoppedException}.
    *
-   * @param command its payload was submitted; offset and timestamp are the same on every node
-   * @return the answer for the submitter; may be empty, but not null. It is copied
+   * @param command the record with the submitted payload; its offset and timestamp are the same on
+   *     every node
+   * @return the response for the submitter, which is copied; may be empty, but not null
    */
   byte[] apply(LogRecord command);
 
   /**
-   * When {@link #onTime} is due next, for example the end of the earliest lease. It follows from
-   * the state, so there are no timers to cancel or to save. Called after each change, so it must be
-   * quick.
+   * Returns when {@link #onTime} should run next, for example when the earliest lease expires.
+   * Derive the time from the state; there are no timer objects to cancel or save. This method is
+   * called after every change, so it must be quick.
    *
    * @return milliseconds since 1970, or {@link #NEVER}
    */
@@ -41,30 +42,31 @@ public interface StateMachine {
   }
 
   /**
-   * Handles all timers that are due. Called before the first record whose timestamp has reached
-   * {@link #wakeAt}, so at the same offset on every node. An idle log gets such a record by itself.
+   * Handles all timers that are due. It is called before the first record whose timestamp has
+   * reached {@link #wakeAt}, and therefore at the same offset on every node. If the log is idle,
+   * raftlog appends an internal record to trigger the call.
    *
-   * @param nowMillis that record's timestamp. Afterwards {@link #wakeAt} must be later, or the
-   *     machine stops
+   * @param nowMillis that record's timestamp. Afterwards {@link #wakeAt} must return a later time,
+   *     or the state machine stops
    */
   default void onTime(long nowMillis) {}
 
   /**
-   * Writes the whole state, and changes nothing. One node does that for all. Meanwhile that node
-   * answers local queries, and applies no commands.
+   * Writes the whole state as a snapshot, without changing it. One node writes the snapshot for the
+   * whole cluster. Meanwhile that node serves local queries but applies no commands.
    *
    * @param out streams into the log, and blocks while the log is busy; need not be flushed or
    *     closed
-   * @throws IOException as {@code out} does. After any exception the snapshot is given up, and
-   *     tried again later
+   * @throws IOException if writing fails. After any exception, the snapshot is abandoned and
+   *     retried later
    */
   void save(DataOutputStream out) throws IOException;
 
   /**
-   * Reads all that {@link #save} wrote, into a new instance. Another version of the application may
-   * have written it.
+   * Restores the state into a new instance. It must read everything that {@link #save} wrote,
+   * possibly in another version of the application.
    *
-   * @param in ends where {@code save} ended
+   * @param in the bytes of the snapshot
    * @throws IOException when the state cannot be read; this instance is discarded
    */
   void load(DataInputStream in) throws IOException;

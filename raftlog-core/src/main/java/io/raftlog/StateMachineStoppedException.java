@@ -1,14 +1,14 @@
 package io.raftlog;
 
 /**
- * This node's state machine has stopped, and its state is discarded. The log and the other nodes go
- * on. Start the machine again with corrected code, or use {@link Replicated#skip} if one command
- * stops all nodes.
+ * This node's state machine has stopped after a failure, and its state was discarded. The log and
+ * the other nodes keep running. Restart the state machine with corrected code, or use {@link
+ * Replicated#skip} if one command stops it on all nodes.
  */
 public final class StateMachineStoppedException extends IllegalStateException {
   private static final long serialVersionUID = 1;
 
-  /** Where the machine has stopped. */
+  /** Where the state machine has stopped. */
   private final long offset;
 
   /** Whether the call's command is in the log. */
@@ -17,10 +17,10 @@ public final class StateMachineStoppedException extends IllegalStateException {
   /**
    * Creates the exception.
    *
-   * @param message why the machine has stopped, and what to do
+   * @param message why the state machine has stopped, and what to do
    * @param offset where it has stopped
    * @param fate whether the call's command is in the log
-   * @param cause what the machine has thrown
+   * @param cause what the state machine has thrown
    */
   public StateMachineStoppedException(
       String message, long offset, RaftLogException.Fate fate, Throwable cause) {
@@ -30,7 +30,7 @@ public final class StateMachineStoppedException extends IllegalStateException {
   }
 
   /**
-   * Where the machine has stopped.
+   * Returns the offset at which the state machine stopped.
    *
    * @return the offset of the record that it could not apply, or of the snapshot that it could not
    *     load
@@ -40,10 +40,10 @@ public final class StateMachineStoppedException extends IllegalStateException {
   }
 
   /**
-   * Whether the failed call's command may be in the log. Then it is applied by every machine that
-   * gets there.
+   * Returns whether the failed call's command may be in the log. If it is, every state machine that
+   * reaches the command applies it.
    *
-   * @return unknown for a command that was submitted before the machine stopped
+   * @return {@code UNKNOWN} for a command that was submitted before the state machine stopped
    */
   public RaftLogException.Fate fate() {
     return fate;

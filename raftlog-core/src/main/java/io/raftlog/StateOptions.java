@@ -4,17 +4,18 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Options of a state machine. Immutable; begin with {@link #DEFAULT}. Nodes may have different
- * options: a request carries the limits of the node that took it, so all nodes decide alike.
+ * Options of a state machine. Immutable; start from {@link #DEFAULT}. Nodes may use different
+ * options: each request carries the limits of the node that accepted it, so all nodes reach the
+ * same decision.
  *
- * @param snapshotBytes a snapshot is written after this many bytes of commands, or after as many as
- *     the last snapshot had, if that is more. A command counts for its payload and 64 bytes
- * @param requestExpiry the least time for which a request id and its answer are kept; up to 3,650
- *     days. Only time in which the log had a leader counts, and no wall clock is used
- * @param maxRequests a new request id is refused while this many are kept. Each takes {@link
- *     #REQUEST_HEAP_BYTES} beside id and answer
- * @param maxRequestBytes a new request id is refused while the kept ids and answers have this many
- *     bytes
+ * @param snapshotBytes how many bytes of commands trigger a snapshot. If the last snapshot was
+ *     larger, its size applies instead. Each command counts as its payload plus 64 bytes
+ * @param requestExpiry the minimum time for which a request id and its response are kept, up to
+ *     3,650 days. Only time during which the log has a leader counts, and wall clocks have no
+ *     effect
+ * @param maxRequests the number of stored request ids at which new ids are rejected. Each uses
+ *     {@link #REQUEST_HEAP_BYTES} of heap in addition to its id and response
+ * @param maxRequestBytes the total size of stored ids and responses at which new ids are rejected
  * @param compareInterval how often the nodes compare checksums of their states, if there were
  *     commands; zero for never. Each node then pauses for one {@link StateMachine#save}, which must
  *     write equal bytes for equal states
@@ -27,13 +28,14 @@ public record StateOptions(
     Duration compareInterval) {
   private static final Duration LONGEST = Duration.ofDays(3_650);
 
-  /** The heap that a kept request takes beside the bytes of its id and answer. */
+  /** The approximate heap overhead of a stored request in bytes, excluding its id and response. */
   public static final int REQUEST_HEAP_BYTES = 200;
 
   /**
-   * A snapshot after 64 MiB, requests for 10 minutes, and no comparison. The limits of requests are
-   * 500,000 and 64 MiB, or both as much less as it takes to fit into an eighth of the heap. A node
-   * lowers these two further, so that all its machines which use them fit into a quarter.
+   * Writes a snapshot after 64 MiB of commands, keeps request ids for 10 minutes, and does not
+   * compare states. It allows 500,000 request ids and 64 MiB of ids and responses, both scaled down
+   * if necessary to fit into an eighth of the heap. If several state machines use these limits, the
+   * node lowers them further to fit all into a quarter of the heap.
    */
   public static final StateOptions DEFAULT = forHeap(Runtime.getRuntime().maxMemory());
 
@@ -74,50 +76,52 @@ public record StateOptions(
   }
 
   /**
-   * Returns a copy with another {@link #snapshotBytes}.
+   * Sets how many bytes of commands trigger a snapshot.
    *
-   * @param value the new value
-   * @return the copy
+   * @param value a positive number of bytes; 64 MiB by default
+   * @return a copy with this setting
    */
   public StateOptions withSnapshotBytes(long value) {
     return new StateOptions(value, requestExpiry, maxRequests, maxRequestBytes, compareInterval);
   }
 
   /**
-   * Returns a copy with another {@link #requestExpiry}.
+   * Sets the minimum time for which retries of a request id are deduplicated.
    *
-   * @param value the new value
-   * @return the copy
+   * @param value a positive duration of up to 3,650 days; 10 minutes by default
+   * @return a copy with this setting
    */
   public StateOptions withRequestExpiry(Duration value) {
     return new StateOptions(snapshotBytes, value, maxRequests, maxRequestBytes, compareInterval);
   }
 
   /**
-   * Returns a copy with another {@link #maxRequests}.
+   * Sets the number of stored request ids at which new ids fail with {@link BackpressureException}.
    *
-   * @param value the new value
-   * @return the copy
+   * @param value a positive number; the {@linkplain #DEFAULT default} depends on the heap size
+   * @return a copy with this setting
    */
   public StateOptions withMaxRequests(int value) {
     return new StateOptions(snapshotBytes, requestExpiry, value, maxRequestBytes, compareInterval);
   }
 
   /**
-   * Returns a copy with another {@link #maxRequestBytes}.
+   * Sets the total size of stored request ids and responses at which new ids fail with {@link
+   * BackpressureException}.
    *
-   * @param value the new value
-   * @return the copy
+   * @param value a positive number of bytes; the {@linkplain #DEFAULT default} depends on the heap
+   *     size
+   * @return a copy with this setting
    */
   public StateOptions withMaxRequestBytes(long value) {
     return new StateOptions(snapshotBytes, requestExpiry, maxRequests, value, compareInterval);
   }
 
   /**
-   * Returns a copy with another {@link #compareInterval}.
+   * Sets how often the nodes compare checksums of their states to detect non-deterministic code.
    *
-   * @param value the new value
-   * @return the copy
+   * @param value the interval; zero, the default, disables the comparison
+   * @return a copy with this setting
    */
   public StateOptions withCompareInterval(Duration value) {
     return new StateOptions(snapshotBytes, requestExpiry, maxRequests, maxRequestBytes, value);

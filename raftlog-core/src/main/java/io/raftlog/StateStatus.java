@@ -4,20 +4,21 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The condition of a state machine on one node, for health checks and metrics.
+ * The status of a state machine on one node, for health checks and metrics.
  *
- * @param phase what the machine does
- * @param nextOffset the first record that it has not applied; where it has stopped, if it has
- * @param lag how many committed records on this node it has not applied
+ * @param phase what the state machine is doing
+ * @param nextOffset the offset of the next record to apply, or the offset at which the state
+ *     machine stopped
+ * @param lag the number of committed records on this node that are not applied yet
  * @param snapshotOffset where the newest snapshot begins, 0 without one; a start applies the
  *     commands after it
- * @param failure why it has stopped
+ * @param failure why the state machine stopped; empty if it has not
  * @param difference how its checksum differed from the other nodes' in the last comparison, see
  *     {@link StateOptions#compareInterval}
- * @param delay about how long a committed command or a query waits for it. It grows while the
- *     machine is behind, restores or saves, and while the application's code hangs
- * @param snapshotFailure why the last snapshot was not written, on any node; empty once a later one
- *     is. The log is not trimmed meanwhile
+ * @param delay approximately how long a committed command or a query has to wait. The delay grows
+ *     while the state machine lags, restores or saves, and while application code hangs
+ * @param snapshotFailure why the last snapshot attempt on any node failed; empty once a snapshot
+ *     succeeds. The log is not trimmed until then
  */
 public record StateStatus(
     Phase phase,
@@ -28,27 +29,33 @@ public record StateStatus(
     Optional<String> difference,
     Duration delay,
     Optional<String> snapshotFailure) {
-  /** A machine is not ready while its {@link #delay} is at least this: 2 seconds. */
+  /** The {@link #delay} at which a state machine stops being ready: 2 seconds. */
   public static final Duration MAX_DELAY = Duration.ofSeconds(2);
 
-  /** What a state machine does. */
+  /** The lifecycle phase of a state machine. */
   public enum Phase {
-    /** Waits for a leader, loads a snapshot, or applies the commands after it. Calls wait. */
+    /**
+     * The state machine is waiting for a leader, loading a snapshot or replaying commands. Calls
+     * wait.
+     */
     RESTORING,
-    /** Applies commands, and answers queries. */
+    /** The state machine is applying commands and serving queries. */
     RUNNING,
-    /** Writes a snapshot. Local queries are answered; commands and linearizable queries wait. */
+    /**
+     * The state machine is writing a snapshot. It serves local queries; commands and linearizable
+     * queries wait.
+     */
     SAVING,
-    /** Has failed, and refuses calls. */
+    /** The state machine has failed and rejects calls. */
     STOPPED,
-    /** Was closed, or its node or log has ended. */
+    /** The state machine or its node was closed, or its log is no longer running. */
     CLOSED
   }
 
   /**
    * Creates a status without a delay and without a failed snapshot.
    *
-   * @param phase what the machine does
+   * @param phase what the state machine is doing
    * @param nextOffset the first record that it has not applied
    * @param lag how many committed records it has not applied
    * @param snapshotOffset where the newest snapshot begins
@@ -74,8 +81,8 @@ public record StateStatus(
   }
 
   /**
-   * Whether the machine has a state to answer from, and keeps up. {@link RaftLogNode#isReady}
-   * includes this.
+   * Returns whether the state machine has loaded its state and keeps up with the log. {@link
+   * RaftLogNode#isReady} includes this check.
    *
    * @return whether it is running or saving, with a delay below {@link #MAX_DELAY}
    */

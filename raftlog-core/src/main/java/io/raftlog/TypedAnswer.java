@@ -1,10 +1,11 @@
 package io.raftlog;
 
 /**
- * A decoded {@link Answer}.
+ * A typed state machine's response to a command.
  *
- * @param offset see {@link Answer#offset}
- * @param value decoded anew for each call, so it is no part of the state
- * @param <A> the type of the answers
+ * @param offset the command's offset in the log; for a retried request, the offset of the original
+ *     command
+ * @param value the decoded response, which shares no objects with the state
+ * @param <A> the type of the responses
  */
 public record TypedAnswer<A>(long offset, A value) {}

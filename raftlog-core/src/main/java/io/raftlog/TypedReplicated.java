@@ -5,15 +5,17 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Submits objects to a {@link TypedStateMachine}; created by {@link RaftLogNode#replicatedTyped}.
- * {@link #machine} has queries, the status and all other calls. Any thread.
+ * Submits command objects to a {@link TypedStateMachine}; created by {@link
+ * RaftLogNode#replicatedTyped}. Use {@link #machine} for queries, the status and all other
+ * operations. Thread-safe.
  *
- * <p>Each command is encoded, and decoded again as a test, on the calling thread. Futures fail as
- * those of {@link Replicated} do, and with {@link UnreadableAnswerException}.
+ * <p>Each command is encoded on the calling thread, and decoded again to validate it. Futures fail
+ * with the same exceptions as those of {@link Replicated}, and with {@link
+ * UnreadableAnswerException}.
  *
  * @param <S> the application's state machine
  * @param <C> the type of the commands
- * @param <A> the type of the answers
+ * @param <A> the type of the responses
  */
 public final class TypedReplicated<S extends TypedStateMachine<C, A>, C, A>
     implements AutoCloseable {
@@ -31,7 +33,7 @@ public final class TypedReplicated<S extends TypedStateMachine<C, A>, C, A>
    * Submits a command, which is applied at most once; see {@link Replicated#submit(byte[])}.
    *
    * @param command encoded before this method returns
-   * @return the answer
+   * @return the state machine's response
    * @throws IllegalArgumentException when the command cannot be encoded, cannot be decoded again,
    *     or is too long. Nothing was appended
    */
@@ -40,32 +42,34 @@ public final class TypedReplicated<S extends TypedStateMachine<C, A>, C, A>
   }
 
   /**
-   * Submits a command that a client may repeat; see {@link Replicated#submit(String, byte[])}.
+   * Submits a command with a request id, which deduplicates retries; see {@link
+   * Replicated#submit(String, byte[])}.
    *
    * @param requestId 1 to 255 bytes of UTF-8
-   * @param command a repetition must have the same encoding
-   * @return the answer
-   * @throws IllegalArgumentException as {@link #submit(Object)} does, and for a bad id
+   * @param command must encode to the same bytes in every retry
+   * @return the state machine's response
+   * @throws IllegalArgumentException if the id is invalid, or the command is too large or fails in
+   *     the codec
    */
   public CompletableFuture<TypedAnswer<A>> submit(String requestId, C command) {
     return decoded(machine.submit(requestId, encode(command)));
   }
 
   /**
-   * Submits a command that this node repeats by itself; see {@link Replicated#submitUntilAnswered}.
+   * Submits a command that this node retries until its outcome is known; see {@link
+   * Replicated#submitUntilAnswered}.
    *
    * @param command encoded before this method returns
-   * @return the answer
-   * @throws IllegalArgumentException as {@link #submit(Object)} does
+   * @return the state machine's response
+   * @throws IllegalArgumentException if the command is too large or fails in the codec
    */
   public CompletableFuture<TypedAnswer<A>> submitUntilAnswered(C command) {
     return decoded(machine.submitUntilAnswered(encode(command)));
   }
 
   /**
-   * The same machine with all its calls. Its methods that submit bytes refuse an undecodable
-   * command too, with {@link IllegalArgumentException}. So they may be given the body of an HTTP
-   * request.
+   * Returns the untyped interface of this state machine. Its submit methods reject undecodable
+   * bytes with {@link IllegalArgumentException}, so you can pass them the body of an HTTP request.
    *
    * @return always the same object
    */
@@ -73,7 +77,7 @@ public final class TypedReplicated<S extends TypedStateMachine<C, A>, C, A>
     return machine;
   }
 
-  /** Stops the machine on this node; see {@link Replicated#close}. */
+  /** Stops the state machine on this node; see {@link Replicated#close}. */
   @Override
   public void close() {
     machine.close();

@@ -4,14 +4,15 @@ import io.raftlog.internal.support.CodecCalls;
 import java.util.Objects;
 
 /**
- * A {@link StateMachine} whose commands and answers are objects. Start it with {@link
- * RaftLogNode#replicatedTyped}, which keeps undecodable commands out of the log.
+ * A {@link StateMachine} whose commands and responses are objects. Start it with {@link
+ * RaftLogNode#replicatedTyped}. From then on, the member rejects any record for this log that the
+ * command codec cannot decode, whether it is submitted or appended, locally or by a client.
  *
- * <p>The log holds the codecs' bytes and nothing else. So a machine can become typed in a rolling
- * update, if its codecs keep the format.
+ * <p>The log stores only the bytes that the codecs produce. You can therefore convert an existing
+ * state machine to a typed one in a rolling update, if the codecs keep its format.
  *
  * @param <C> the type of the commands
- * @param <A> the type of the answers
+ * @param <A> the type of the responses
  */
 public abstract class TypedStateMachine<C, A> implements StateMachine {
   private final Codec<C> commandCodec;
@@ -20,8 +21,8 @@ public abstract class TypedStateMachine<C, A> implements StateMachine {
   /**
    * Creates an empty state. Both codecs must be independent of the state.
    *
-   * @param commandCodec for commands; its {@code decode} is the place to refuse bad input
-   * @param answerCodec for answers
+   * @param commandCodec converts commands; reject invalid input in its {@code decode} method
+   * @param answerCodec converts responses
    */
   protected TypedStateMachine(Codec<C> commandCodec, Codec<A> answerCodec) {
     this.commandCodec = Objects.requireNonNull(commandCodec, "commandCodec must not be null");
@@ -32,14 +33,16 @@ public abstract class TypedStateMachine<C, A> implements StateMachine {
    * Applies one command, by the rules of {@link StateMachine#apply}.
    *
    * @param command the record's decoded payload
-   * @param record has the offset and the timestamp
-   * @return the answer, not null. It is encoded at once, so it may be a part of the state
+   * @param record the command's record, with its offset and timestamp
+   * @return the response, not null. It is encoded immediately, so it may be a mutable part of the
+   *     state
    */
   protected abstract A apply(C command, LogRecord record);
 
   /**
-   * Decodes a command, applies it, and encodes the answer. A failure of a codec stops the machine
-   * on this node. The record is never passed over: a node with another release may apply it.
+   * Decodes a command, applies it, and encodes the response. If a codec fails, the state machine
+   * stops on this node. The record is never skipped automatically, because a node with another
+   * release may apply it.
    */
   @Override
   public final byte[] apply(LogRecord record) {
@@ -58,18 +61,18 @@ public abstract class TypedStateMachine<C, A> implements StateMachine {
   }
 
   /**
-   * The codec of the commands.
+   * Returns the codec for commands.
    *
-   * @return as given to the constructor
+   * @return the codec that was passed to the constructor
    */
   public final Codec<C> commandCodec() {
     return commandCodec;
   }
 
   /**
-   * The codec of the answers.
+   * Returns the codec for responses.
    *
-   * @return as given to the constructor
+   * @return the codec that was passed to the constructor
    */
   public final Codec<A> answerCodec() {
     return answerCodec;

@@ -1,11 +1,10 @@
 package io.raftlog;
 
 /**
- * The log does not know this producer, and the sequence is not 0: the log has never seen the
- * producer, or has forgotten it. This call did not append the record. The log cannot tell whether
- * it holds earlier sequences, nor whether it holds this one from an earlier call with an unknown
- * outcome. Find out by reading the log, then begin again with sequence 0, preferably under a new
- * producer id.
+ * The log does not know this producer id, and the sequence number is not 0. The id was never used,
+ * has expired or was evicted. This call did not append the record, but the log can no longer tell
+ * which earlier appends succeeded, including earlier attempts of this one. Read the log to find
+ * out, then start again at sequence 0, preferably with a new producer id.
  */
 public final class UnknownProducerException extends RaftLogException {
   private static final long serialVersionUID = 1;

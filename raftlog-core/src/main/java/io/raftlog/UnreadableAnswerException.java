@@ -1,9 +1,9 @@
 package io.raftlog;
 
 /**
- * The command was applied, but its answer cannot be decoded on this node. For example, another
- * release has stored the answer for a request id. The machine goes on. Do not submit the command
- * again as a new request: it would be applied twice.
+ * The command was applied, but this node cannot decode its response, for example because another
+ * release stored the response for the request id. The state machine keeps running. Do not submit
+ * the command with a new request id, or it is applied twice.
  */
 public final class UnreadableAnswerException extends IllegalStateException {
   private static final long serialVersionUID = 1;
@@ -26,9 +26,9 @@ public final class UnreadableAnswerException extends IllegalStateException {
   }
 
   /**
-   * Where the command is in the log.
+   * Returns the command's offset in the log.
    *
-   * @return the offset; for a repeated request, that of its first command
+   * @return the offset; for a retried request, the offset of the original command
    */
   public long offset() {
     return offset;

@@ -91,7 +91,7 @@ public final class StateMachineCheck {
    *
    * @param factory creates a new, empty state each time
    * @param <C> the type of the commands
-   * @param <A> the type of the answers
+   * @param <A> the type of the responses
    * @return a check without commands
    */
   public static <C, A> TypedCheck<C, A> ofTyped(
@@ -105,7 +105,7 @@ public final class StateMachineCheck {
   /**
    * Adds a command. Failures number the commands from 0.
    *
-   * @param command copied
+   * @param command the encoded command; copied
    * @return this check
    */
   public StateMachineCheck command(byte[] command) {

@@ -19,21 +19,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's key, certificate and authorities, which are renewed without a restart. Thread-safe.
+ * A node's private key, certificate and trusted certificate authorities (CAs), which can be renewed
+ * without a restart. Thread-safe.
  *
  * <pre>{@code
  * Certificates certificates = Certificates.ofPem(chain, key, authorities);
  * NettyTransport transport = NettyTransport.builder().tls(certificates).build();
  * }</pre>
  *
- * <p>While a transport or an admin endpoint runs with them, a daemon thread looks for a renewal
- * every 2 seconds. New connections use the renewed keys; open connections stay as they are. The
- * thread also logs, once a day, each certificate that {@link CertificateStatus#isDue is due}.
+ * <p>While a transport or endpoint uses this object, a daemon thread checks for new keys every 2
+ * seconds. New connections use the renewed keys, and open connections are not affected. The thread
+ * also logs a daily warning for each certificate that {@linkplain CertificateStatus#isDue expires
+ * soon}.
  *
- * <p>A renewal is refused, with a warning and in the {@link #status}, when it cannot be read, is
- * not valid now, or has a key that does not fit. It is also refused when it loses what the present
- * certificate has: the trust of its own authorities as server and client, or the node's host. The
- * present keys stay in use then, and the renewal is tried again.
+ * <p>A renewal is rejected if it cannot be read, is not currently valid, or has a key that does not
+ * match the certificate. It is also rejected if, unlike the current certificate, it does not name
+ * the node's host or is not trusted by the configured CAs for both server and client
+ * authentication. The rejection is logged and shown in {@link #status}; the current keys stay in
+ * use, and the renewal is retried.
  */
 public final class Certificates {
   /** Reading three small files costs nothing, and an operator who waits sees the result soon. */
@@ -72,18 +75,18 @@ public final class Certificates {
    * Reads PEM files, now and whenever they change. An expired certificate is logged and does not
    * fail this call, so a node starts with it and recovers when it is renewed.
    *
-   * @param chain the node's certificate, then those between it and the authority
+   * @param chain the node's certificate, followed by any intermediate certificates
    * @param key its private key, in PKCS #8 without a password
-   * @param authorities one or more certificates that are trusted
+   * @param authorities one or more trusted CA certificates
    * @return certificates for any number of transports and admin endpoints
-   * @throws IllegalArgumentException when a file cannot be read or has another form
+   * @throws IllegalArgumentException if a file cannot be read or is not in the expected format
    */
   public static Certificates ofPem(Path chain, Path key, Path authorities) {
     return new Certificates(chain.toString(), new PemFiles(chain, key, authorities));
   }
 
   /**
-   * Takes the keys from another source, such as a key store or a framework.
+   * Loads the keys from a custom source, such as a key store or a framework.
    *
    * @param name names the source in log lines
    * @param source is called now and at each check, by one thread at a time. It returns equal keys
@@ -96,7 +99,7 @@ public final class Certificates {
   }
 
   /**
-   * The keys in use. Does not block.
+   * Returns the keys in use. Does not block.
    *
    * @return the last keys that were accepted
    */
@@ -105,10 +108,10 @@ public final class Certificates {
   }
 
   /**
-   * The dates of the chain and the authorities in use, each with the refusal of the last check, if
-   * any. Does not block.
+   * Returns the expiry dates of the certificate chain and the CAs in use, and the reason if the
+   * last renewal was rejected. Does not block.
    *
-   * @return at least one status; the certificate that expires first is the first
+   * @return at least one status, with the earliest expiry first
    */
   public List<CertificateStatus> status() {
     Optional<String> refused = Optional.ofNullable(refusal);
@@ -118,9 +121,10 @@ public final class Certificates {
   }
 
   /**
-   * Looks for a renewal now, and logs the outcome. Blocks while it reads and tries the keys.
+   * Checks for a renewal immediately, and logs the result. Blocks while it reads and tests the
+   * keys.
    *
-   * @return why the source's keys are refused; empty when they are in use
+   * @return why the source's keys were rejected; empty if they are in use
    */
   public Optional<String> check() {
     checking.lock();
@@ -204,13 +208,13 @@ public final class Certificates {
   }
 
   /**
-   * Passes the keys to a transport or a server, now and after each renewal. The checks run while
-   * there is at least one use.
+   * Registers a transport or server to receive the keys, immediately and after each renewal. The
+   * periodic checks run while at least one registration is open.
    *
-   * @param host the name or IP address under which peers dial the user, or null if it is unknown
-   * @param user makes new contexts from the keys, without blocking. If it throws, the renewal
-   *     counts as refused and is offered again
-   * @return the use, which the user closes when it stops
+   * @param host the host name or IP address that peers connect to, or null if it is unknown
+   * @param user creates TLS contexts from the keys, without blocking. If it throws, the renewal is
+   *     rejected and retried
+   * @return the registration; close it when the transport or server stops
    */
   public Use use(@Nullable String host, Consumer<TlsKeys> user) {
     lock.lock();
@@ -250,7 +254,7 @@ public final class Certificates {
     }
   }
 
-  /** The use of the certificates by one transport or server. Thread-safe. */
+  /** The registration of one transport or server. Thread-safe. */
   public final class Use implements AutoCloseable {
     private final @Nullable String host;
     private final Consumer<TlsKeys> user;
@@ -260,7 +264,10 @@ public final class Certificates {
       this.user = user;
     }
 
-    /** Ends the calls of the user, and with the last use the thread. May be called again. */
+    /**
+     * Stops passing renewed keys to this registration. Closing the last registration stops the
+     * thread. Idempotent.
+     */
     @Override
     public void close() {
       lock.lock();

@@ -8,11 +8,12 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One version of a node's key, certificate and authorities. The factories are initialized, and do
- * not change.
+ * One version of a node's private key, certificate and trusted certificate authorities (CAs). Both
+ * factories must be initialized, and must not change afterwards.
  *
- * @param own has the private key and its chain of certificates
- * @param trusted has the authorities; null for a server that asks its clients for no certificate
+ * @param own provides the private key and its certificate chain
+ * @param trusted provides the trusted CAs; null for a server that does not request client
+ *     certificates
  */
 public record TlsKeys(KeyManagerFactory own, @Nullable TrustManagerFactory trusted) {
   /** Checks that there is a key. */
@@ -21,9 +22,9 @@ public record TlsKeys(KeyManagerFactory own, @Nullable TrustManagerFactory trust
   }
 
   /**
-   * Makes a context of the JDK.
+   * Creates a JDK {@code SSLContext} from these keys.
    *
-   * @return a new context, which resumes no session of another one
+   * @return a new context that shares no sessions with other contexts
    * @throws IllegalStateException when the JDK refuses the factories
    */
   public SSLContext newContext() {
