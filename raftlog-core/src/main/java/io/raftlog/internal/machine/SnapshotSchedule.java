@@ -3,6 +3,7 @@ package io.raftlog.internal.machine;
 import io.raftlog.DiskSpace;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
+import io.raftlog.internal.support.Backoff;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -23,8 +24,8 @@ final class SnapshotSchedule {
   /** A writer that is silent for this many election timeouts has given up. */
   private static final int SILENT_TIMEOUTS = 6;
 
-  /** The pause after failed attempts doubles this often: to 96 election timeouts. */
-  private static final int MAX_DOUBLINGS = 4;
+  /** The longest backoff after failed attempts, in election timeouts. */
+  private static final int MAX_BACKOFF_TIMEOUTS = 96;
 
   /** On a full disk, a snapshot is due when it frees this many bytes of commands. */
   private static final long FULL_DISK_BYTES = 64 << 10;
@@ -133,10 +134,12 @@ final class SnapshotSchedule {
       isWaiting = true;
       quietNanos = nowNanos;
     }
-    long pause = (long) SILENT_TIMEOUTS << Math.min(Math.max(0, failures - 1), MAX_DOUBLINGS);
+    long timeoutNanos = log.electionNanos();
+    Backoff backoff =
+        new Backoff(SILENT_TIMEOUTS * timeoutNanos, MAX_BACKOFF_TIMEOUTS * timeoutNanos);
     long turn = Math.floorMod(rank(status.leader().get()) - failures, log.peers().size() + 1L);
-    long timeouts = (beginOffset < 0 ? 0 : pause) + TURN_TIMEOUTS * turn;
-    return nowNanos - quietNanos >= timeouts * log.electionNanos();
+    long backoffNanos = beginOffset < 0 ? 0 : backoff.delayNanos(failures - 1L);
+    return nowNanos - quietNanos >= backoffNanos + TURN_TIMEOUTS * turn * timeoutNanos;
   }
 
   /** A save that hangs on all other nodes must not take the last machine too. */

@@ -3,6 +3,7 @@ package io.raftlog.internal.handles.consume;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.handles.port.LogPort;
+import io.raftlog.internal.support.Backoff;
 import java.util.Objects;
 
 /** The arguments of one call of {@link io.raftlog.RaftLog#consume}. */
@@ -39,9 +40,7 @@ record ConsumeCall(
 
   /** The pause after a number of failures in a row, at least 1. */
   long backoffNanos(long failures) {
-    return (long)
-        Math.min(
-            options.backoff().toNanos() * Math.pow(2, failures - 1.0),
-            (double) options.maxBackoff().toNanos());
+    return new Backoff(options.backoff().toNanos(), options.maxBackoff().toNanos())
+        .delayNanos(failures - 1);
   }
 }

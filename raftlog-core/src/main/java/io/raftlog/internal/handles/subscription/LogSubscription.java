@@ -10,6 +10,7 @@ import io.raftlog.ReadResult;
 import io.raftlog.SubscribeOptions;
 import io.raftlog.internal.replica.memory.ReadBudget;
 import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.support.Backoff;
 import io.raftlog.internal.support.RateLimit;
 import java.time.Duration;
 import java.util.List;
@@ -39,10 +40,8 @@ final class LogSubscription implements Flow.Subscription {
   /** How long a read waits for the log to grow; then there is another. */
   private static final Duration LONG_POLL = Duration.ofHours(1);
 
-  private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
-  /** Pauses double from failure to failure, five times: up to 1.6 seconds. */
-  private static final int MAX_DOUBLINGS = 5;
+  /** The delay before a failed read is retried. */
+  private static final Backoff BACKOFF = Backoff.ofMillis(50, 1_600);
 
   /** A subscriber that takes less time for a batch may use the reserve of the node's budget. */
   private static final long PROMPT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -337,7 +336,7 @@ final class LogSubscription implements Flow.Subscription {
 
   /** Waits before the next read, after a temporary failure. */
   private void pause(Throwable cause) {
-    long delay = FIRST_PAUSE_NANOS << Math.min(failures, MAX_DOUBLINGS);
+    long delay = BACKOFF.delayNanos(failures);
     if (failures++ == 0 && warnings.isDue(threads.nowNanos())) {
       LOG.warn(
           "{} subscription={} could not read, and will retry: {}",

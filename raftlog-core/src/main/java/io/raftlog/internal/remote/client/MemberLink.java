@@ -13,6 +13,7 @@ import io.raftlog.internal.remote.wire.Faults;
 import io.raftlog.internal.remote.wire.Messages;
 import io.raftlog.internal.replica.memory.HeapShares;
 import io.raftlog.internal.replica.memory.ReadBudget;
+import io.raftlog.internal.support.Backoff;
 import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.RateLimit;
 import io.raftlog.internal.support.threads.NodeTimer;
@@ -67,8 +68,9 @@ public final class MemberLink {
    */
   private static final long GREETING_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final Backoff RECONNECT_BACKOFF =
+      new Backoff(TimeUnit.MILLISECONDS.toNanos(10), LONGEST_PAUSE_NANOS);
 
   /** Calls fail after so many refusals in a row. A single member may have outdated rules. */
   private static final int MAX_REFUSALS = 5;
@@ -289,7 +291,7 @@ public final class MemberLink {
     if (failures >= 3) {
       warn("cannot connect to any member, and keeps retrying: " + why);
     }
-    long longest = Math.min(LONGEST_PAUSE_NANOS, FIRST_PAUSE_NANOS << Math.min(failures, 10));
+    long longest = RECONNECT_BACKOFF.delayNanos(failures);
     long pauseNanos =
         failures++ == 0 ? 0 : ThreadLocalRandom.current().nextLong(longest / 2, longest);
     dialNanos = now + pauseNanos;

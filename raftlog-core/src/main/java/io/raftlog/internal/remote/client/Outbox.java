@@ -2,6 +2,7 @@ package io.raftlog.internal.remote.client;
 
 import io.raftlog.internal.remote.proto.Later;
 import io.raftlog.internal.remote.wire.Messages;
+import io.raftlog.internal.support.Backoff;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -105,7 +106,7 @@ final class Outbox {
   /** Takes a call back that the member has put off, and returns its pause. */
   long putOff(Call call, Later later, long nowNanos) {
     long firstNanos = TimeUnit.MILLISECONDS.toNanos(Math.max(1, later.getPauseMillis()));
-    long pauseNanos = Math.min(LONGEST_PAUSE_NANOS, firstNanos << Math.min(call.delays++, 9));
+    long pauseNanos = new Backoff(firstNanos, LONGEST_PAUSE_NANOS).delayNanos(call.delays++);
     call.resumeNanos = nowNanos + pauseNanos;
     List<Call> dropped = List.of(call);
     if (call.isInOrder()) {
