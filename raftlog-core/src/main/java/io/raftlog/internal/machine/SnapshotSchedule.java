@@ -81,7 +81,7 @@ final class SnapshotSchedule {
       case SAVE_FAILED -> failures++;
       case SAVE_HANGS -> hung.add(signal.text());
       case PART, SAVING, SKIP_INTENT, CONFIRMATION, RELOAD -> {}
-      case TICK, COMPARE, CHECKSUM, OWN_EXPIRIES -> {
+      case TICK, COMPARE, CHECKSUM, OWN_EXPIRIES, SCOPED_REQUESTS -> {
         count(0);
         return;
       }
