@@ -43,16 +43,16 @@ class ProducingPageTest {
 
   @Test
   @SuppressWarnings("FutureReturnValueIgnored") // flush() waits for all of them
-  void shouldResumeAnOutbox() throws Exception {
-    log.append("orders-eu-1", 0, payload).join();
-    // snippet outbox
-    List<byte[]> outbox = List.of(payload, payload, payload);
-    Producer producer = log.producer("orders-eu-1").join();
-    int next = (int) producer.lastSequence() + 1; // all items before it are in the log
-    for (byte[] item : outbox.subList(next, outbox.size())) {
-      producer.whenRoom(() -> producer.append(item)); // many are in flight at once
+  void shouldResumeAnImport() throws Exception {
+    log.append("import-42", 0, payload).join();
+    // snippet resume
+    List<byte[]> lines = List.of(payload, payload, payload);
+    Producer importer = log.producer("import-42").join();
+    int next = (int) importer.lastSequence() + 1; // all earlier lines are in the log
+    for (byte[] line : lines.subList(next, lines.size())) {
+      importer.whenRoom(() -> importer.append(line)); // many appends are in flight concurrently
     }
-    producer.flush().join(); // close() would not wait
+    importer.flush().join();
     // end
     assertThat(next).isEqualTo(1);
     assertThat(log.status().endOffset()).isEqualTo(3);
