@@ -227,7 +227,7 @@ public final class NettyAcceptor implements ClientAcceptor {
         why ->
             log.limitedWarn(
                 key + why.substring(0, Math.min(why.length(), KIND_CHARS)),
-                () -> "closes a client's connection: remote=" + remote + ": " + why));
+                () -> "closed a client connection: remote=" + remote + ": " + why));
   }
 
   @Override
