@@ -35,8 +35,17 @@ public record EarlierBuild(Path directory) {
 
   /** Whether the build has state machines, created logs and changes of members. */
   boolean hasCatalog() {
+    return contains("io/raftlog/Members.class");
+  }
+
+  /** Whether the build has clients and consumer groups. */
+  boolean hasClients() {
+    return contains("io/raftlog/RaftLogClient.class");
+  }
+
+  private boolean contains(String entry) {
     try (ZipFile core = new ZipFile(jars().get(0).toFile())) {
-      return core.getEntry("io/raftlog/Members.class") != null;
+      return core.getEntry(entry) != null;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -55,7 +56,12 @@ class RollingUpdateIT {
   private URLClassLoader earlier;
   private final ClassLoader present = getClass().getClassLoader();
   private final Map<String, String> addresses = FreePorts.addressesFor(IDS);
+  private final Map<String, String> clientAddresses = FreePorts.addressesFor(IDS);
+  private final HandledRecords handled = new HandledRecords();
+
+  /** Members and clients by id. Clients sort first, so they are closed before the members. */
   private final Map<String, AutoCloseable> nodes = new TreeMap<>();
+
   private final Map<String, Ledger> ledgers = new TreeMap<>();
 
   /** The request ids that were submitted to the ledger, in their order. */
@@ -67,6 +73,76 @@ class RollingUpdateIT {
 
   static Stream<EarlierBuild> withoutCatalog() {
     return EarlierBuild.given().filter(build -> !build.hasCatalog());
+  }
+
+  static Stream<EarlierBuild> withClients() {
+    return EarlierBuild.given().filter(EarlierBuild::hasClients);
+  }
+
+  /**
+   * One client of each build runs throughout. All members run the same build at the end of each
+   * pass, so each client is certain to be served by the other build.
+   */
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("withClients")
+  void shouldKeepClientsAndAConsumerGroupThroughUpgradeAndDowngrade(EarlierBuild jars)
+      throws Exception {
+    earlier = jars.classLoader();
+    for (String id : IDS) {
+      start(id, earlier, 0);
+    }
+    awaitLoad();
+    for (String id : IDS) {
+      serveAndConsume(id);
+    }
+    startClient("client-old", earlier);
+    startClient("client-new", present);
+    awaitEveryInstanceProducesAndConsumes();
+
+    for (ClassLoader build : List.of(present, earlier, present)) {
+      for (String id : leaderLast()) {
+        restart(id, build);
+        serveAndConsume(id);
+        awaitEveryInstanceProducesAndConsumes();
+      }
+    }
+
+    nodes.get("client-old").close();
+    nodes.get("client-new").close();
+    IDS.forEach(id -> updated(id).stopLoad());
+    awaitHandled(totalAcknowledged());
+    assertThat(await(updated("n1").log().trimBefore(1))).isEqualTo(1);
+    IDS.forEach(id -> assertWhole(updated(id).log()));
+  }
+
+  private void serveAndConsume(String id) throws Exception {
+    Class<?> host = nodes.get(id).getClass();
+    host.getClassLoader()
+        .loadClass(ServingMember.class.getName())
+        .getMethod("start", host, String.class, LongConsumer.class)
+        .invoke(null, nodes.get(id), clientAddresses.get(id), handled.handlerOf(id));
+  }
+
+  private void startClient(String id, ClassLoader build) throws Exception {
+    String servers = String.join(",", clientAddresses.values());
+    nodes.put(
+        id, (AutoCloseable) create(build, LoadedClient.class, id, servers, handled.handlerOf(id)));
+  }
+
+  private void awaitEveryInstanceProducesAndConsumes() throws InterruptedException {
+    awaitLoad();
+    long end = totalAcknowledged();
+    for (String id : producers()) {
+      Waiting.until(id + " to handle a new record", LIMIT, () -> handled.highestOf(id) >= end);
+    }
+    awaitHandled(end);
+  }
+
+  private void awaitHandled(long end) throws InterruptedException {
+    Waiting.until(
+        "all offsets before " + end + " to be handled",
+        LIMIT,
+        () -> handled.firstUnhandled() >= end);
   }
 
   @ParameterizedTest(allowZeroInvocations = true)
@@ -248,7 +324,7 @@ class RollingUpdateIT {
   }
 
   private void assertWhole(RaftLog log) {
-    long end = IDS.stream().mapToLong(this::acknowledged).sum();
+    long end = totalAcknowledged();
     ReadOptions all =
         ReadOptions.DEFAULT.withMaxRecords(1000).withConsistency(Consistency.LINEARIZABLE);
     Map<String, Long> next = new TreeMap<>();
@@ -261,7 +337,8 @@ class RollingUpdateIT {
       }
       offset = read.nextOffset();
     }
-    IDS.forEach(producer -> assertThat(next).containsEntry(producer, acknowledged(producer)));
+    producers()
+        .forEach(producer -> assertThat(next).containsEntry(producer, acknowledged(producer)));
   }
 
   private void start(String id, ClassLoader build, long sequence) throws Exception {
@@ -281,7 +358,7 @@ class RollingUpdateIT {
   }
 
   private void awaitLoad() throws InterruptedException {
-    for (String id : IDS) {
+    for (String id : producers()) {
       long before = acknowledged(id);
       Waiting.until("appends on " + id, LIMIT, () -> acknowledged(id) > before + 5);
     }
@@ -293,6 +370,14 @@ class RollingUpdateIT {
 
   private boolean leads(String id) {
     return ((BooleanSupplier) nodes.get(id)).getAsBoolean();
+  }
+
+  private List<String> producers() {
+    return nodes.keySet().stream().filter(id -> nodes.get(id) instanceof LongSupplier).toList();
+  }
+
+  private long totalAcknowledged() {
+    return producers().stream().mapToLong(this::acknowledged).sum();
   }
 
   private long acknowledged(String id) {
