@@ -8,6 +8,7 @@ import io.raftlog.jepsen.history.Event;
 import io.raftlog.jepsen.history.HistoryWriter;
 import io.raftlog.jepsen.nemesis.Fault;
 import io.raftlog.jepsen.nemesis.Nemesis;
+import io.raftlog.jepsen.node.GroupConsumer;
 import io.raftlog.jepsen.node.NodeMain;
 import io.raftlog.jepsen.node.Registers;
 import java.io.IOException;
@@ -73,6 +74,9 @@ final class Run {
   private void startTrimming(Cluster cluster, HistoryWriter history) throws InterruptedException {
     for (String subscription : Workload.SUBSCRIPTIONS) {
       require(cluster, "claim " + subscription);
+    }
+    if (options.workloads().contains(Workload.GROUP)) {
+      require(cluster, "claim " + GroupConsumer.GROUP);
     }
     history.nemesis(Event.RETENTION, "", options.retentionKib() + " KiB");
     require(cluster, "retain " + options.retentionKib() * 1024L);

@@ -40,6 +40,9 @@ final class Answers {
           "NoAnswer",
           Event.TRIMMED);
 
+  private static final Set<String> CONSUME_ERRORS =
+      Set.of("LogFailedException", "NodeClosedException", "NoAnswer");
+
   private static final Set<String> READ_ERRORS =
       Set.of(
           "BackpressureException",
@@ -83,6 +86,7 @@ final class Answers {
       case Event.REGISTER, Event.CLAIM, Event.CREATE, Event.DELETE, Event.SUBMIT -> APPEND_ERRORS;
       case Event.COMMIT -> COMMIT_ERRORS;
       case Event.DELIVER -> DELIVER_ERRORS;
+      case Event.CONSUME -> CONSUME_ERRORS;
       default -> READ_ERRORS;
     };
   }

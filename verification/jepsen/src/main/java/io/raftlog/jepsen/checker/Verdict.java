@@ -44,6 +44,7 @@ public record Verdict(Findings findings, List<String> brokenRules, Availability 
     new Reads(run, findings).check();
     Answers.check(run, findings);
     new DurableSubscriptions(run, findings).check();
+    new ConsumerGroup(run, findings).check();
     new Trims(run, findings).check();
     return SimulatorRules.check(run, findings);
   }

@@ -146,6 +146,16 @@ public enum Workload {
       }
       return clients;
     }
+  },
+
+  /** A consumer group with an instance on every member and client. */
+  GROUP {
+    @Override
+    List<Client> clients(Setting setting) {
+      return List.of(
+          new GroupClient(
+              setting.random().split(), setting.history(), setting.servers(), TAKE_MILLIS));
+    }
   };
 
   /**
@@ -199,7 +209,8 @@ public enum Workload {
     /** Starts the clients of some workloads. */
     public Running(List<Workload> workloads, Setting setting) {
       for (Workload workload : workloads.stream().sorted().toList()) {
-        (workload == SUBSCRIBE ? consumers : others).addAll(workload.clients(setting));
+        boolean consumes = workload == SUBSCRIBE || workload == GROUP;
+        (consumes ? consumers : others).addAll(workload.clients(setting));
       }
       others.forEach(Client::start);
       consumers.forEach(Client::start);

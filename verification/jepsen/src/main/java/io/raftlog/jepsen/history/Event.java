@@ -52,6 +52,9 @@ public record Event(long micros, String process, Type type, String f, long op, J
   /** Takes the records that a durable subscription has delivered. */
   public static final String DELIVER = "deliver";
 
+  /** Takes the records that one instance of the consumer group is handling. */
+  public static final String CONSUME = "consume";
+
   /** Commits a position of a durable subscription. */
   public static final String COMMIT = "commit";
 

@@ -201,6 +201,15 @@ public final class HistoryWriter implements Closeable {
     write(process, Event.Type.OK, Event.COMMIT, op, new JsonObject());
   }
 
+  /** Records what an instance of the consumer group is handling. */
+  public void consumed(String process, long op, List<OffsetKey> records) {
+    JsonObject details = new JsonObject();
+    details.add(
+        "offsets", array(records.stream().map(record -> Long.toString(record.offset())).toList()));
+    details.add("values", array(records.stream().map(record -> record.key().toString()).toList()));
+    write(process, Event.Type.OK, Event.CONSUME, op, details);
+  }
+
   /** Records that a client creates or deletes a log, or calls the state machine. */
   public long call(String process, String f, String session, String argument) {
     JsonObject details = new JsonObject();

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * N claim SUBSCRIPTION                                N ok CLAIM POSITION
  * N deliver CLAIM MAX                                 N ok END OFFSET:PRODUCER:SEQUENCE:BASE64,…
  * N commit CLAIM POSITION                             N ok
+ * N consume CONFIRMED_OFFSET …                        N ok END OFFSET:PRODUCER:SEQUENCE:BASE64,…
  * N retain BYTES                                      N ok
  * N add NODE, N remove NODE, N replace OLD NEW        N ok
  * N create NAME                                       N ok NAME@FORMATION
@@ -58,12 +60,14 @@ abstract class Commands {
   final RaftLog log;
   private final RaftLogs logs;
   private final Subscribers subscribers;
+  private final GroupConsumer group;
   private final Producers producers;
 
   Commands(RaftLogs logs) {
     this.logs = logs;
     this.log = logs.log(NodeMain.LOG_ID);
     this.subscribers = new Subscribers(log);
+    this.group = new GroupConsumer(log);
     this.producers = new Producers(log);
   }
 
@@ -81,6 +85,7 @@ abstract class Commands {
         case "claim" -> answer(subscribers.claim(fields[2]), text -> "ok " + text, reply);
         case "deliver" ->
             reply.accept(deliver(Long.parseLong(fields[2]), Integer.parseInt(fields[3])));
+        case "consume" -> reply.accept(consume(fields));
         case "commit" ->
             answer(
                 subscribers.commit(Long.parseLong(fields[2]), Long.parseLong(fields[3])),
@@ -149,7 +154,15 @@ abstract class Commands {
   }
 
   private String deliver(long claim, int max) {
-    Subscribers.Delivered delivered = subscribers.take(claim, max);
+    return delivered(subscribers.take(claim, max));
+  }
+
+  private String consume(String[] fields) {
+    return delivered(
+        group.exchange(Stream.of(fields).skip(2).map(Long::valueOf).collect(Collectors.toSet())));
+  }
+
+  private String delivered(Subscribers.Delivered delivered) {
     return delivered.ended() == null
         ? records(log.status().endOffset(), delivered.records())
         : failure(delivered.ended());

@@ -33,11 +33,16 @@ final class ControlServer {
   /** Accepts connections until the process ends. */
   void listen(int port) throws IOException {
     try (ServerSocket server = new ServerSocket(port)) {
-      while (true) {
-        Socket socket = server.accept();
-        socket.setTcpNoDelay(true);
-        new Connection(socket).start();
-      }
+      serve(server);
+    }
+  }
+
+  /** Accepts connections until the socket is closed, and then throws. */
+  void serve(ServerSocket server) throws IOException {
+    while (true) {
+      Socket socket = server.accept();
+      socket.setTcpNoDelay(true);
+      new Connection(socket).start();
     }
   }
 

@@ -146,6 +146,17 @@ final class Script {
     return this;
   }
 
+  /** The consumer group handles one record. */
+  Script consumed(long offset, String key) {
+    long op = call("group", "consume", "n1/a", "group");
+    line(
+        "group",
+        "ok",
+        "consume",
+        "'op':%d,'offsets':['%d'],'values':['%s']".formatted(op, offset, key));
+    return this;
+  }
+
   static String array(String... keys) {
     return keys.length == 0 ? "[]" : "['" + String.join("','", keys) + "']";
   }

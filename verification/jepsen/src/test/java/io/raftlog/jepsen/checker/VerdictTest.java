@@ -35,6 +35,31 @@ class VerdictTest {
   }
 
   @Test
+  void shouldAcceptRedeliveryToTheConsumerGroup() {
+    script.append("p0/0v0", 0).append("p1/0v0", 1);
+    script.consumed(1, "p1/0v0").consumed(0, "p0/0v0").consumed(1, "p1/0v0");
+    script.finalLog("p0/0v0", "p1/0v0");
+
+    assertThat(script.verdict().isValid()).isTrue();
+  }
+
+  @Test
+  void shouldCatchARecordThatTheConsumerGroupMissed() {
+    script.appended(script.append("p0/0v0", 2, 0), 0).consumed(0, "p0/0v0");
+    script.finalLog("p0/0v0", "p0/1v0");
+
+    assertOnly(Anomaly.UNDELIVERED);
+  }
+
+  @Test
+  void shouldCatchAConsumedRecordThatIsNotInTheLog() {
+    script.append("p0/0v0", 0).consumed(0, "p1/0v0");
+    script.finalLog("p0/0v0");
+
+    assertOnly(Anomaly.INCONSISTENT_OFFSETS);
+  }
+
+  @Test
   void shouldCatchALostWrite() {
     script.append("p0/0v0", 0).append("p1/0v0", 1);
     script.finalLog("p0/0v0");
