@@ -89,12 +89,12 @@ final class ElectionReport {
 
       ![Time without a leader, p99](elections.png)
 
-      - **A broadcast takes 15 ms**, as in the thesis. An election here takes two, because pre-votes come first and a
-        candidate stores its own vote before it asks for others. So the medians are higher.
+      - **A broadcast takes 15 ms**, as in the thesis. A raftlog election needs two broadcasts, because pre-votes come first and a
+        candidate stores its own vote before it requests votes. The medians are therefore higher.
       - **An election takes 15 ms**, as long as in the thesis; the bars show this column. The longest times are shorter,
-        because fewer candidates compete: a replica that still asks for pre-votes votes for the first candidate.
+        because fewer candidates compete: a replica that is still collecting pre-votes votes for the first candidate.
       - **Crash noticed:** half of the other servers see their connections break. That hardly helps, since the rest
-        refuse pre-votes until they miss the leader too. When a process dies, all notice it, and elect much sooner.
+        reject pre-votes until their own timeouts expire. When a real process dies, all servers notice it, and elect a leader much sooner.
       """;
 
   /** Sorted times without a leader. */

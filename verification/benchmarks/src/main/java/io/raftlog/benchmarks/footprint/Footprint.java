@@ -71,7 +71,7 @@ public final class Footprint {
     figures.put(
         "idle, % of a core",
         100 * (ask(others, Request.CPU_NANOS) - cpu) / (System.nanoTime() - began));
-    figures.put("MiB beside the heap: JVM alone", bare);
+    figures.put("off-heap MiB: JVM alone", bare);
     figures.put("started", started);
     figures.put("after load", ask(others, Request.BESIDE_HEAP_MIB));
     figures.put("live heap MiB", ask(others, Request.HEAP_MIB));

@@ -154,7 +154,7 @@ final class AppendSection {
       return;
     }
     lines.add("");
-    lines.addAll(Method.heading("## Loads as services make them", "services"));
+    lines.addAll(Method.heading("## Many logs and many producers", "services"));
     List<Bars.Panel> panels = new ArrayList<>();
     for (Pair pair : pairs) {
       List<Bars.Bar> bars = new ArrayList<>();

@@ -87,7 +87,7 @@ public final class Report {
     lines.clear();
     lines.addAll(Method.heading(title, "page"));
     lines.addAll(Method.text(key));
-    lines.add("[The benchmarks](../../verification/benchmarks/README.md) write this page.");
+    lines.add("[The benchmarks](../../verification/benchmarks/README.md) generate this page.");
   }
 
   private Path end(Path file, List<Results.Failure> failures) throws IOException {

@@ -27,7 +27,7 @@ final class ScenarioSection {
   private static Map<String, String> titles() {
     Map<String, String> titles = new LinkedHashMap<>();
     titles.put("read", "Reading back, and following the tail");
-    titles.put("restart", "A node that is opened again");
+    titles.put("restart", "Restarting a node");
     titles.put("idle", "Sixteen logs, idle and under load");
     titles.put("many-logs", "Many logs");
     titles.put("slow-follower", "A slow follower");
@@ -37,7 +37,7 @@ final class ScenarioSection {
     titles.put("state", "A state machine");
     titles.put("consume", "Consumers");
     titles.put("clients", "Clients");
-    titles.put("mixed", "Appends beside readers");
+    titles.put("mixed", "Appends with concurrent readers");
     titles.put("sustained", "Load for minutes");
     titles.put("metrics", "The cost of metrics");
     titles.put("compression", "Compression");

@@ -55,8 +55,8 @@ public final class AddNodeScenario implements Scenario {
                 "a fourth node catches up",
                 compared(learning, before)
                     .put("records missing", missing)
-                    .put("its lag in the end, records", Math.max(0, lag))),
-            setting.observed("it gets the vote", compared(switching, before)),
+                    .put("final lag, records", Math.max(0, lag))),
+            setting.observed("it becomes a voter", compared(switching, before)),
             setting.observed(
                 "four voters",
                 compared(after, before)

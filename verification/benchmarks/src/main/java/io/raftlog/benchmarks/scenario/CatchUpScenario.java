@@ -33,7 +33,7 @@ public final class CatchUpScenario implements Scenario {
       load.stop();
       double perSecond = FigureMap.perSecond(missing, window.used().nanos());
       return List.of(
-          setting.observed("all well", before),
+          setting.observed("healthy", before),
           setting.observed("one node down", down),
           setting.observed(
               "it catches up",

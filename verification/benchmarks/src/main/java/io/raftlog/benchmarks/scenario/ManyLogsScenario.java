@@ -43,7 +43,7 @@ public final class ManyLogsScenario implements Scenario {
     long began = System.nanoTime();
     try (LocalCluster cluster = new LocalCluster(setting.directory().resolve("idle"), IDLE_LOGS)) {
       figures.put("first starts s", (System.nanoTime() - began) / 1e9);
-      figures.put("then formed s", secondsUntilElected(cluster, IDLE_LOGS));
+      figures.put("bootstrap s", secondsUntilElected(cluster, IDLE_LOGS));
       cluster.reopen();
       figures.put("elected after restarts s", secondsUntilElected(cluster, IDLE_LOGS));
       Thread.sleep(setting.warmUp().toMillis());

@@ -149,7 +149,7 @@ public final class RetentionScenario implements Scenario {
       load.warmUp(setting.duration().dividedBy(2));
       observations.add(
           setting.observed(
-              tables + ", all well", new FigureMap().putLoad(load.measure(setting.duration()))));
+              tables + ", healthy", new FigureMap().putLoad(load.measure(setting.duration()))));
       catchUp(cluster, load, setting, tables);
     }
   }

@@ -47,10 +47,10 @@ public final class SlowFollowerScenario implements Scenario {
       slow.get(node).delay(Duration.ZERO);
       load.stop();
       return List.of(
-          setting.observed("all well", well),
+          setting.observed("healthy", well),
           setting.observed(
               "one follower 20 ms slower",
-              new FigureMap().putLoad(window).put("its lag in the end, records", lag)));
+              new FigureMap().putLoad(window).put("final lag, records", lag)));
     }
   }
 }

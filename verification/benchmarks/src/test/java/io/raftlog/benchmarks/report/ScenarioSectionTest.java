@@ -26,7 +26,7 @@ class ScenarioSectionTest {
             "### Sixteen logs, idle and under load",
             "|  | % of one core |",
             "| idle | 1.5 |",
-            "### Appends beside readers",
+            "### Appends with concurrent readers",
             "|  | appends/s | p99 ms |",
             "| alone | 200 (100–300) | 3.0 (2.0–4.0) |",
             "| beside | 100 | – |");

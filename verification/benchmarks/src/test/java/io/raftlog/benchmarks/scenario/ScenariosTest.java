@@ -68,7 +68,7 @@ class ScenariosTest {
 
     assertThat(observations)
         .extracting(Observation::what)
-        .containsExactly("all well", "one node down", "it catches up");
+        .containsExactly("healthy", "one node down", "it catches up");
     assertThat(observations.get(2).figures().get("records missing")).isPositive();
   }
 
