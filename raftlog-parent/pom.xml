@@ -687,6 +687,8 @@
                       <exclude>*.internal</exclude>
                       <!-- Not exported by its module. -->
                       <exclude>io.raftlog.rocksdb.files</exclude>
+                      <!-- A new annotation element with a default is compatible, but japicmp treats it as a new abstract method. -->
+                      <exclude>io.raftlog.spring.RaftLogListener#unknownTypes()</exclude>
                     </excludes>
                     <onlyModified>true</onlyModified>
                     <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
