@@ -69,6 +69,8 @@ class NewGroupContractTest {
       assertThat(get(log.append("p", 0, bytes("a"))).offset()).isZero();
       failure(feed.subscribed(), OffsetOutOfRangeException.class);
       failure(feed.ended(), OffsetOutOfRangeException.class);
+      get(feed.stopped());
+      assertThat(feed.status().problem()).contains("OffsetOutOfRangeException");
     }
   }
 
@@ -136,6 +138,18 @@ class NewGroupContractTest {
 
       soon(() -> !handled.isEmpty());
       assertThat(handled).containsExactly("new");
+    }
+  }
+
+  @Test
+  void shouldDeliverToManySlicedGroupsThatAreCreatedConcurrently() {
+    try (TestCluster cluster = TestCluster.started(3)) {
+      RaftLog log = cluster.log("n1");
+      IntStream.range(0, 30).forEach(i -> log.consume("g" + i, LATEST.withSlices(4), this::handle));
+
+      get(log.append("p", 0, bytes("a")));
+
+      soon(() -> handled.size() >= 30);
     }
   }
 }

@@ -69,6 +69,7 @@ final class GroupConsumer implements ConsumerFeed {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private volatile boolean isEnding;
+  private volatile String endCause = "";
   private volatile long leaseEndNanos;
   private volatile GroupMember presence;
   private volatile ConsumerStatus status;
@@ -217,6 +218,7 @@ final class GroupConsumer implements ConsumerFeed {
         && !(cause instanceof NodeClosedException)
         && !(cause.getCause() instanceof LogDroppedException)) {
       LOG.error("{} has ended", call.label(), cause);
+      endCause = cause.toString();
     }
     call.ports().complete(() -> ended.completeExceptionally(cause));
     beginStop();
@@ -488,7 +490,7 @@ final class GroupConsumer implements ConsumerFeed {
         owned.isEmpty() ? ConsumerStatus.State.STANDBY : ConsumerStatus.State.ACTIVE;
     if (isEnding && slices.isEmpty()) {
       state = ConsumerStatus.State.STOPPED;
-      why = "";
+      why = endCause;
     } else if (!problem.isEmpty() || blocked.filter(slice -> !goesOnByItself(slice)).isPresent()) {
       state = ConsumerStatus.State.BLOCKED;
     }

@@ -134,7 +134,13 @@ public final class Seeks {
         .thenCompose(offset -> seek(group, Mode.SLICE, slices, Math.min(offset, log.endOffset())));
   }
 
-  /** Creates a group at an offset, unless it exists. This instance must have caught up. */
+  /**
+   * Creates a group at an offset, unless it exists. This instance must have caught up.
+   *
+   * <p>Slices need a seek, but a log accepts only one seek per round trip, and none until all
+   * members support it. Appends are waiting, so the fallback is a plain subscription, which its
+   * first owner divides.
+   */
   CompletableFuture<Void> create(SubscriptionId group, int slices, long offset) {
     if (slices == 1) {
       return createPlain(group, offset);
@@ -144,8 +150,7 @@ public final class Seeks {
       return done();
     }
     return trySeek(lastSeek, group, Mode.SLICE, slices, offset)
-        .thenCompose(isDone -> isDone ? done() : create(group, slices, offset))
-        // Slices need all members to be updated. A plain subscription keeps the records until then.
+        .thenCompose(isDone -> isDone ? done() : createPlain(group, offset))
         .exceptionallyCompose(
             thrown ->
                 Futures.cause(thrown) instanceof BackpressureException
