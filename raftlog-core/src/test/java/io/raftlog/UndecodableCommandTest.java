@@ -68,4 +68,42 @@ class UndecodableCommandTest {
       get(log.append("p", 0, BAD));
     }
   }
+
+  @Test
+  void shouldThrottleAClientUntilItsMemberHasStartedTheStateMachine() {
+    try (ServedCluster cluster = new ServedCluster(TestCluster.CALM)) {
+      RaftLogClient client = cluster.client("newer", ServedCluster.TOKEN, "n2");
+      // The wait counts from the opening of the log, so open it after the cluster's startup.
+      get(cluster.node("n1").createLog("sums", TestCluster.CALM));
+      get(cluster.node("n2").createLog("sums"));
+      var sum = cluster.node("n1").replicatedTyped("sums", TypedMachineTest.Sum::new);
+      get(sum.submit(2L));
+      RaftLog log = client.log("sums");
+      Subscription results = get(log.subscription("results"));
+
+      var append = log.append("bad", 0, BAD);
+      var commit = results.commit(1, List.of(Message.of(BAD)));
+      var valid = log.append("good", 0, bytes("3"));
+      // This round trip lets the member receive the writes first.
+      get(log.subscription("later"));
+      cluster.node("n2").replicatedTyped("sums", TypedMachineTest.Sum::new);
+
+      assertThat(ServedCluster.thrownBy(append)).hasStackTraceContaining("cannot be decoded");
+      assertThat(ServedCluster.thrownBy(commit)).hasStackTraceContaining("cannot be decoded");
+      get(valid);
+      assertThat(get(sum.submit(4L)).value()).isEqualTo(9);
+    }
+  }
+
+  @Test
+  void shouldAcceptRecordsOnAMemberThatNeverStartsTheStateMachine() {
+    try (ServedCluster cluster = new ServedCluster(TestCluster.CALM)) {
+      var sum = cluster.node("n1").replicatedTyped(LOG, TypedMachineTest.Sum::new);
+      get(sum.submit(2L));
+
+      get(cluster.client("newer", ServedCluster.TOKEN, "n2").log(LOG).append("p", 0, bytes("3")));
+
+      assertThat(get(sum.submit(4L)).value()).isEqualTo(9);
+    }
+  }
 }

@@ -54,6 +54,11 @@ record LocalCommands(LocalLog log) implements Commands, Host.Machine {
     return log.machine().isPresent() ? !log.isMachineReady() : log.replica.positions().hasMachine();
   }
 
+  @Override
+  public boolean awaitsCodec() {
+    return log.awaitsCodec();
+  }
+
   private static byte[] answer(StateMachine state, String name, byte[] arguments) {
     if (state instanceof NamedQueries queries) {
       return Objects.requireNonNull(queries.answer(name, arguments), "the query has returned null");

@@ -18,12 +18,18 @@ import io.raftlog.internal.support.CodecCalls;
 import io.raftlog.internal.support.threads.NodeThreads;
 import java.lang.ref.WeakReference;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The parts of one log that is open on this node. Any thread. */
 final class LocalLog {
+  /**
+   * How long the application has to start its state machine before clients' records go unchecked.
+   */
+  private static final long CODEC_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   final NodeLog api;
   final ReplicaBackend backend;
   final Replica replica;
@@ -32,6 +38,10 @@ final class LocalLog {
   private final AtomicReference<@Nullable MachineThreads> machine = new AtomicReference<>();
   private volatile WeakReference<@Nullable StateMachine> lastState = new WeakReference<>(null);
   private volatile boolean hadMachine;
+  private final long openedNanos = System.nanoTime();
+
+  /** Whether a state machine has provided its command codec, or has turned out to be untyped. */
+  private volatile boolean isCodecKnown;
 
   LocalLog(NodeLog api, ReplicaBackend backend, LogOptions options, ErasableLog storage) {
     this.api = api;
@@ -73,6 +83,7 @@ final class LocalLog {
     replica
         .machine()
         .setCommandCheck(commands == null ? null : payload -> checkCommand(commands, payload));
+    isCodecKnown = commands != null;
     MachineLog log =
         new MachineLog(replica, options.maxPayloadBytes(), callbacks, threads, api.gate()::isOpen);
     return threads.start(
@@ -89,7 +100,19 @@ final class LocalLog {
       Codec<?> commands = typed.commandCodec();
       replica.machine().setCommandCheck(payload -> checkCommand(commands, payload));
     }
+    isCodecKnown = true;
     return state;
+  }
+
+  /**
+   * Whether the log has a state machine that this node is probably about to start. A node may never
+   * start it, so the wait ends well before a throttled append would time out.
+   */
+  boolean awaitsCodec() {
+    return !isCodecKnown
+        && replica.positions().hasMachine()
+        && System.nanoTime() - openedNanos
+            < Math.min(CODEC_WAIT_NANOS, replica.config().appendTimeoutNanos() / 2);
   }
 
   /**

@@ -24,6 +24,11 @@ public interface Host {
     /** Whether the log has a machine that is missing, stopped or far behind on this node. */
     boolean isStalled();
 
+    /** Whether clients' records must wait, because this member cannot validate commands yet. */
+    default boolean awaitsCodec() {
+      return false;
+    }
+
     CompletableFuture<Answer> submit(byte[] command);
 
     /**

@@ -76,6 +76,10 @@ final class ServedWrites {
   private void append(long id, Append append) {
     ProducerId producer = ProducerId.of(append.getProducer());
     RecordBodies records = records(append.getProducer(), append.getRecords());
+    if (!admitsRecords(id)) {
+      isPutOff = true;
+      return;
+    }
     log.backend.sizes().check(producer, append.getFirstSequence(), records);
     if (append.getRegistration() < 0) {
       throw new IllegalArgumentException("a registration must not be negative");
@@ -112,6 +116,19 @@ final class ServedWrites {
     }
     return RecordBodies.parse(
         encoded.asReadOnlyByteBuffer(), header -> !header.equals(MachineLog.REQUEST_HEADER));
+  }
+
+  /** Throttles records that cannot be validated yet. Must be called before the validation. */
+  private boolean admitsRecords(long id) {
+    boolean mustWait = log.machine.awaitsCodec();
+    if (mustWait) {
+      attachment.later(
+          id,
+          Attachment.PAUSE_MILLIS,
+          "log %s: the member has not started its state machine yet, so it cannot validate records; retry later"
+              .formatted(log.id()));
+    }
+    return !mustWait;
   }
 
   private boolean admitsName(long id, ProducerId producer) {
@@ -180,6 +197,9 @@ final class ServedWrites {
     }
     if (run instanceof ControlRun.Position commit && !control.getResults().isEmpty()) {
       RecordBodies results = records(control.getName(), control.getResults());
+      if (!admitsRecords(id)) {
+        return;
+      }
       log.backend.sizes().check(commit.subscription().name(), 0, results);
       run = commit.with(List.of(results));
     }
