@@ -1,11 +1,11 @@
 package io.raftlog;
 
 /**
- * The append was handed to a leader, but its outcome was not known when the deadline passed or the
- * node was closed. The record may be in the log, now or later. Retry with the same producer,
- * sequence and payload, any number of times, on any node: if the record is in the log, the outcome
- * is {@link AppendResult.Outcome#DUPLICATE}. That holds as long as the log remembers the producer;
- * see {@link LogOptions.Builder#maxProducers}.
+ * Thrown when an append reached a leader, but timed out or the node was closed before the outcome
+ * was known. The record may be in the log, now or later. Retry on any node with the same producer
+ * id, sequence number and payload: if the record is already stored, the outcome is {@link
+ * AppendResult.Outcome#DUPLICATE}. Retries are deduplicated until the producer id expires or is
+ * evicted; see {@link LogOptions.Builder#maxProducers}.
  */
 public final class AppendOutcomeUnknownException extends RaftLogException {
   private static final long serialVersionUID = 1;

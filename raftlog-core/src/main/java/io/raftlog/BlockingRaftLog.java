@@ -9,14 +9,13 @@ import java.util.List;
  * Subscriptions and the status are available only in {@link RaftLog}. Thread-safe.
  *
  * <p>Each method throws the {@link RaftLogException} with which the future fails, with the caller's
- * stack trace. On a node's thread on which futures complete, each method would wait for itself.
- * There it throws an {@link IllegalStateException} and does nothing. Subscribers may call these
- * methods.
+ * stack trace. On a node's callback thread, where blocking would deadlock, each method throws an
+ * {@link IllegalStateException} and does nothing. Subscribers may call these methods.
  *
  * <p>If the thread is interrupted before the call, the method throws {@link InterruptedException}
- * and does nothing. If it is interrupted while it waits, the method throws at once. That does not
- * undo an append: the record may be in the log now or later. To find out, append again with the
- * same sequence, which is safe as long as the log remembers the producer. An interrupted read is
+ * and does nothing. If it is interrupted while it waits, the method throws immediately. That does
+ * not undo an append: the record may be in the log now or later. To find out, append again with the
+ * same sequence, which is safe until the producer id expires or is evicted. An interrupted read is
  * cancelled.
  */
 public interface BlockingRaftLog {
@@ -24,7 +23,7 @@ public interface BlockingRaftLog {
    * Appends one record; see {@link RaftLog#append(String, long, byte[])}.
    *
    * @param producerId the producer's id, 1 to 255 bytes of UTF-8
-   * @param sequence the producer's number for this record
+   * @param sequence the record's sequence number
    * @param payload may be empty
    * @return the record's offset
    * @throws RaftLogException when the append failed; {@link RaftLogException#fate} says whether the
@@ -37,7 +36,7 @@ public interface BlockingRaftLog {
    * Appends several records atomically; see {@link RaftLog#append(String, long, List)}.
    *
    * @param producerId the producer's id, 1 to 255 bytes of UTF-8
-   * @param firstSequence the producer's number for the first record
+   * @param firstSequence the sequence number of the first record
    * @param payloads at least one
    * @return the first record's offset
    * @throws RaftLogException as above
@@ -50,7 +49,7 @@ public interface BlockingRaftLog {
    * Appends a message; see {@link RaftLog#append(String, long, Message)}.
    *
    * @param producerId the producer's id, 1 to 255 bytes of UTF-8
-   * @param sequence the producer's number for this record
+   * @param sequence the record's sequence number
    * @param message payload, key and headers
    * @return the record's offset
    * @throws RaftLogException as above
@@ -63,7 +62,7 @@ public interface BlockingRaftLog {
    * Appends several messages atomically; see {@link RaftLog#appendMessages}.
    *
    * @param producerId the producer's id, 1 to 255 bytes of UTF-8
-   * @param firstSequence the producer's number for the first record
+   * @param firstSequence the sequence number of the first record
    * @param messages at least one
    * @return the first record's offset
    * @throws RaftLogException as above

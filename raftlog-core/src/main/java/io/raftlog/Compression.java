@@ -6,19 +6,19 @@ package io.raftlog;
  */
 public enum Compression {
   /**
-   * Compresses a log that was begun by a version which has compression. An older log keeps its
-   * format, so that its nodes can go back to their older version. An imported log is compressed if
-   * its file has compressed records.
+   * Compresses logs that were created by a version that supports compression. Older logs keep their
+   * format, so that you can still downgrade. An imported log is compressed if its file contains
+   * compressed records.
    */
   AUTO,
 
   /**
-   * Compresses new records. A version without compression cannot read or follow the log afterwards:
-   * it may start, but its replica stops at the first read of a compressed entry. A log that such a
-   * version made with {@code createLog} ignores this value, and keeps its format.
+   * Compresses new records, even in logs that predate compression, except for such logs made with
+   * {@code createLog}. You cannot downgrade afterwards: a version without compression may start,
+   * but its replica stops when it first reads a compressed entry.
    */
   ON,
 
-  /** Stores new records as they are. Those that are compressed already stay so. */
+  /** Stores new records uncompressed. Existing records are not changed. */
   OFF
 }

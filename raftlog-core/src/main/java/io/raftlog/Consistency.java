@@ -3,14 +3,16 @@ package io.raftlog;
 /** Which records a read is guaranteed to see. */
 public enum Consistency {
   /**
-   * The committed prefix that this node knows: never wrong, but perhaps not the newest. Needs no
-   * message. Includes every append that was acknowledged on this node since it was started. After a
-   * crash the node may know less than before, until it hears from a leader.
+   * Reads the records that this node knows to be committed, without contacting other nodes. The
+   * newest records may be missing, but every append that this node has acknowledged since it
+   * started is included. After a crash, the node may return fewer records than before until it
+   * hears from a leader.
    */
   LOCAL,
   /**
-   * Every append that was acknowledged on any node before the read was called. Needs a round trip
-   * to a quorum; on a follower, also one to the leader. Relies on no clock.
+   * Sees every append that was acknowledged on any node before the read was called. Requires a
+   * round trip to a quorum and, on a follower, another round trip to the leader. Does not depend on
+   * clocks.
    */
   LINEARIZABLE
 }

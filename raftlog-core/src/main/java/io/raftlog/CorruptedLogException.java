@@ -3,11 +3,11 @@ package io.raftlog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stored bytes do not match their checksum, and no intact copy could be fetched from another member
- * and stored. A corrupted entry is never served. Only this read fails: the replica goes on, and
- * keeps asking for a copy. Read on another node, or here when a member with a copy is back. If no
- * member has one, the message names the {@link RaftLog#trimBefore} that drops the entry. The failed
- * call appended nothing.
+ * Thrown when a stored entry fails its checksum and could not be repaired from another member. A
+ * corrupted entry is never served. Only this read fails: the replica keeps running and keeps
+ * requesting an intact copy. Read on another node, or retry when a member with an intact copy is
+ * available. If no member has a copy, the message names the {@link RaftLog#trimBefore} call that
+ * drops the entry. The failed call appended nothing.
  */
 public final class CorruptedLogException extends RaftLogException {
   private static final long serialVersionUID = 1;

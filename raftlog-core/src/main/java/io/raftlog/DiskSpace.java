@@ -1,33 +1,33 @@
 package io.raftlog;
 
 /**
- * How much room a node's disk had when its storage last measured it.
+ * The free space on a node's disk, as last measured by its storage.
  *
- * @param level what the free space means; the storage has the thresholds
+ * @param level how full the disk is, according to the storage's thresholds
  * @param freeBytes the bytes that the storage can still write
  * @param totalBytes the size of the disk
  */
 public record DiskSpace(Level level, long freeBytes, long totalBytes) {
   /** How full a disk is, in ascending order. */
   public enum Level {
-    /** There is enough room. */
+    /** There is enough free space. */
     OK,
-    /** An operator should make room. Nothing is refused yet. */
+    /** Free space is low, and an operator should free some. All writes are still accepted. */
     LOW,
     /**
      * Only a reserve is left. While this node leads, or a majority needs it, new appends of records
-     * fail with {@link BackpressureException}. Elections, trims, checkpoints, the positions of
-     * subscriptions and the snapshots of state machines are still written.
+     * fail with {@link BackpressureException}. Elections, trims, checkpoints, committed offsets and
+     * the snapshots of state machines are still written.
      */
     FULL,
     /**
-     * The reserve is running out. This node gets no more records, not even those in flight, and
-     * refuses the appends and snapshots that are called on it.
+     * The reserve is running out. No more records are replicated to this node, including records in
+     * flight, and it rejects local appends and snapshots.
      */
     EXHAUSTED;
 
     /**
-     * Whether at most the reserve is left.
+     * Returns whether the free space has dropped to the reserve or below.
      *
      * @return true for {@link #FULL} and {@link #EXHAUSTED}
      */

@@ -7,7 +7,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Tells the fate of a failed call, and whether a retry can help. Immutable.
+ * Classifies a failure: whether the call took effect, and whether a retry can succeed. Immutable.
  *
  * <pre>{@code
  * Failure failure = Failure.of(thrown);
@@ -15,12 +15,15 @@ import java.util.concurrent.TimeoutException;
  * }</pre>
  */
 public final class Failure {
-  /** Whether the failed call has taken effect. An earlier call of the same request is not meant. */
+  /**
+   * Whether the failed call took effect. This says nothing about earlier attempts of the same
+   * request.
+   */
   public enum Effect {
     /** The call has changed nothing, and never will. */
     NONE,
     /**
-     * The call may take effect, now or later. Repeat an append only with the same producer and
+     * The call may take effect, now or later. Retry an append only with the same producer and
      * sequence, and a command only with the same request id.
      */
     POSSIBLE,
@@ -28,13 +31,13 @@ public final class Failure {
     CERTAIN
   }
 
-  /** Whether the same call can succeed. {@link Effect} tells whether it is safe to repeat. */
+  /** Whether a retry can succeed. {@link Effect} tells whether a retry is safe. */
   public enum Retry {
-    /** On this node after a pause, or on another node. */
+    /** A retry can succeed on this node after a backoff, or on another node. */
     LATER,
-    /** Only on another node. */
+    /** A retry can succeed only on another node. */
     ELSEWHERE,
-    /** Not as it is. The exception says what to change. */
+    /** Retrying the same call will not help. The exception says what to change. */
     NEVER
   }
 
@@ -65,17 +68,19 @@ public final class Failure {
   }
 
   /**
-   * The exception itself.
+   * Returns the underlying exception.
    *
-   * @return it without any {@link CompletionException} or {@link ExecutionException} around it
+   * @return the exception, without any {@link CompletionException} or {@link ExecutionException}
+   *     around it
    */
   public Throwable cause() {
     return cause;
   }
 
   /**
-   * Whether the call has taken effect. A change of logs or {@link Members} is the exception: it may
-   * still happen after any {@link RaftLogException}, and is safe to repeat.
+   * Returns whether the call took effect. This does not apply to creating or deleting logs, or to a
+   * change of {@link Members}: these operations may still complete after any {@link
+   * RaftLogException}, and are safe to retry.
    *
    * @return the call's fate
    */
@@ -106,10 +111,10 @@ public final class Failure {
   }
 
   /**
-   * Whether the same call can succeed, and where.
+   * Returns whether a retry can succeed, and on which node.
    *
-   * @return {@link Retry#LATER} also when the caller has ended its wait by a timeout, a
-   *     cancellation or an interrupt
+   * @return the advice, which is {@link Retry#LATER} if the caller stopped waiting because of a
+   *     timeout, cancellation or interrupt
    */
   public Retry retry() {
     if (cause instanceof NoLeaderException

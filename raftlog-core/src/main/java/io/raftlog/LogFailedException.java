@@ -4,8 +4,9 @@ import io.raftlog.internal.replica.port.LogDroppedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node cannot serve the call, and waiting does not help. {@link #reason} says why, and what to
- * do. An append that was in flight on this node may be in the log ({@link #fate}).
+ * Thrown when this node cannot serve the call and waiting will not help. {@link #reason} gives the
+ * cause and the remedy. An append that was in flight on this node may be in the log; see {@link
+ * #fate}.
  */
 public final class LogFailedException extends RaftLogException {
   private static final long serialVersionUID = 1;
@@ -13,19 +14,20 @@ public final class LogFailedException extends RaftLogException {
   /** Why the node cannot serve the call. */
   public enum Reason {
     /**
-     * This node's replica has stopped for good: its disk failed, or it found its own state to be
-     * wrong. The other nodes go on: repeat the call there, with the same sequence. Replace the disk
-     * or the machine, and start the node again.
+     * This node's replica has stopped permanently, because its disk failed or it detected an
+     * inconsistent state. Retry on another node with the same sequence number. Replace the disk or
+     * the host, and restart the node.
      */
     REPLICA_STOPPED,
     /**
-     * A read failed, and the replica goes on. Read on another node. This version does not report
-     * it: a failing storage stops the replica, and damage is a {@link CorruptedLogException}.
+     * A read failed, but the replica is still running. Read on another node. This version never
+     * reports this reason: a storage failure stops the replica, and corruption causes a {@link
+     * CorruptedLogException}.
      */
     READ_FAILED,
     /** The log was deleted on all nodes. Nothing is broken. */
     LOG_DELETED,
-    /** The log's state machine was removed on all nodes. The log goes on. */
+    /** The log's state machine was removed on all nodes. The log remains available. */
     STATE_MACHINE_REMOVED
   }
 

@@ -7,79 +7,78 @@ import java.util.Objects;
 
 /**
  * Configures the timing and limits of a log. Immutable. The defaults suit a local network and
- * ordinary disks. All nodes should have the same options, but different ones do not endanger the
- * log.
+ * ordinary disks. All nodes should have the same options, but differences do not put data at risk.
  */
 public final class LogOptions {
   /**
-   * How long a follower waits for a message of its leader before it calls for an election. Each
-   * wait is random, from one to two times this long. 500 ms: five heartbeats, so that a garbage
-   * collection or a delayed packet does not cost a leader its role.
+   * The default election timeout: 500 ms. A follower starts an election when it has not heard from
+   * its leader for a random time between one and two timeouts. The default spans five heartbeats,
+   * so that a garbage collection or a delayed packet does not cause a leader change.
    */
   public static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofMillis(500);
 
   /**
-   * How often an idle leader sends heartbeats. 100 ms: 40 messages a second among three nodes. The
-   * heartbeats of all logs that a node leads are sent together. When a leader's connections break,
-   * its followers call for an election one after the other, this far apart.
+   * The default interval between an idle leader's heartbeats: 100 ms, or 40 messages per second
+   * among three nodes. A node sends the heartbeats of all logs that it leads together. When a
+   * leader's connections break, its followers start elections staggered by this interval.
    */
   public static final Duration DEFAULT_HEARTBEAT_INTERVAL = Duration.ofMillis(100);
 
   /**
-   * How long an append may be in flight before it fails. 30 s: longer than any election, so that
-   * appends fail only when a majority is lost.
+   * The default time that an append may be in flight before it fails: 30 seconds. This outlasts an
+   * election, so appends time out only when no majority is available.
    */
   public static final Duration DEFAULT_APPEND_TIMEOUT = Duration.ofSeconds(30);
 
   /**
-   * The longest payload, in bytes. 1 MiB: store larger data in a file, and append the file's name.
+   * The default maximum payload size: 1 MiB. Store larger data elsewhere, and append a reference to
+   * it.
    */
   public static final int DEFAULT_MAX_PAYLOAD_BYTES = 1 << 20;
 
   /**
-   * The largest batch, in bytes, and so the largest list of payloads. 2 MiB: large enough to be
-   * worth an fsync. A list also counts 82 bytes, the producer id and 9 bytes for each record. A
-   * {@link Message} also counts its key and headers, 5 bytes for itself and 5 for each header.
+   * The default maximum size of a batch, and therefore of an atomically appended list: 2 MiB. In
+   * addition to its payloads, a list counts 82 bytes, the producer id, and 9 bytes per record. A
+   * {@link Message} adds its key and headers, 5 bytes for itself and 5 bytes per header.
    */
   public static final int DEFAULT_MAX_BATCH_BYTES = 2 << 20;
 
   /**
-   * The most bytes of appends in flight, which are those called on this node that have no outcome
-   * yet. 64 MiB, or an eighth of the JVM's maximum heap if that is less, but at least 16 MiB. All
-   * logs of a node together may have an eighth of the heap in flight. Each {@link Producer} may
-   * hold as many bytes again, of appends that it has to repeat.
+   * The default maximum size of in-flight appends, which were called on this node and have not
+   * completed. It is an eighth of the JVM's maximum heap, bounded to between 16 and 64 MiB. All
+   * logs of a node also share a limit of an eighth of the heap. Each {@link Producer} may
+   * additionally buffer the same amount of appends that it must retry.
    */
   public static final long DEFAULT_MAX_IN_FLIGHT_BYTES =
       fitting(64L << 20, Runtime.getRuntime().maxMemory() / 8);
 
-  /** The most appends in flight on this node. 65,536. */
+  /** The default maximum number of in-flight appends on this node: 65,536. */
   public static final int DEFAULT_MAX_IN_FLIGHT_APPENDS = 1 << 16;
 
   /**
-   * The most reads that may wait on this node, for records or for a leader. 65,536: they take about
-   * 32 MB of memory.
+   * The default maximum number of reads that may wait on this node for records or for a leader:
+   * 65,536, which use about 32 MB of memory.
    */
   public static final int DEFAULT_MAX_WAITING_READS = 1 << 16;
 
   /**
-   * The most bytes of durable entries that are cached for readers and followers. The cache holds
-   * the newest entries. 32 MiB, or a sixteenth of the JVM's maximum heap if that is less, but at
-   * least 16 MiB. All logs of a node together cache a sixteenth of the heap. Up to this default, a
-   * busy log caches less while no reader or follower is behind.
+   * The default size of the cache that holds the newest durable entries for readers and followers.
+   * It is a sixteenth of the JVM's maximum heap, bounded to between 16 and 32 MiB. All logs of a
+   * node also share a limit of a sixteenth of the heap. Unless a larger size is configured, a busy
+   * log caches less while no reader or follower lags.
    */
   public static final long DEFAULT_CACHE_BYTES =
       fitting(32L << 20, Runtime.getRuntime().maxMemory() / 16);
 
   /**
-   * How many producers the log remembers. 10,000. The number is fixed when the log is formed. See
-   * {@link Builder#maxProducers}.
+   * The default number of producer ids that the log tracks for deduplication: 10,000. The number is
+   * fixed when the log is bootstrapped. See {@link Builder#maxProducers}.
    */
   public static final int DEFAULT_MAX_PRODUCERS = 10_000;
 
   /**
-   * How long the log remembers an idle producer. 7 days, counted while the log has a leader;
-   * afterwards the producer's id is unknown. The time is fixed when the log is formed. See {@link
-   * Builder#producerExpiry}.
+   * The default time after which an idle producer id expires: 7 days, counted while the log has a
+   * leader. The time is fixed when the log is bootstrapped. See {@link Builder#producerExpiry}.
    */
   public static final Duration DEFAULT_PRODUCER_EXPIRY = Duration.ofDays(7);
 
@@ -104,7 +103,7 @@ public final class LogOptions {
   /** The bytes that a batch needs beside one payload of maximum length. */
   private static final int BATCH_OVERHEAD_BYTES = 1024;
 
-  /** All defaults. */
+  /** The default options. */
   public static final LogOptions DEFAULT = builder().build();
 
   private final Builder values;
@@ -128,7 +127,8 @@ public final class LogOptions {
   }
 
   /**
-   * See {@link #DEFAULT_ELECTION_TIMEOUT}.
+   * Returns how long a follower waits for its leader before it starts an election. See {@link
+   * #DEFAULT_ELECTION_TIMEOUT}.
    *
    * @return the shortest election timeout
    */
@@ -137,7 +137,8 @@ public final class LogOptions {
   }
 
   /**
-   * See {@link #DEFAULT_HEARTBEAT_INTERVAL}.
+   * Returns the interval between an idle leader's heartbeats. See {@link
+   * #DEFAULT_HEARTBEAT_INTERVAL}.
    *
    * @return the heartbeat interval
    */
@@ -146,7 +147,8 @@ public final class LogOptions {
   }
 
   /**
-   * See {@link #DEFAULT_APPEND_TIMEOUT}.
+   * Returns how long an append may be in flight before it fails. See {@link
+   * #DEFAULT_APPEND_TIMEOUT}.
    *
    * @return the time limit of an append
    */
@@ -155,7 +157,8 @@ public final class LogOptions {
   }
 
   /**
-   * See {@link #DEFAULT_MAX_PAYLOAD_BYTES}.
+   * Returns the maximum payload size, including key and headers. See {@link
+   * #DEFAULT_MAX_PAYLOAD_BYTES}.
    *
    * @return bytes
    */
@@ -164,7 +167,7 @@ public final class LogOptions {
   }
 
   /**
-   * See {@link #DEFAULT_MAX_BATCH_BYTES}.
+   * Returns the maximum size of a batch. See {@link #DEFAULT_MAX_BATCH_BYTES}.
    *
    * @return bytes
    */
@@ -173,7 +176,8 @@ public final class LogOptions {
   }
 
   /**
-   * See {@link #DEFAULT_MAX_IN_FLIGHT_BYTES}.
+   * Returns the maximum total size of this node's in-flight appends. See {@link
+   * #DEFAULT_MAX_IN_FLIGHT_BYTES}.
    *
    * @return bytes
    */
@@ -182,7 +186,8 @@ public final class LogOptions {
   }
 
   /**
-   * See {@link #DEFAULT_MAX_IN_FLIGHT_APPENDS}.
+   * Returns the maximum number of in-flight appends on this node. See {@link
+   * #DEFAULT_MAX_IN_FLIGHT_APPENDS}.
    *
    * @return appends
    */
@@ -191,7 +196,8 @@ public final class LogOptions {
   }
 
   /**
-   * See {@link #DEFAULT_MAX_WAITING_READS}.
+   * Returns the maximum number of waiting reads on this node. See {@link
+   * #DEFAULT_MAX_WAITING_READS}.
    *
    * @return reads
    */
@@ -200,7 +206,7 @@ public final class LogOptions {
   }
 
   /**
-   * See {@link #DEFAULT_CACHE_BYTES}.
+   * Returns the maximum size of the cache of recent entries. See {@link #DEFAULT_CACHE_BYTES}.
    *
    * @return bytes
    */
@@ -208,7 +214,7 @@ public final class LogOptions {
     return values.cacheBytes;
   }
 
-  /** {@return what the log keeps; see {@link Builder#retention}} */
+  /** {@return the retention policy; see {@link Builder#retention}} */
   public Retention retention() {
     return values.retention;
   }
@@ -219,7 +225,8 @@ public final class LogOptions {
   }
 
   /**
-   * See {@link #DEFAULT_MAX_PRODUCERS}.
+   * Returns how many producer ids the log tracks for deduplication. See {@link
+   * #DEFAULT_MAX_PRODUCERS}.
    *
    * @return producers
    */
@@ -228,7 +235,7 @@ public final class LogOptions {
   }
 
   /**
-   * See {@link #DEFAULT_PRODUCER_EXPIRY}.
+   * Returns the time after which an idle producer id expires. See {@link #DEFAULT_PRODUCER_EXPIRY}.
    *
    * @return how long an idle producer is remembered
    */
@@ -236,7 +243,7 @@ public final class LogOptions {
     return values.producerExpiry;
   }
 
-  /** Collects options; {@link #build} checks them as a whole. Not thread-safe. */
+  /** Builds log options, which {@link #build} validates together. Not thread-safe. */
   public static final class Builder {
     private Duration electionTimeout = DEFAULT_ELECTION_TIMEOUT;
     private Duration heartbeatInterval = DEFAULT_HEARTBEAT_INTERVAL;
@@ -304,7 +311,7 @@ public final class LogOptions {
     }
 
     /**
-     * Sets the longest payload, including key and headers.
+     * Sets the maximum payload size, including key and headers.
      *
      * @param bytes at least 1
      * @return this builder
@@ -315,9 +322,9 @@ public final class LogOptions {
     }
 
     /**
-     * Sets the largest batch.
+     * Sets the maximum size of a batch.
      *
-     * @param bytes at least 1 KiB more than the longest payload, at most 16 MiB
+     * @param bytes at least 1 KiB more than the maximum payload size, at most 16 MiB
      * @return this builder
      */
     public Builder maxBatchBytes(int bytes) {
@@ -372,8 +379,8 @@ public final class LogOptions {
     }
 
     /**
-     * Sets what the log keeps. The leader's value counts, so set the same on every node. Once
-     * {@link RaftLog#changeRetention} has been called for the log, this option is ignored.
+     * Sets the retention policy. The leader's value applies, so set the same value on every node.
+     * Once {@link RaftLog#changeRetention} has been called for the log, this option is ignored.
      *
      * @param kept {@link Retention#FOREVER} by default
      * @return this builder
@@ -384,11 +391,10 @@ public final class LogOptions {
     }
 
     /**
-     * Sets whether records are compressed, with LZ4, for the disks and the followers. The leader's
-     * value counts, so set the same on every node. The leader compresses a batch of at least 4 KiB
-     * that shrinks by an eighth, and only while all members are known to run a version that has
-     * compression. A {@link Retention} counts the stored bytes; all other limits count uncompressed
-     * ones.
+     * Sets whether records are compressed with LZ4, on disk and during replication. The leader's
+     * value applies, so set the same value on every node. The leader compresses a batch if it is at
+     * least 4 KiB, shrinks by at least an eighth, and all members are known to support compression.
+     * A {@link Retention} counts stored bytes; all other limits count uncompressed bytes.
      *
      * @param mode {@link Compression#AUTO} by default
      * @return this builder
@@ -399,20 +405,19 @@ public final class LogOptions {
     }
 
     /**
-     * Sets how many producers the log remembers. When one more registers or appends, the log
-     * forgets the producer that was idle for longest. It spares those that were registered with
-     * {@link RaftLog#producer} while they take half of this limit at most. Use an id for each
-     * writer, not for each item: with an id for each request, the log forgets a producer after this
-     * many requests at most.
+     * Sets how many producer ids the log tracks for deduplication. When a new id exceeds the limit,
+     * the log evicts the id that has been idle the longest. Ids registered with {@link
+     * RaftLog#producer} are not evicted while they use at most half of the limit. Use one id per
+     * writer: with one id per request, an id is evicted after at most this many requests.
      *
-     * <p>When a forgotten producer appends its next sequence, the append fails with {@link
-     * UnknownProducerException}. But sequence 0 counts as a first append again: repeating an old
-     * append with sequence 0 stores it twice. {@link RaftLog#producer} also begins again, with a
-     * {@code lastSequence()} of -1. So retries are safe only while the producer is remembered. If a
-     * writer may be idle for long, as an outbox may, it keeps its {@link Producer} open. Otherwise
-     * this limit and {@link #producerExpiry} must be high enough.
+     * <p>Retries are deduplicated only while the id is tracked. After an eviction, an append with
+     * the next sequence number fails with {@link UnknownProducerException}, but sequence 0 counts
+     * as a new producer, so retrying it stores a duplicate. {@link RaftLog#producer} also starts
+     * over, with a {@code lastSequence()} of -1. A writer that may be idle for a long time, such as
+     * an outbox relay, should keep its {@link Producer} open. Otherwise, set this limit and {@link
+     * #producerExpiry} high enough.
      *
-     * <p>The limit is fixed when the log is formed, by the options of its first leader. Later
+     * <p>The limit is fixed when the log is bootstrapped, by the options of its first leader. Later
      * changes are ignored.
      *
      * @param producers 1 to 150,000
@@ -424,10 +429,10 @@ public final class LogOptions {
     }
 
     /**
-     * Sets how long the log remembers an idle producer, which neither appends nor is registered
-     * with {@link RaftLog#producer}. An open {@link Producer} is never idle in this sense. {@link
-     * #maxProducers} describes what happens when a producer is forgotten. This time, too, is fixed
-     * when the log is formed.
+     * Sets the time after which a producer id expires if it has neither appended nor been
+     * registered with {@link RaftLog#producer}. The id of an open {@link Producer} does not expire.
+     * Expiry has the same effects as eviction; see {@link #maxProducers}. The time is fixed when
+     * the log is bootstrapped.
      *
      * @param expiry more than the append timeout, so that no producer expires with appends in
      *     flight; 36,500 days at most
@@ -439,7 +444,7 @@ public final class LogOptions {
     }
 
     /**
-     * Checks the options as a whole.
+     * Validates and builds the options.
      *
      * @return the options
      * @throws IllegalArgumentException when options are invalid or conflict; the message names
@@ -484,11 +489,11 @@ public final class LogOptions {
               + MOST_IN_FLIGHT_BYTES);
       check(faults, maxInFlightAppends >= 1, "maxInFlightAppends must be at least 1");
       check(faults, maxWaitingReads >= 1, "maxWaitingReads must be at least 1");
-      check(faults, cacheBytes >= 0, "cacheBytes must not be negative, is " + cacheBytes);
+      check(faults, cacheBytes >= 0, "cacheBytes must not be negative, but was " + cacheBytes);
       check(
           faults,
           maxProducers >= 1 && maxProducers <= MOST_PRODUCERS,
-          "maxProducers must be from 1 to " + MOST_PRODUCERS + ", is " + maxProducers);
+          "maxProducers must be from 1 to " + MOST_PRODUCERS + ", but was " + maxProducers);
       check(
           faults,
           producerExpiry.compareTo(appendTimeout) > 0

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *     After a leader whose clock was further ahead, timestamps return to the correct time
  * @param producerId the id of the producer that appended the record; for a result of {@link
  *     Subscription#commit(long, List)}, the subscription's name
- * @param sequence the producer's number for the record; {@link #NO_SEQUENCE} for such a result
+ * @param sequence the record's sequence number; {@link #NO_SEQUENCE} for a result appended with a
+ *     commit
  * @param key read-only, from position 0 to its limit; null when the record has no key
  * @param headers in the order in which they were added; unmodifiable
  * @param payload read-only, from position 0 to its limit. It shares memory with raftlog's cache, so
@@ -33,7 +34,7 @@ public record LogRecord(
   public static final long NO_SEQUENCE = -1;
 
   /**
-   * A view of the key with a position of its own.
+   * Returns a view of the key with an independent position.
    *
    * @return read-only, from position 0 to its limit; null when there is none
    */
@@ -43,7 +44,7 @@ public record LogRecord(
   }
 
   /**
-   * A view of the payload with a position of its own.
+   * Returns a view of the payload with an independent position.
    *
    * @return read-only, from position 0 to its limit
    */
@@ -53,8 +54,8 @@ public record LogRecord(
   }
 
   /**
-   * Describes the record for people. Shows the size of the payload and the names of the headers,
-   * but neither key nor payload.
+   * Returns a description with the payload size and the header names, but without the key or
+   * payload.
    *
    * @return one line
    */
@@ -76,7 +77,7 @@ public record LogRecord(
   }
 
   /**
-   * A copy of the payload.
+   * Returns a copy of the payload.
    *
    * @return its bytes
    */

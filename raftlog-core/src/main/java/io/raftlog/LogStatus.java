@@ -6,36 +6,37 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The state of a log's replica on one node, for people and health checks. A snapshot: all values
+ * The state of a log's replica on one node, for operators and health checks. A snapshot: all values
  * except the offsets, the peers and the disk are from the same moment. The offsets are never older
  * than the result of a read or an append on this node.
  *
  * @param role the replica's current role
  * @param term the Raft term
- * @param formed whether this replica knows that the log is formed. That happens once, when all
- *     members are present for the first time; until then there is no leader. Also false on a node
- *     whose storage was emptied, until it hears from the others
- * @param leader the leader that this replica knows. Empty until the log is formed; afterwards
+ * @param formed whether this replica knows that the log is bootstrapped. A log is bootstrapped
+ *     once, when all members first reach each other, and has no leader until then. Also false on a
+ *     node with a wiped disk until it hears from the other members
+ * @param leader the leader that this replica knows. Empty until the log is bootstrapped; afterwards
  *     present while this node and a majority can reach the leader
  * @param voting whether this replica votes and counts towards a majority. False until the log is
- *     formed, on a learner, and on a node whose storage was emptied until its re-admission is
- *     complete. This is what the replica knows: if a disk was replaced and the old disk comes back,
- *     the value is true until the node learns that its vote is gone. So before you stop another
- *     node, make an append on this node, wait until it succeeds, and check this value again
+ *     bootstrapped, on a learner, and on a node with a wiped disk until it is readmitted. This is
+ *     the replica's own view: if a disk was replaced and the old disk comes back, the value is true
+ *     until the node learns that its vote is gone. So before you stop another node, make an append
+ *     on this node, wait until it succeeds, and check this value again
  * @param startOffset the first offset that is retained
  * @param endOffset the end of what this node knows to be committed, exclusive
- * @param failure why the replica has stopped for good, if it has
+ * @param failure why the replica has stopped permanently, if it has
  * @param caughtUp whether this node has everything that a leader reported as committed, or is at
  *     most an election timeout behind; false without a leader
  * @param storageDelay how long the oldest write of this node's storage has been waiting to become
  *     durable; zero if there is none. Milliseconds under load, seconds when a disk hangs
  * @param peers the other members, ordered by id; empty when the replica has stopped
- * @param disk the room on this node's disk; empty if its storage does not measure that
- * @param fullDisks the members whose full disks make this node refuse appends of records, ordered
- *     by id; empty while it takes them. Does not affect {@link #isReady}: reads and trims go on
- * @param formationId the random id that the log got when it was formed, the same on all nodes;
- *     empty until this node knows it. A log that is formed again, also from a backup, gets another.
- *     Store it with offsets that are kept outside the log
+ * @param disk the free space on this node's disk; empty if its storage does not measure that
+ * @param fullDisks the members whose full disks make this node reject appends of records, ordered
+ *     by id; empty while it accepts appends. Does not affect {@link #isReady}, because reads and
+ *     trims still work
+ * @param formationId the random id assigned when the log was bootstrapped, the same on all nodes;
+ *     empty until this node knows it. A log that is bootstrapped again, even from a backup, gets a
+ *     new id. Store the id with any offsets that you keep outside the log
  */
 public record LogStatus(
     Role role,
@@ -53,8 +54,8 @@ public record LogStatus(
     List<NodeId> fullDisks,
     Optional<UUID> formationId) {
   /**
-   * The {@link #storageDelay} from which on a node is not ready. 5 s: a working disk is faster,
-   * even under load.
+   * The {@link #storageDelay} at which a node stops being ready: 5 seconds. A healthy disk is
+   * faster, even under load.
    */
   public static final Duration MAX_STORAGE_DELAY = Duration.ofSeconds(5);
 
@@ -65,11 +66,11 @@ public record LogStatus(
     /** Follows a leader, or waits for one. */
     FOLLOWER,
     /**
-     * Stands for election, or asks in a pre-vote whether it could win one. Also a leader whose log
-     * is not formed yet.
+     * Stands for election, or asks in a pre-vote whether it could win one. A leader also reports
+     * this role until its log is bootstrapped.
      */
     CANDIDATE,
-    /** The replica has stopped for good. */
+    /** The replica has stopped permanently. */
     FAILED,
     /** The node is closed. */
     CLOSED
@@ -91,7 +92,7 @@ public record LogStatus(
    * @param voting whether this replica votes
    * @param startOffset the first offset that is retained
    * @param endOffset the end of what is committed, exclusive
-   * @param failure why the replica has stopped for good, if it has
+   * @param failure why the replica has stopped permanently, if it has
    * @param caughtUp whether this node has what is committed
    * @param storageDelay how long the oldest write has been waiting
    * @param peers the other members
@@ -139,7 +140,7 @@ public record LogStatus(
    * @param voting whether this replica votes
    * @param startOffset the first offset that is retained
    * @param endOffset the end of what is committed, exclusive
-   * @param failure why the replica has stopped for good, if it has
+   * @param failure why the replica has stopped permanently, if it has
    * @param caughtUp whether this node has what is committed
    * @param storageDelay how long the oldest write has been waiting
    * @param peers the other members
@@ -183,7 +184,7 @@ public record LogStatus(
    * @param voting whether this replica votes
    * @param startOffset the first offset that is retained
    * @param endOffset the end of what is committed, exclusive
-   * @param failure why the replica has stopped for good, if it has
+   * @param failure why the replica has stopped permanently, if it has
    */
   public LogStatus(
       Role role,
@@ -209,10 +210,9 @@ public record LogStatus(
   }
 
   /**
-   * Whether this replica works without a restart: it works now, or waits for something that needs
-   * no restart, such as other nodes, a leader or a hanging disk. False only when the replica has
-   * stopped for good, see {@link #failure}, or its node is closed. For liveness probes use {@link
-   * RaftLogNode#isAlive}, which checks all logs.
+   * Returns false if this replica has stopped permanently (see {@link #failure}) or its node is
+   * closed. A replica that is waiting for other nodes, a leader or a stalled disk is still alive.
+   * For liveness probes use {@link RaftLogNode#isAlive}, which checks all logs.
    *
    * @return whether the replica is alive
    */
@@ -221,9 +221,10 @@ public record LogStatus(
   }
 
   /**
-   * Whether this node can serve the log now: the log is formed, this node knows a leader, votes and
-   * has caught up, and its storage is not stuck. Never true on a learner. For readiness probes use
-   * {@link RaftLogNode#isReady}, which checks all logs and describes the configuration.
+   * Returns whether this node can serve the log now: the log is bootstrapped, this node knows a
+   * leader, votes and has caught up, and its storage is not stuck. Never true on a learner. For
+   * readiness probes use {@link RaftLogNode#isReady}, which checks all logs and describes the
+   * configuration.
    *
    * @return whether the replica is ready
    */

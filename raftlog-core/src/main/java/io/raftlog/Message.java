@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class Message {
-  /** The most headers of one message. */
+  /** The maximum number of headers in a message. */
   public static final int MAX_HEADERS = 255;
 
   private static final int MAX_NAME_BYTES = 255;
@@ -69,11 +69,11 @@ public final class Message {
     try {
       nameBytes = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(name)).remaining();
     } catch (CharacterCodingException e) {
-      throw new IllegalArgumentException("header name has half of a surrogate pair: " + name, e);
+      throw new IllegalArgumentException("header name contains an unpaired surrogate: " + name, e);
     }
     if (nameBytes == 0 || nameBytes > MAX_NAME_BYTES) {
       throw new IllegalArgumentException(
-          "header name must have 1 to 255 bytes of UTF-8, has " + nameBytes);
+          "a header name must be 1 to 255 bytes of UTF-8, but was " + nameBytes);
     }
     if (headers.size() == MAX_HEADERS) {
       throw new IllegalArgumentException("a message has at most " + MAX_HEADERS + " headers");
@@ -84,7 +84,7 @@ public final class Message {
   }
 
   /**
-   * The payload.
+   * Returns the payload.
    *
    * @return read-only, from position 0 to its limit
    */
@@ -93,7 +93,7 @@ public final class Message {
   }
 
   /**
-   * The key.
+   * Returns the key.
    *
    * @return read-only, from position 0 to its limit; null when there is none
    */
@@ -102,7 +102,7 @@ public final class Message {
   }
 
   /**
-   * The headers.
+   * Returns the headers.
    *
    * @return in the order in which they were added; unmodifiable
    */

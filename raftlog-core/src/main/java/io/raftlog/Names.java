@@ -49,7 +49,7 @@ final class Names {
         || cluster.length() > MAX_CLUSTER_ID_LENGTH
         || !StandardCharsets.UTF_8.newEncoder().canEncode(cluster)) {
       found.add(
-          "cluster(...) must name the cluster with 1 to 64 Unicode characters, is \""
+          "cluster(...) must name the cluster with 1 to 64 Unicode characters, but was \""
               + cluster
               + "\"");
     }

@@ -1,10 +1,11 @@
 package io.raftlog;
 
 /**
- * No leader was reached before the deadline, or none had capacity. An append that fails with this
- * exception was never handed to a leader: this call has not appended the record, and never will.
- * Retry with the same sequence, on this or another node. If an earlier call with this sequence had
- * an unknown outcome, its record may be in the log: then retry only with the same payload.
+ * Thrown when no leader was reached before the deadline, or the leader had no capacity. An append
+ * that fails with this exception was never handed to a leader: this call has not appended the
+ * record, and never will. Retry with the same sequence, on this or another node. If an earlier call
+ * with this sequence had an unknown outcome, its record may be in the log: then retry only with the
+ * same payload.
  *
  * <p>A linearizable read also fails with this exception when a leader has answered, but this node
  * has not applied the log up to the leader's answer within the read's timeout. Read again, here or

@@ -1,8 +1,9 @@
 package io.raftlog;
 
 /**
- * The node or a handle was closed before it handed the call to a leader: nothing was appended.
- * {@link #reason} says which. Use another node or a new handle, with the same sequence.
+ * Thrown when the node, or a producer, subscription or state machine, was closed before the call
+ * was sent to a leader. Nothing was appended. {@link #reason} says what was closed. Retry with the
+ * same sequence number on another node, or after reopening the closed object.
  */
 public final class NodeClosedException extends RaftLogException {
   private static final long serialVersionUID = 1;
@@ -11,7 +12,7 @@ public final class NodeClosedException extends RaftLogException {
   public enum Reason {
     /** The node was closed, or removed from the cluster. Use another node. */
     NODE_CLOSED,
-    /** A producer, subscription or state machine was closed. Its node may go on. */
+    /** A producer, subscription or state machine was closed. Its node may still be running. */
     HANDLE_CLOSED
   }
 
@@ -43,7 +44,7 @@ public final class NodeClosedException extends RaftLogException {
   }
 
   /**
-   * Whether the node is closed, or only a handle.
+   * Returns whether the node was closed, or only a producer, subscription or state machine.
    *
    * @return the reason
    */

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * @param value 1 to 64 characters out of letters, digits, dot, underscore and hyphen
  */
 public record NodeId(String value) implements Comparable<NodeId> {
-  /** The longest id, in characters; it travels in every handshake. */
+  /** The maximum length of an id, in characters. */
   public static final int MAX_LENGTH = 64;
 
   private static final Pattern VALID = Pattern.compile("[A-Za-z0-9._-]{1," + MAX_LENGTH + "}");

@@ -3,8 +3,8 @@ package io.raftlog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node could not start. Nothing was appended, and no record or vote on disk was changed. The
- * message says what to do. If the storage was opened before the start failed, as with {@link
+ * Thrown when a node cannot start. Nothing was appended, and no record or vote on disk was changed.
+ * The message says what to do. If the storage was opened before the start failed, as with {@link
  * Reason#ADDRESS_IN_USE}, a data directory that was empty may now belong to this node id and
  * cluster, and hold the configured logs without records. Thrown by {@link
  * RaftLogNode.Builder#start}, and by transports and storages while they start.
@@ -16,7 +16,7 @@ public final class NodeStartException extends RaftLogException {
   public enum Reason {
     /** An address could not be parsed or resolved. */
     BAD_ADDRESS,
-    /** The node's own address is taken by another socket, or is not one of this machine's. */
+    /** The node's own address is in use, or does not belong to this host. */
     ADDRESS_IN_USE,
     /** Another process, or another node in this one, has the data directory open. */
     DIRECTORY_LOCKED,
@@ -31,8 +31,8 @@ public final class NodeStartException extends RaftLogException {
      */
     COPIED_DIRECTORY,
     /**
-     * The stored log was formed with other members than those configured, and this node knows of no
-     * change by {@link Members}.
+     * The stored log was bootstrapped with different members than the configured ones, and this
+     * node knows of no membership change through {@link Members}.
      */
     MEMBERS_DIFFER,
     /** The stored format is newer than this version of raftlog can read. */
@@ -65,7 +65,7 @@ public final class NodeStartException extends RaftLogException {
   }
 
   /**
-   * Why the node could not start.
+   * Returns why the node could not start.
    *
    * @return the reason
    */

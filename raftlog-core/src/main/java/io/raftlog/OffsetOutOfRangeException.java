@@ -1,9 +1,9 @@
 package io.raftlog;
 
 /**
- * The requested offset is beyond the end of what this node knows to be committed. Another node may
- * know more, and so may this node a moment later. A linearizable read fails with this exception
- * only when a leader has confirmed the end.
+ * Thrown when the requested offset is beyond the end of what this node knows to be committed.
+ * Another node may know more, and so may this node a moment later. A linearizable read fails with
+ * this exception only when a leader has confirmed the end.
  */
 public final class OffsetOutOfRangeException extends RaftLogException {
   private static final long serialVersionUID = 1;
@@ -42,7 +42,7 @@ public final class OffsetOutOfRangeException extends RaftLogException {
   }
 
   /**
-   * The offset that was requested.
+   * Returns the requested offset.
    *
    * @return the requested offset
    */
@@ -51,7 +51,7 @@ public final class OffsetOutOfRangeException extends RaftLogException {
   }
 
   /**
-   * The first offset that is retained.
+   * Returns the first retained offset.
    *
    * @return the start, inclusive
    */
@@ -60,7 +60,7 @@ public final class OffsetOutOfRangeException extends RaftLogException {
   }
 
   /**
-   * The end of what this node knows to be committed.
+   * Returns the end offset of the records that this node knows to be committed.
    *
    * @return the end, exclusive; a read at exactly this offset returns no records
    */

@@ -1,6 +1,9 @@
 package io.raftlog;
 
-/** The requested record was trimmed. The first retained record is at {@link #startOffset}. */
+/**
+ * Thrown when the requested record was trimmed. The first retained record is at {@link
+ * #startOffset}.
+ */
 public final class OffsetTrimmedException extends RaftLogException {
   private static final long serialVersionUID = 1;
 
@@ -28,7 +31,7 @@ public final class OffsetTrimmedException extends RaftLogException {
   }
 
   /**
-   * The offset that was requested.
+   * Returns the requested offset.
    *
    * @return the requested offset
    */
@@ -37,7 +40,7 @@ public final class OffsetTrimmedException extends RaftLogException {
   }
 
   /**
-   * The first offset that is retained.
+   * Returns the first retained offset.
    *
    * @return the start, inclusive
    */

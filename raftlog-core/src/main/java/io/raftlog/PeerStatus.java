@@ -5,14 +5,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What a node knows of another member of a log.
+ * A node's view of another member of a log.
  *
  * @param node the member
  * @param connected whether this node can send to the member; a member that has just died may seem
  *     connected for some seconds. Always true if the transport does not report its connections
  * @param problem why the last attempt to connect failed, for instance because of a wrong address;
  *     on the leader also why a connected member cannot catch up: its version is too old, or an
- *     entry is damaged; otherwise empty
+ *     entry is corrupted; otherwise empty
  * @param behind on the leader, how many committed records the member has not stored yet; 0 when it
  *     has all. Empty on other nodes, and until the member has answered this leader
  */

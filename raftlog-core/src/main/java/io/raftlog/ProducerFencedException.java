@@ -1,9 +1,9 @@
 package io.raftlog;
 
 /**
- * The producer id was registered again, on this or another node; only one writer at a time may use
- * an id. This call has not appended the record, and never will. Do not retry: the new producer
- * continues after the last sequence in the log. To take over again, register a new {@link
+ * Thrown when the producer id was registered again, on this or another node; only one writer at a
+ * time may use an id. This call has not appended the record, and never will. Do not retry: the new
+ * producer continues after the last sequence in the log. To take over again, register a new {@link
  * Producer}.
  */
 public final class ProducerFencedException extends RaftLogException {

@@ -35,7 +35,7 @@ public abstract sealed class RaftLogException extends RuntimeException
     NOT_APPENDED,
     /**
      * The record may be in the log, now or later. To find out, append again with the same producer,
-     * sequence and payload. That is safe as long as the log remembers the producer.
+     * sequence and payload. That is safe until the producer id expires or is evicted.
      */
     UNKNOWN
   }

@@ -94,17 +94,17 @@ public final class RaftLogNode implements RaftLogs {
   }
 
   /**
-   * Creates a log on all members, or finds it: calls with one name get the same log, on any node. A
-   * majority must be up; the other members get the log when they are back.
+   * Creates a log on all members, or returns the existing log with that name. A majority must be
+   * running; the other members create the log when they return.
    *
-   * <p>The future fails as an append does; calling again is safe. It fails with {@link
-   * IllegalStateException} when there are 4,096 created logs, or a member runs an older version.
-   * For the first log with {@link Retention#maxBytes}, every member must be known to run a version
-   * that has it.
+   * <p>The future can fail with the same exceptions as an append, and a retry is safe. It fails
+   * with {@link IllegalStateException} if 4,096 runtime-created logs already exist, or a member's
+   * version is too old. Before the first log with {@link Retention#maxBytes} is created, every
+   * member must be known to support that limit.
    *
    * @param logId 1 to 64 letters, digits, dots, underscores and hyphens
-   * @param options the same on all members; a log that exists keeps its own
-   * @return the log, when it takes appends on this node
+   * @param options the options for all members; ignored if the log already exists
+   * @return a future that completes when the log accepts appends on this node
    * @throws IllegalArgumentException when the id is malformed, or begins with {@code _raftlog.}
    */
   public CompletableFuture<RaftLog> createLog(String logId, LogOptions options) {
@@ -113,20 +113,21 @@ public final class RaftLogNode implements RaftLogs {
   }
 
   /**
-   * Deletes a created log and its records on all members, if there is one. Its calls and
-   * subscriptions fail with {@link LogFailedException}. A later log of this name is a new one. The
-   * future fails as that of {@link #createLog(String, LogOptions)} does.
+   * Deletes a log that was created at runtime, with its records, on all members. Does nothing if
+   * the log does not exist. Its calls and subscriptions fail with {@link LogFailedException}.
+   * Creating the same name again yields a new log. The future can fail like the future of {@link
+   * #createLog(String, LogOptions)}.
    *
    * @param logId the log's name
    * @return completes when a majority has stored the deletion, and the log is gone on this node
-   * @throws IllegalArgumentException when the id is malformed, or the builder names the log
+   * @throws IllegalArgumentException when the id is malformed, or the log is statically configured
    */
   public CompletableFuture<Void> deleteLog(String logId) {
     return node.deleteLog(Names.logId(logId));
   }
 
   /**
-   * The members of this node's cluster.
+   * Returns the API for the cluster's membership.
    *
    * @return adds and removes members, and reports their state
    */
@@ -135,7 +136,7 @@ public final class RaftLogNode implements RaftLogs {
   }
 
   /**
-   * The logs that this node has now. Does not block.
+   * Returns the logs that currently exist on this node. Does not block.
    *
    * @return their names, in order; a copy
    */
@@ -158,12 +159,12 @@ public final class RaftLogNode implements RaftLogs {
   }
 
   /**
-   * Starts a state machine on one of this node's logs. Does not block. On a thread of its own, the
+   * Starts a state machine on one of this node's logs. Does not block. On its own thread, the state
    * machine waits for a leader, loads the cluster's newest snapshot, and applies the commands after
-   * it. Calls wait for that.
+   * it. Calls wait until the state is restored.
    *
    * <p>Until {@link #removeStateMachine}, the log is never trimmed beyond its newest snapshot. With
-   * {@link Retention#NEEDED} it is trimmed up to there. Snapshots and timers take offsets, but
+   * {@link Retention#NEEDED} it is trimmed up to there. Snapshots and timers occupy offsets, but
    * readers of the log do not see them.
    *
    * @param logId the log of its commands and snapshots; not trimmed before its first machine starts
@@ -173,7 +174,7 @@ public final class RaftLogNode implements RaftLogs {
    * @param <S> the application's state machine
    * @return the running machine
    * @throws IllegalArgumentException when this node has no such log
-   * @throws IllegalStateException when this node has a machine on that log that is not closed
+   * @throws IllegalStateException when this node already runs a state machine on that log
    */
   public <S extends StateMachine> Replicated<S> replicated(
       String logId, Supplier<S> factory, StateOptions options) {
@@ -217,22 +218,22 @@ public final class RaftLogNode implements RaftLogs {
   }
 
   /**
-   * The {@link Replicated#status} of a log's state machine on this node, for health checks and
-   * metrics. Does not block; any thread.
+   * Returns the {@link Replicated#status} of a log's state machine on this node, for health checks
+   * and metrics. Thread-safe and non-blocking.
    *
    * @param logId the machine's log
-   * @return empty when this node has no such log, or no machine on it
+   * @return empty when this node has no such log, or no state machine on it
    */
   public Optional<StateStatus> stateStatus(String logId) {
     return findReplicated(logId).map(Replicated::status);
   }
 
   /**
-   * Finds the state machine that was started on a log of this node, for an operator's tools. Does
-   * not block; any thread.
+   * Finds the state machine that was started on a log of this node, for an operator's tools.
+   * Thread-safe and non-blocking.
    *
    * @param logId the machine's log
-   * @return empty when this node has no such log, or no machine on it
+   * @return empty when this node has no such log, or no state machine on it
    */
   public Optional<Replicated<?>> findReplicated(String logId) {
     return node.findReplicated(Objects.requireNonNull(logId, "log id must not be null"));
@@ -240,14 +241,15 @@ public final class RaftLogNode implements RaftLogs {
 
   /**
    * Removes a log's state machine from the cluster, so that its retention applies to all records
-   * again. The snapshots count no more, and the state is lost once the log is trimmed. Machines
-   * that still run on the log close with {@link LogFailedException}, and so does one that starts on
-   * a node which has missed the removal. Does not block.
+   * again. The snapshots are no longer used, and the state is lost once the log is trimmed. State
+   * machines that still run on the log close with {@link LogFailedException}, and so does one that
+   * starts on a node which has missed the removal. Does not block.
    *
-   * <p>First stop starting the machine: a later {@link #replicated} creates a new one from offset
-   * 0. The future fails as an append does; calling again is safe.
+   * <p>First remove the code that starts the state machine, because a later {@link #replicated}
+   * call creates a new state machine from offset 0. The future can fail with the same exceptions as
+   * an append, and a retry is safe.
    *
-   * @param logId the machine's log; nothing happens if it has no machine
+   * @param logId the log's name; nothing happens if the log has no state machine
    * @return completes when the removal is committed
    * @throws IllegalArgumentException when this node has no such log
    */
@@ -256,11 +258,11 @@ public final class RaftLogNode implements RaftLogs {
   }
 
   /**
-   * Adds an observer of all present and future logs, for metrics. Any thread.
+   * Adds an observer of all current and future logs, typically for metrics. Thread-safe.
    *
-   * @param observer is called for the present logs before this method returns
-   * @return removes the observer when it is closed, after a refresh in progress. Ends with the
-   *     node, but not when the observer throws
+   * @param observer is called for the current logs before this method returns
+   * @return a registration whose {@code close} removes the observer, after any refresh in progress.
+   *     The observer is also removed when the node closes, but not when the observer throws
    */
   @Override
   public Feed observe(NodeObserver observer) {
@@ -280,10 +282,10 @@ public final class RaftLogNode implements RaftLogs {
    * node.serveClients(NettyClients.listen("0.0.0.0:7600").tls(certificates), ClientAccess.ofFile(rules));
    * }</pre>
    *
-   * @param acceptor one that was never started; the endpoint closes it
-   * @param access who may do what; give all members the same
+   * @param acceptor a new acceptor, which the endpoint closes
+   * @param access authenticates clients and defines their permissions; use the same on all members
    * @return the endpoint, which closes with the node
-   * @throws NodeStartException when it cannot listen; the node goes on
+   * @throws NodeStartException when it cannot listen; the node keeps running
    * @throws IllegalArgumentException when the acceptor's settings are unsafe
    * @throws IllegalStateException when this node has an endpoint that is not closed
    * @throws NodeClosedException when this node is closed
@@ -307,7 +309,7 @@ public final class RaftLogNode implements RaftLogs {
   }
 
   /**
-   * This node's id.
+   * Returns this node's id.
    *
    * @return the id that was passed to the builder
    */
@@ -317,21 +319,20 @@ public final class RaftLogNode implements RaftLogs {
   }
 
   /**
-   * When the certificates expire that the node's transport shows and trusts. Does not block; any
-   * thread.
+   * Returns the expiry dates of the certificates that the node's transport presents and trusts.
+   * Thread-safe and non-blocking.
    *
-   * @return the one that expires first is the first; empty without TLS, and when the transport has
-   *     contexts of the application instead of {@link io.raftlog.tls.Certificates}
+   * @return the certificates, earliest expiry first; empty without TLS, and when the transport uses
+   *     the application's own TLS contexts instead of {@link io.raftlog.tls.Certificates}
    */
   public List<CertificateStatus> certificates() {
     return node.certificates();
   }
 
   /**
-   * Whether the node works without a restart of its process: each log works, or waits for something
-   * that needs no restart, such as other nodes, a leader or a hanging disk. False only when the
-   * replica of a log has stopped for good ({@link LogStatus#failure}) or the node is closed or
-   * removed. Does not block; any thread.
+   * Returns false if a log's replica has stopped permanently ({@link LogStatus#failure}), or the
+   * node is closed or removed. A node that is waiting for other nodes, a leader or a stalled disk
+   * is still alive, because it needs no restart. Thread-safe and non-blocking.
    *
    * <p>Use this method for a Kubernetes <b>liveness</b> probe: Kubernetes restarts a container
    * whose probe keeps failing. Do not use {@link #isReady} there: while a majority is missing, it
@@ -345,23 +346,23 @@ public final class RaftLogNode implements RaftLogs {
   }
 
   /**
-   * Whether this node can serve its logs now: they are formed, and for each this node knows the
-   * leader, votes unless it is a learner, has caught up with what it knows to be committed, and has
-   * a storage that is not stuck. Its state machines have neither stopped nor are they restoring.
-   * The result may change at any time, for instance during an election. Does not block; any thread.
+   * Returns whether this node can currently serve its logs. Each log must be bootstrapped, and this
+   * node must know its leader, vote (unless it is a learner) and have caught up with the known
+   * commits. The storage must not be stalled, and no state machine may be stopped or restoring. The
+   * result can change at any time, for example during an election. Thread-safe and non-blocking.
    *
    * <p>Use this method for a Kubernetes <b>readiness</b> probe: a pod whose probe fails gets no
    * traffic, and a rolling update waits for the probe before it stops the next pod.
    *
-   * <p>No node is ready before its first log is formed, which needs all members. So start the pods
-   * in parallel ({@code podManagementPolicy: Parallel}), and let them find each other before they
-   * are ready ({@code publishNotReadyAddresses: true} in their headless service). With the default,
-   * {@code OrderedReady}, the first pod waits for the others, which are never started.
+   * <p>No node is ready before its first log is bootstrapped, which needs all members. So start the
+   * pods in parallel ({@code podManagementPolicy: Parallel}), and let them find each other before
+   * they are ready ({@code publishNotReadyAddresses: true} in their headless service). With the
+   * default, {@code OrderedReady}, the first pod waits for the others, which are never started.
    *
-   * <p>While another log is formed, a log that is not formed yet is ignored, because it is being
-   * added. It is formed when all members run with it, so a rolling update that waited for it would
-   * never end. It is not ignored once a member has shown that it has the log, nor during the first
-   * six election timeouts of a node that started empty. For the state of one log see {@link
+   * <p>Once one log is bootstrapped, logs that are not yet bootstrapped are ignored. Such a log is
+   * being added by a rolling update, which would never finish if it waited for the log. The log is
+   * not ignored once a member has shown that it has the log, or during the first six election
+   * timeouts of a node that started empty. For the state of a single log, see {@link
    * LogStatus#isReady}.
    *
    * @return whether the node is ready
@@ -408,9 +409,8 @@ public final class RaftLogNode implements RaftLogs {
   }
 
   /**
-   * Collects the configuration of a node; {@link #start} checks it as a whole. A builder is for one
-   * start: its storage and transport cannot be used again, whether the start succeeds or not. Not
-   * thread-safe.
+   * Configures a node; {@link #start} validates the configuration. A builder is for one start: its
+   * storage and transport cannot be used again, whether the start succeeds or not. Not thread-safe.
    */
   public static final class Builder {
 
@@ -440,10 +440,10 @@ public final class RaftLogNode implements RaftLogs {
     }
 
     /**
-     * Adds a member of the cluster; this node must be one of them. The nodes that form a cluster
-     * must be given the same members. After the first change by {@link Members}, the list only says
-     * where to find the cluster. A member's address may differ from node to node and from start to
-     * start.
+     * Adds a member of the cluster; this node must be one of them. The nodes that bootstrap a
+     * cluster must be given the same members. After the first membership change through {@link
+     * Members}, the list only says where to find the cluster. A member's address may differ from
+     * node to node and from start to start.
      *
      * @param memberId the member's node id
      * @param address where the transport reaches the member; for Netty host and port
@@ -475,7 +475,7 @@ public final class RaftLogNode implements RaftLogs {
         if (parts.length == 2 && !parts[0].isBlank() && !parts[1].isBlank()) {
           member(parts[0].strip(), parts[1].strip());
         } else {
-          faults.add("a member must be id=address, is \"" + entry + "\"");
+          faults.add("a member must be id=address, but was \"" + entry + "\"");
         }
       }
       return this;
@@ -554,14 +554,14 @@ public final class RaftLogNode implements RaftLogs {
     }
 
     /**
-     * Keeps the leadership of all logs away from this node, for instance because it is far from the
-     * others. It still votes and stores every record. It leads a log only while no voter without
-     * this option can, and hands the log over when one has caught up. An election that only such a
-     * node can win takes two election timeouts longer.
+     * Keeps the leadership of all logs away from this node, for instance because it has high
+     * latency to the other members. It still votes and stores every record. It leads a log only
+     * while no voter without this option can, and hands the log over when one has caught up. An
+     * election that only such a node can win takes two election timeouts longer.
      *
      * <p>A {@link RaftLog#transferLeadership} that names this node overrides the option for that
-     * log, until the next change of its leader. Otherwise leaders choose this node last, and it
-     * gets no share when leaders spread. If all voters have the option, nothing is spread.
+     * log, until the next change of its leader. Otherwise leaders choose this node last, and leader
+     * balancing assigns it no logs. If all voters have the option, leaders are not balanced.
      *
      * <p>After each failed handover the node waits twice as long, up to 128 election timeouts. It
      * does not hand a log back to the node that transferred it away, unless that node restarts. A

@@ -7,16 +7,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Options of a read. Immutable; begin with {@link #DEFAULT}.
  *
- * @param maxRecords the most records to return, at least 1. A result may have fewer, but has at
- *     least one if there is one. It is limited to 4 MiB, or less while the node holds much for
- *     other readers, and ends where the disk would have to be read again, which is done about 1 MiB
- *     at a time
+ * @param maxRecords the maximum number of records to return, at least 1. A result may contain fewer
+ *     records, but is not empty if a record is available. It is limited to 4 MiB, or less while
+ *     other readers use much memory, and ends where another disk read (of about 1 MiB) would be
+ *     needed
  * @param consistency which records the read must see
  * @param timeout how long a read may wait until a leader has confirmed what the read must see, and
  *     this node has applied it. For linearizable reads and those with a maxStaleness
- * @param waitFor how long a read at the end of the log waits for a record; zero for not at all
+ * @param waitFor how long a read at the end of the log waits for a record; zero to return
+ *     immediately
  * @param atLeast the end offset up to which this node must know the log; 0 for no minimum
- * @param maxStaleness how far a local read may lag behind the log; null for any time
+ * @param maxStaleness how far a local read may lag behind the log; null for no limit
  */
 public record ReadOptions(
     int maxRecords,
@@ -25,12 +26,12 @@ public record ReadOptions(
     Duration waitFor,
     long atLeast,
     @Nullable Duration maxStaleness) {
-  /** The default for the most records that a read returns: 10. */
+  /** The default maximum number of records that a read returns: 10. */
   public static final int DEFAULT_MAX_RECORDS = 10;
 
   /**
-   * 10 records, local, 10 seconds to wait for a leader, no waiting at the end of the log, no
-   * minimum.
+   * The default options: a local read of up to 10 records, with a 10-second timeout for a leader's
+   * confirmation, no long polling and no minimum end offset.
    */
   public static final ReadOptions DEFAULT =
       new ReadOptions(
@@ -39,29 +40,30 @@ public record ReadOptions(
   /** Checks the values. */
   public ReadOptions {
     if (maxRecords < 1) {
-      throw new IllegalArgumentException("maxRecords must be at least 1, is " + maxRecords);
+      throw new IllegalArgumentException("maxRecords must be at least 1, but was " + maxRecords);
     }
     Objects.requireNonNull(consistency, "consistency must not be null");
     Objects.requireNonNull(timeout, "timeout must not be null");
     Objects.requireNonNull(waitFor, "waitFor must not be null");
     if (timeout.isNegative() || timeout.isZero()) {
-      throw new IllegalArgumentException("timeout must be positive, is " + timeout);
+      throw new IllegalArgumentException("timeout must be positive, but was " + timeout);
     }
     if (waitFor.isNegative()) {
-      throw new IllegalArgumentException("waitFor must not be negative, is " + waitFor);
+      throw new IllegalArgumentException("waitFor must not be negative, but was " + waitFor);
     }
     if (atLeast < 0) {
-      throw new IllegalArgumentException("atLeast must not be negative, is " + atLeast);
+      throw new IllegalArgumentException("atLeast must not be negative, but was " + atLeast);
     }
     if (maxStaleness != null && maxStaleness.isNegative()) {
-      throw new IllegalArgumentException("maxStaleness must not be negative, is " + maxStaleness);
+      throw new IllegalArgumentException(
+          "maxStaleness must not be negative, but was " + maxStaleness);
     }
   }
 
   /**
-   * Returns a copy with another number of records.
+   * Returns a copy with the given maximum number of records.
    *
-   * @param newMaxRecords the most records to return, at least 1
+   * @param newMaxRecords the maximum number of records to return, at least 1
    * @return the changed options
    */
   public ReadOptions withMaxRecords(int newMaxRecords) {
@@ -69,7 +71,7 @@ public record ReadOptions(
   }
 
   /**
-   * Returns a copy with another consistency.
+   * Returns a copy with the given consistency.
    *
    * @param newConsistency which records the read must see
    * @return the changed options
@@ -79,7 +81,7 @@ public record ReadOptions(
   }
 
   /**
-   * Returns a copy with another time limit for a leader's confirmation.
+   * Returns a copy with the given timeout for a leader's confirmation.
    *
    * @param newTimeout how long a read may wait until a leader has confirmed what the read must see,
    *     and this node has applied it; more than zero
@@ -94,7 +96,7 @@ public record ReadOptions(
    * knows one more committed record, or with an empty result when the time is up. Waiting costs no
    * thread. If the read also has {@link #withAtLeast}, this time limits both waits together.
    *
-   * @param newWaitFor how long to wait, from the call on; zero for not at all
+   * @param newWaitFor how long to wait, measured from the call; zero to return immediately
    * @return the changed options
    */
   public ReadOptions withWaitFor(Duration newWaitFor) {
@@ -119,11 +121,11 @@ public record ReadOptions(
    * Returns a copy that limits how far a local read may lag: the read sees every record that was
    * committed this long before the call, or fails.
    *
-   * <p>The read is served at once if this node has asked a leader since then, for another such read
-   * or a linearizable one, and the leader has answered. Heartbeats do not count. Otherwise this
-   * node asks the leader, as for a linearizable read, once for all waiting reads. The read fails
-   * with {@link StaleReadException} when this node has not applied within {@code timeout} what a
-   * leader confirmed. Clocks of different nodes are never compared.
+   * <p>The read is served immediately if a leader has confirmed a bounded-staleness or linearizable
+   * read that this node began within that time. Heartbeats do not count. Otherwise this node asks
+   * the leader, as for a linearizable read, once for all waiting reads. The read fails with {@link
+   * StaleReadException} when this node has not applied within {@code timeout} what a leader
+   * confirmed. Clocks of different nodes are never compared.
    *
    * @param newMaxStaleness the longest lag; zero asks the leader for each read
    * @return the changed options

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * What a log keeps. A record stays as long as {@code age}, {@link #minBytes} or {@code heldBytes}
- * keeps it, unless the log would exceed {@code maxBytes}. Records are trimmed from the beginning
- * on, at the same offset on every node. Reading them then fails with {@link
+ * A log's retention policy. A record is retained as long as {@code age}, {@link #minBytes} or
+ * {@code heldBytes} requires it, unless the log would exceed {@code maxBytes}. The oldest records
+ * are trimmed first, at the same offset on every node. Reading a trimmed record fails with {@link
  * OffsetTrimmedException}.
  *
  * <pre>{@code
@@ -16,23 +16,24 @@ import java.util.Objects;
  * }</pre>
  *
  * <p>A log keeps up to a sixteenth more than {@code age} and {@link #minBytes} ask for, and up to a
- * sixteenth less than {@code maxBytes} allows. Bytes count as they are stored: with headers,
- * registrations of producers and commits of positions. No retention trims a state machine's newest
+ * sixteenth less than {@code maxBytes} allows. Sizes refer to stored bytes, including headers,
+ * producer registrations and offset commits. Retention never trims a state machine's newest
  * snapshot or the commands after it, even if they exceed {@code maxBytes}.
  *
  * <p>Set a retention with {@link LogOptions.Builder#retention} or {@link RaftLog#changeRetention}.
  *
- * @param age younger records stay; from 0 to 36,500 days. Only time in which the log had a leader
- *     counts, and no wall clock is used
- * @param bytes a floor, also called {@link #minBytes}: this many of the newest bytes stay, whatever
- *     their age. At most {@code maxBytes}, or {@link Long#MAX_VALUE} for all that {@code maxBytes}
- *     allows
- * @param heldBytes records that a durable subscription has not committed stay, up to this many
- *     bytes beyond what {@code age} and {@link #minBytes} keep. So a forgotten subscription cannot
- *     fill the disks
- * @param maxBytes a ceiling: older bytes are trimmed, however young they are, and even if a durable
- *     subscription has not committed them. {@link Long#MAX_VALUE} for none; the constructor also
- *     takes 0 for that. The leader checks it once in an election timeout, and after every 32 MiB
+ * @param age how long records are retained, from 0 to 36,500 days. Only time in which the log had a
+ *     leader counts, and no wall clock is used
+ * @param bytes the minimum retained size, also called {@link #minBytes}: this many of the newest
+ *     bytes are retained regardless of their age. At most {@code maxBytes}, or {@link
+ *     Long#MAX_VALUE} for all that {@code maxBytes} allows
+ * @param heldBytes how many bytes are retained for durable subscriptions that have not committed
+ *     them, beyond what {@code age} and {@link #minBytes} retain. This limit prevents an abandoned
+ *     subscription from filling the disks
+ * @param maxBytes the maximum retained size. The oldest records beyond it are trimmed regardless of
+ *     their age, even if a durable subscription has not committed them. {@link Long#MAX_VALUE}
+ *     means no limit, as does 0 in the constructor. The leader checks the limit once per election
+ *     timeout, and after every 32 MiB
  */
 public record Retention(Duration age, long bytes, long heldBytes, long maxBytes) {
   /** The default of {@link #heldBytes}: 10 GiB, a day of 100 records of 1 KiB a second. */
@@ -46,8 +47,8 @@ public record Retention(Duration age, long bytes, long heldBytes, long maxBytes)
 
   /**
    * Keeps only what durable subscriptions have not committed, and a state machine's newest snapshot
-   * with the commands after it. Without either, records are trimmed within a second: create them
-   * before the first append.
+   * with the commands after it. Without either, records are trimmed within a second: create the
+   * subscription or state machine before the first append.
    */
   public static final Retention NEEDED = ofMinBytes(0);
 
@@ -55,11 +56,11 @@ public record Retention(Duration age, long bytes, long heldBytes, long maxBytes)
   public Retention {
     Objects.requireNonNull(age, "age must not be null");
     if (age.isNegative() || age.compareTo(LONGEST_AGE) > 0) {
-      throw new IllegalArgumentException("age must be from 0 to 36,500 days, is " + age);
+      throw new IllegalArgumentException("age must be from 0 to 36,500 days, but was " + age);
     }
     if (bytes < 0 || heldBytes < 0) {
       throw new IllegalArgumentException(
-          "minBytes and heldBytes must not be negative, are " + bytes + " and " + heldBytes);
+          "minBytes and heldBytes must not be negative, but were " + bytes + " and " + heldBytes);
     }
     // Settings and JSON that are bound by reflection give 0 for a component that they lack.
     maxBytes = maxBytes == 0 ? Long.MAX_VALUE : positive(maxBytes);
@@ -70,18 +71,19 @@ public record Retention(Duration age, long bytes, long heldBytes, long maxBytes)
   }
 
   /**
-   * Creates a retention without a ceiling.
+   * Creates a retention policy without a maximum size.
    *
-   * @param age see {@link #age}
-   * @param minBytes see {@link #minBytes}
-   * @param heldBytes see {@link #heldBytes}
+   * @param age how long records are retained
+   * @param minBytes the minimum retained size
+   * @param heldBytes the maximum additional size retained for durable subscriptions
    */
   public Retention(Duration age, long minBytes, long heldBytes) {
     this(age, minBytes, heldBytes, Long.MAX_VALUE);
   }
 
   /**
-   * Keeps records for a time, and longer for durable subscriptions.
+   * Retains records for the given time, and longer if durable subscriptions have not committed
+   * them.
    *
    * @param age how long a record stays
    * @return the retention
@@ -91,7 +93,8 @@ public record Retention(Duration age, long bytes, long heldBytes, long maxBytes)
   }
 
   /**
-   * Keeps at least the newest bytes, and more for durable subscriptions.
+   * Retains at least the given size of the newest records, and more if durable subscriptions have
+   * not committed them.
    *
    * @param minBytes how many bytes stay
    * @return the retention
@@ -101,7 +104,8 @@ public record Retention(Duration age, long bytes, long heldBytes, long maxBytes)
   }
 
   /**
-   * Keeps all records that fit under a ceiling, and no more for durable subscriptions.
+   * Retains records up to a maximum size, and trims older records even if durable subscriptions
+   * have not committed them.
    *
    * @param maxBytes the most bytes that stay
    * @return the retention
@@ -111,7 +115,7 @@ public record Retention(Duration age, long bytes, long heldBytes, long maxBytes)
   }
 
   /**
-   * The same as {@link #ofMinBytes}, whose name says that the size is a floor.
+   * Equivalent to {@link #ofMinBytes}: the size is a minimum, not a limit.
    *
    * @param bytes how many bytes stay at least
    * @return the retention
@@ -120,20 +124,20 @@ public record Retention(Duration age, long bytes, long heldBytes, long maxBytes)
     return ofMinBytes(bytes);
   }
 
-  /** {@return the same as {@link #bytes}, under a name that says that the size is a floor} */
+  /** {@return the minimum retained size, which is the same as {@link #bytes}} */
   public long minBytes() {
     return bytes;
   }
 
-  /** {@return whether there is a ceiling} */
+  /** {@return whether a maximum retained size is set} */
   public boolean hasMaxBytes() {
     return maxBytes < Long.MAX_VALUE;
   }
 
   /**
-   * Returns a copy with another floor.
+   * Returns a copy with the given minimum retained size.
    *
-   * @param newMinBytes how many of the newest bytes stay, whatever their age
+   * @param newMinBytes how many of the newest bytes are retained regardless of their age
    * @return the copy
    */
   public Retention withMinBytes(long newMinBytes) {
@@ -141,9 +145,10 @@ public record Retention(Duration age, long bytes, long heldBytes, long maxBytes)
   }
 
   /**
-   * Returns a copy with another bound for durable subscriptions.
+   * Returns a copy with the given limit on what is retained for durable subscriptions.
    *
-   * @param newHeldBytes the most bytes that stay for them alone; 0 to ignore their positions
+   * @param newHeldBytes the maximum size retained only for subscriptions; 0 to ignore their
+   *     committed offsets
    * @return the copy
    */
   public Retention withHeldBytes(long newHeldBytes) {
@@ -151,10 +156,10 @@ public record Retention(Duration age, long bytes, long heldBytes, long maxBytes)
   }
 
   /**
-   * Returns a copy with another ceiling.
+   * Returns a copy with the given maximum retained size.
    *
-   * @param newMaxBytes the most bytes that stay, whatever their age and whatever durable
-   *     subscriptions need; {@link Long#MAX_VALUE} for no ceiling
+   * @param newMaxBytes the maximum retained size, which overrides the age and the needs of durable
+   *     subscriptions; {@link Long#MAX_VALUE} for no limit
    * @return the copy
    */
   public Retention withMaxBytes(long newMaxBytes) {
@@ -176,7 +181,7 @@ public record Retention(Duration age, long bytes, long heldBytes, long maxBytes)
 
   private static long positive(long maxBytes) {
     if (maxBytes <= 0) {
-      throw new IllegalArgumentException("maxBytes must be positive, is " + maxBytes);
+      throw new IllegalArgumentException("maxBytes must be positive, but was " + maxBytes);
     }
     return maxBytes;
   }

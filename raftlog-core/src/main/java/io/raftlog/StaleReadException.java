@@ -1,9 +1,9 @@
 package io.raftlog;
 
 /**
- * This node does not know as much of the log as the read requires ({@link ReadOptions#withAtLeast},
- * {@link ReadOptions#withMaxStaleness}), and did not learn it in time. The node is cut off or far
- * behind; the log is not damaged. Read again later, or on another node.
+ * Thrown when this node did not catch up in time to satisfy {@link ReadOptions#withAtLeast} or
+ * {@link ReadOptions#withMaxStaleness}. The node is partitioned or lagging; the log is intact.
+ * Retry later, or read on another node.
  */
 public final class StaleReadException extends RaftLogException {
   private static final long serialVersionUID = 1;
@@ -28,7 +28,7 @@ public final class StaleReadException extends RaftLogException {
   }
 
   /**
-   * The end of what this node knew to be committed.
+   * Returns the end offset of the records that this node knew to be committed.
    *
    * @return the end, exclusive
    */

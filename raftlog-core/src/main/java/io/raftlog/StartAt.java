@@ -8,13 +8,13 @@ import java.util.Optional;
 public final class StartAt {
   /** The kinds of start. */
   public enum Kind {
-    /** See {@link StartAt#earliest}. */
+    /** Starts at the first retained record; see {@link StartAt#earliest}. */
     EARLIEST,
-    /** See {@link StartAt#latest}. */
+    /** Starts at the end of the log; see {@link StartAt#latest}. */
     LATEST,
-    /** See {@link StartAt#offset(long)}. */
+    /** Starts at a given offset; see {@link StartAt#offset(long)}. */
     OFFSET,
-    /** See {@link StartAt#time(Instant)}. */
+    /** Starts at a given time; see {@link StartAt#time(Instant)}. */
     TIME
   }
 
@@ -32,7 +32,7 @@ public final class StartAt {
   }
 
   /**
-   * The first record that is retained when the subscriber subscribes.
+   * Starts at the first record that is retained when the subscriber subscribes.
    *
    * @return the start
    */
@@ -41,9 +41,9 @@ public final class StartAt {
   }
 
   /**
-   * The end of what the node knows to be committed when the subscriber subscribes: only later
-   * records are delivered. Records whose appends were acknowledged on the same node before that are
-   * not delivered, unless the node has crashed since and has not heard from a leader yet.
+   * Starts at the end of what the node knows to be committed when the subscriber subscribes: only
+   * later records are delivered. Records whose appends were acknowledged on the same node before
+   * that are not delivered, unless the node has crashed since and has not heard from a leader yet.
    *
    * @return the start
    */
@@ -52,7 +52,7 @@ public final class StartAt {
   }
 
   /**
-   * The record with the given offset, or the end of the log.
+   * Starts at the given offset, which may be the end of the log.
    *
    * @param offset the first record's offset, at least 0; to continue after a record, its offset + 1
    * @return the start
@@ -66,9 +66,9 @@ public final class StartAt {
   }
 
   /**
-   * The first record at or after a time, as {@link RaftLog#offsetAt} finds it when the subscriber
-   * subscribes. On a node that lags far behind, or after a leader's clock was wrong, this may be an
-   * older record.
+   * Starts at the first record at or after a time, as {@link RaftLog#offsetAt} finds it when the
+   * subscriber subscribes. On a node that lags far behind, or after a leader's clock was wrong,
+   * this may be an older record.
    *
    * @param time the time; timestamps are in milliseconds
    * @return the start
@@ -78,7 +78,7 @@ public final class StartAt {
   }
 
   /**
-   * The kind of this start.
+   * Returns how the starting point is specified.
    *
    * @return the kind
    */
@@ -87,7 +87,7 @@ public final class StartAt {
   }
 
   /**
-   * The offset of a start by offset.
+   * Returns the offset that was passed to {@link #offset(long)}.
    *
    * @return the first record's offset, -1 for the other kinds
    */
@@ -96,7 +96,7 @@ public final class StartAt {
   }
 
   /**
-   * The time of a start by time.
+   * Returns the time that was passed to {@link #time(Instant)}.
    *
    * @return the time, empty for the other kinds
    */

@@ -12,7 +12,7 @@ import java.util.Objects;
  *     larger record)
  */
 public record SubscribeOptions(OnTrimmed onTrimmed, GapListener gapListener, int bufferRecords) {
-  /** The default for the most records held for a subscriber: 256. */
+  /** The default maximum number of records buffered for a subscriber: 256. */
   public static final int DEFAULT_BUFFER_RECORDS = 256;
 
   /** Ends the subscription when its next record was trimmed, and holds at most 256 records. */
@@ -30,7 +30,7 @@ public record SubscribeOptions(OnTrimmed onTrimmed, GapListener gapListener, int
   }
 
   /**
-   * Returns a copy with another reaction to trimmed records. Each skipped range is logged as a
+   * Returns a copy with the given policy for trimmed records. Each skipped range is logged as a
    * warning, and reported to the gap listener.
    *
    * @param newOnTrimmed what to do when the next record was trimmed
@@ -41,7 +41,7 @@ public record SubscribeOptions(OnTrimmed onTrimmed, GapListener gapListener, int
   }
 
   /**
-   * Returns a copy with another gap listener.
+   * Returns a copy with the given gap listener.
    *
    * @param newGapListener receives the ranges that were skipped
    * @return the changed options
@@ -51,9 +51,9 @@ public record SubscribeOptions(OnTrimmed onTrimmed, GapListener gapListener, int
   }
 
   /**
-   * Returns a copy with another limit for the records held for the subscriber.
+   * Returns a copy with the given maximum number of records buffered for the subscriber.
    *
-   * @param newBufferRecords the most records, at least 1
+   * @param newBufferRecords the maximum number of records, at least 1
    * @return the changed options
    */
   public SubscribeOptions withBufferRecords(int newBufferRecords) {

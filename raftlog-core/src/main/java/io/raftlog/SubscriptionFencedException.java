@@ -1,9 +1,9 @@
 package io.raftlog;
 
 /**
- * The durable subscription was claimed again, on this or another node, or was removed. This call
- * has not moved the position, and never will. Do not retry: the new owner continues from the
- * subscription's position. To take over again, claim a new {@link Subscription}.
+ * Thrown when the durable subscription was claimed again, on this or another node, or was removed.
+ * This call has not changed the committed offset, and never will. Do not retry: the new owner
+ * continues from the committed offset. To take over again, claim a new {@link Subscription}.
  */
 public final class SubscriptionFencedException extends RaftLogException {
   private static final long serialVersionUID = 1;
@@ -15,9 +15,8 @@ public final class SubscriptionFencedException extends RaftLogException {
    */
   public SubscriptionFencedException(String name) {
     super(
-        "subscription \""
-            + name
-            + "\" has been claimed again or removed; one owner at a time may move its position",
+        "subscription \"%s\" has been claimed again or removed; only its current owner may commit offsets"
+            .formatted(name),
         null);
   }
 

@@ -1,8 +1,8 @@
 package io.raftlog;
 
 /**
- * The log has reached its limit of durable subscriptions, so no new one was created. Remove one
- * that is no longer needed ({@link RaftLog#subscriptions} lists them), then try again.
+ * Thrown when a durable subscription cannot be created because the log has reached its limit.
+ * Remove an unused subscription ({@link RaftLog#subscriptions} lists all), then retry.
  */
 public final class TooManySubscriptionsException extends RaftLogException {
   private static final long serialVersionUID = 1;
@@ -11,7 +11,7 @@ public final class TooManySubscriptionsException extends RaftLogException {
    * Creates the exception.
    *
    * @param name the subscription's name
-   * @param limit the most durable subscriptions of a log
+   * @param limit the maximum number of durable subscriptions per log
    */
   public TooManySubscriptionsException(String name, int limit) {
     super(

@@ -60,7 +60,8 @@ final class MemoryClients {
 
     void begin(NodeId self) {
       if (!id.compareAndSet(null, self)) {
-        throw new IllegalStateException("this was started before; make one for each start");
+        throw new IllegalStateException(
+            "this acceptor or dialer was started before; create a new one for each start");
       }
       thread.allowCoreThreadTimeOut(true);
     }

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Connects the nodes of one JVM, and can isolate them from each other. Create one network, and from
  * it one transport for each node. The network ignores the members' addresses, but a node's builder
- * requires that they differ. Frames arrive at once, in order, on the sender's thread. Thread-safe.
+ * requires that they differ. Frames arrive immediately, in order, on the sender's thread.
+ * Thread-safe.
  */
 public final class MemoryNetwork {
   /**
@@ -101,7 +102,7 @@ public final class MemoryNetwork {
   }
 
   /**
-   * Creates the transport of one client. {@link #isolate} and {@link #cut} take a client's id too.
+   * Creates the transport of one client. {@link #isolate} and {@link #cut} also accept client ids.
    *
    * @param members the ids of the members to try, in this order; none for all, in any order
    * @return for {@link io.raftlog.RaftLogClient.Builder#transport}
@@ -130,7 +131,7 @@ public final class MemoryNetwork {
     cut.add(new Link(from, to));
   }
 
-  /** Lets all frames through again. */
+  /** Removes all partitions, so that frames are delivered again. */
   public void heal() {
     cut.clear();
     isolated.clear();

@@ -23,12 +23,12 @@ import java.util.function.Supplier;
  * StateMachineCheck.of(Shop::new).command(reserve).pass(Duration.ofHours(1)).command(buy).run();
  * }</pre>
  *
- * <p>One instance runs the commands. Others repeat them, each with one difference, so that a
- * failure can name its likely cause: a later wall clock, another default locale, another default
+ * <p>One instance runs the commands. Other instances replay them, each with one difference, so that
+ * a failure can name its likely cause: a later wall clock, another default locale, another default
  * time zone, no snapshots, or many restarts through {@code save} and {@code load}. Each has new
- * objects, and so other identity hash codes. Answers, {@code wakeAt} and saved bytes must be equal.
- * The zones cover each hour of the day. Two of them are also compared with the log's time moved to
- * each day of the week, and to the turn of a year. In all, the commands run 55 times.
+ * objects, and so other identity hash codes. Responses, {@code wakeAt} and saved bytes must be
+ * equal. The zones cover each hour of the day. Two of them are also compared with the log's time
+ * moved to each day of the week, and to the turn of a year. In all, the commands run 55 times.
  *
  * <p>The check cannot find:
  *
@@ -77,7 +77,7 @@ public final class StateMachineCheck {
   }
 
   /**
-   * Begins a check.
+   * Creates a check for a state machine.
    *
    * @param factory creates a new, empty state each time
    * @return a check without commands
@@ -87,7 +87,7 @@ public final class StateMachineCheck {
   }
 
   /**
-   * Begins a check whose commands and answers are objects.
+   * Creates a check for a typed state machine.
    *
    * @param factory creates a new, empty state each time
    * @param <C> the type of the commands
@@ -138,8 +138,8 @@ public final class StateMachineCheck {
   }
 
   /**
-   * Lets the log's time pass, without waiting. Due timers run in one call of {@link
-   * StateMachine#onTime} at the end of that time. This takes one offset, as it does in a log.
+   * Advances the log's time without waiting. Due timers run in one call of {@link
+   * StateMachine#onTime} at the end of that time. This occupies one offset, as it does in a log.
    *
    * @param time not negative; counts in whole milliseconds
    * @return this check
@@ -153,7 +153,7 @@ public final class StateMachineCheck {
 
   /**
    * Sets how long {@link #run} really waits after the first instance. A gap of one second finds a
-   * machine that reads the wall clock in seconds.
+   * state machine that reads the wall clock in seconds.
    *
    * @param gap not negative; 20 ms by default
    * @return this check
@@ -177,8 +177,9 @@ public final class StateMachineCheck {
    * <p>The JVM's default locale and time zone are changed, and restored at the end. Do not run
    * tests that depend on them in parallel.
    *
-   * @return the answer to each command, for the test's own assertions
-   * @throws AssertionError at the first difference, or at what would stop the machine on a node
+   * @return the response to each command, for the test's own assertions
+   * @throws AssertionError at the first difference, or at any failure that would stop the state
+   *     machine on a node
    */
   public List<byte[]> run() {
     DEFAULTS.lock();

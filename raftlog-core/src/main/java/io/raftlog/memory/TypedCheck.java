@@ -9,8 +9,8 @@ import java.util.Objects;
 
 /**
  * A {@link StateMachineCheck} that takes and returns objects; see {@link
- * StateMachineCheck#ofTyped}. They go through the machine's codecs, as on a node. For use by one
- * thread.
+ * StateMachineCheck#ofTyped}. They go through the state machine's codecs, as on a node. For use by
+ * one thread.
  *
  * @param <C> the type of the commands
  * @param <A> the type of the answers
@@ -43,7 +43,7 @@ public final class TypedCheck<C, A> {
   }
 
   /**
-   * Lets the log's time pass; see {@link StateMachineCheck#pass}.
+   * Advances the log's time; see {@link StateMachineCheck#pass}.
    *
    * @param time not negative
    * @return this check
@@ -67,8 +67,8 @@ public final class TypedCheck<C, A> {
   /**
    * Runs the check; see {@link StateMachineCheck#run}.
    *
-   * @return the answer to each command, for the test's own assertions
-   * @throws AssertionError also when a command or an answer cannot be decoded
+   * @return the response to each command, for the test's own assertions
+   * @throws AssertionError when the check fails, or a command or response cannot be decoded
    */
   public List<A> run() {
     List<A> decoded = new ArrayList<>();

@@ -1,7 +1,7 @@
 package io.raftlog.spi;
 
 /**
- * Where the time of one acknowledged append went. The four parts do not overlap.
+ * The latency of one acknowledged append, divided into four parts that do not overlap.
  *
  * @param waitingNanos from the call until the append was last handed to a leader: batching, earlier
  *     appends, elections
@@ -14,7 +14,7 @@ package io.raftlog.spi;
 public record AppendTiming(
     long waitingNanos, long diskNanos, long networkNanos, long callbackNanos) {
   /**
-   * The time from the call to the acknowledgement.
+   * Returns the time from the call to the acknowledgement.
    *
    * @return the sum of the parts
    */

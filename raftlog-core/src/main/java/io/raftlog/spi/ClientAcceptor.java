@@ -6,8 +6,8 @@ import java.util.function.Function;
 
 /**
  * Accepts the connections of clients on a member; see {@link io.raftlog.RaftLogNode#serveClients}.
- * It has one thread, or acts so: it calls all receivers, and runs all tasks, one at a time. Tasks
- * run in order, and never inside {@link #execute}. After {@link #close} they are dropped.
+ * It must behave as if single-threaded: receiver calls and tasks never run concurrently. Tasks run
+ * in order, and never inside {@link #execute}. After {@link #close} they are dropped.
  */
 public interface ClientAcceptor extends Executor, AutoCloseable {
   /**
@@ -26,7 +26,7 @@ public interface ClientAcceptor extends Executor, AutoCloseable {
       boolean membersAreOpen,
       Function<ClientChannel, ClientChannel.Receiver> receivers);
 
-  /** Closes all connections, after the tasks that it has, and stops listening. Blocks briefly. */
+  /** Runs the queued tasks, then closes all connections and stops listening. Blocks briefly. */
   @Override
   void close();
 }

@@ -2,42 +2,43 @@ package io.raftlog.spi;
 
 /**
  * One connection between a client and a member. Frames arrive whole, once and in order, until the
- * connection closes. Any thread may call; no method blocks or throws, and none calls the receiver.
+ * connection closes. Thread-safe; no method blocks or throws, and none calls the receiver.
  */
 public interface ClientChannel {
-  /** The longest frame, in bytes: 17 MiB, the largest batch with room to spare. */
+  /** The maximum frame size: 17 MiB, which fits the largest batch and its envelope. */
   int MAX_FRAME_BYTES = 17 << 20;
 
-  /** The longest frame that a member takes before {@link #limitFrames}, in bytes: 8 KiB. */
+  /** The maximum frame size that a member accepts until {@link #limitFrames} is called: 8 KiB. */
   int FIRST_FRAME_BYTES = 8 << 10;
 
-  /** What a queued frame counts beside its bytes: 32, about the size of its objects. */
+  /** The approximate memory overhead of a queued frame: 32 bytes. */
   int FRAME_OVERHEAD_BYTES = 32;
 
-  /** Gets the events of one connection, one at a time. Its methods do not block. */
+  /** Receives the events of one connection, one at a time. Its methods must not block. */
   interface Receiver {
     /**
-     * Takes a frame.
+     * Called when a complete frame has arrived.
      *
      * @param frame belongs to the receiver, which does not change it
      */
     void onFrame(byte[] frame);
 
     /**
-     * Learns that a part of a frame has arrived, so that a slow link is not taken for a dead one.
+     * Called when part of a frame has arrived, so that a slow connection is not mistaken for a dead
+     * one.
      */
     default void onProgress() {}
 
     /**
-     * Learns that sent frames no longer take memory.
+     * Called when sent frames no longer occupy memory.
      *
-     * @param bytes their lengths together, and {@link #FRAME_OVERHEAD_BYTES} for each
+     * @param bytes their total length, plus {@link #FRAME_OVERHEAD_BYTES} for each
      */
     default void onWritten(long bytes) {}
 
     /**
-     * Learns that the connection has ended, or could not be made. The last call; also made after
-     * {@link ClientChannel#close}.
+     * Called when the connection has ended or could not be established, including after {@link
+     * ClientChannel#close}. No further call follows.
      *
      * @param reason for people
      */
@@ -45,27 +46,28 @@ public interface ClientChannel {
   }
 
   /**
-   * Queues a frame, also before the connection is made. The caller bounds the queue.
+   * Queues a frame, even if the connection is not established yet. The caller must limit how much
+   * it queues.
    *
    * @param frame may be empty; is not changed afterwards
    */
   void send(byte[] frame);
 
   /**
-   * Sets the length beyond which a frame closes the connection, before memory is taken for it. A
-   * dialed connection begins with {@link #MAX_FRAME_BYTES}.
+   * Sets the maximum size of incoming frames. A larger frame closes the connection before memory is
+   * allocated for it. A dialed connection begins with {@link #MAX_FRAME_BYTES}.
    *
    * @param maxBytes at most {@link #MAX_FRAME_BYTES}
    */
   void limitFrames(int maxBytes);
 
   /**
-   * Names the other end.
+   * Returns a description of the remote peer.
    *
    * @return its address, for people
    */
   String remote();
 
-  /** Closes the connection. Queued frames are sent as far as that needs no waiting. */
+  /** Closes the connection. Queued frames are sent only if that is possible without waiting. */
   void close();
 }

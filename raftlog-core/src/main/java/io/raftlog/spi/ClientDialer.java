@@ -2,7 +2,7 @@ package io.raftlog.spi;
 
 import io.raftlog.NodeId;
 
-/** Connects one client to members; see {@link io.raftlog.RaftLogClient}. Any thread may call. */
+/** Connects one client to members; see {@link io.raftlog.RaftLogClient}. Thread-safe. */
 public interface ClientDialer extends AutoCloseable {
   /**
    * Prepares to dial. Called once, before {@link #dial}.
@@ -14,11 +14,11 @@ public interface ClientDialer extends AutoCloseable {
   void start(NodeId client);
 
   /**
-   * Begins to connect to a member, to another one than last time if it knows one. Does not block,
+   * Starts connecting to a member, preferring a different member than last time. Does not block,
    * and does not call the receiver.
    *
-   * @param receiver also learns of a failure to connect
-   * @return the connection, which takes frames at once
+   * @param receiver receives the connection's events, including a failure to connect
+   * @return the connection, which accepts frames immediately
    */
   ClientChannel dial(ClientChannel.Receiver receiver);
 

@@ -26,11 +26,11 @@ import java.util.List;
  * @param body the body's buffers in order, together at most {@link #MAX_BODY_BYTES}; often empty
  */
 public record Frame(Priority priority, ByteBuffer header, List<ByteBuffer> body) {
-  /** The longest header, in bytes: 64 KiB. */
+  /** The maximum header size, in bytes: 64 KiB. */
   public static final int MAX_HEADER_BYTES = 64 << 10;
 
   /**
-   * The longest body, in bytes: 32 MiB. A receiver may refuse a longer one before it allocates
+   * The maximum body size, in bytes: 32 MiB. A receiver may refuse a longer one before it allocates
    * memory.
    */
   public static final int MAX_BODY_BYTES = 32 << 20;
@@ -76,7 +76,7 @@ public record Frame(Priority priority, ByteBuffer header, List<ByteBuffer> body)
   }
 
   /**
-   * The length of the body.
+   * Returns the length of the body.
    *
    * @return the bytes of all its buffers
    */

@@ -21,13 +21,13 @@ public interface LogObserver {
    * @param appends how many calls have added records
    * @param records how many records they have added
    * @param bytes their size, as it counts towards {@code maxInFlightBytes}
-   * @param duplicates how many other calls found their records in the log
+   * @param duplicates how many other calls were deduplicated
    */
   default void appended(int appends, long records, long bytes, int duplicates) {}
 
   /**
-   * Reports the latency of a successful append. Up to 500 appends a second, each is timed. Beyond
-   * that a random sample is, of at least one in 256.
+   * Reports the latency of a successful append. Up to 500 appends per second, every append is
+   * timed. At higher rates, a random sample of at least one in 256 is timed.
    *
    * @param timing the parts of the latency
    */
@@ -80,8 +80,8 @@ public interface LogObserver {
   default void statusChanged(LogStatus status) {}
 
   /**
-   * Lets the observer look at what has no event, such as peers and subscriptions. Called about once
-   * a second, on a thread that does nothing else.
+   * Lets the observer poll state that has no events, such as peers and subscriptions. Called about
+   * once per second, on a dedicated thread.
    */
   default void refresh() {}
 

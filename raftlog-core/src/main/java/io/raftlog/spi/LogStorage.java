@@ -23,9 +23,9 @@ public interface LogStorage {
   StoredState storedState();
 
   /**
-   * Stores one write atomically: after a crash, either all of it is there or nothing. Returns at
-   * once, without waiting for the disk or for capacity in a queue. Never throws because of a disk
-   * failure, but calls {@link StorageListener#onFailure}.
+   * Stores one write atomically: after a crash, either all of it is there or nothing. Returns
+   * immediately, without waiting for the disk or for capacity in a queue. Never throws because of a
+   * disk failure, but calls {@link StorageListener#onFailure}.
    *
    * <p>The calling thread may be interrupted, and stays interrupted. After {@link
    * NodeStorage#close} a write is ignored, or refused with an {@link IllegalStateException}; the
@@ -38,11 +38,11 @@ public interface LogStorage {
    *
    * <p>After a write or an fsync has failed, the storage must report {@link
    * StorageListener#onFailure} for it and for every later write. It must not retry the fsync. It
-   * must never again report a write as durable until it is opened anew; {@link StoredState} says
-   * what it may trust then. A write that finds no space is such a failure; see {@link #space}. So
-   * is the loss of durable data, once the storage notices it; if no write is in progress then, the
-   * next one fails. If logs share the file or the fsync that failed, all of them fail. When raftlog
-   * has noticed the failure, it passes no more writes of that log.
+   * must never again report a write as durable until it is reopened; {@link StoredState} says what
+   * it may trust then. A write that finds no space is such a failure; see {@link #space}. So is the
+   * loss of durable data, once the storage notices it; if no write is in progress then, the next
+   * one fails. If logs share the file or the fsync that failed, all of them fail. When raftlog has
+   * noticed the failure, it passes no more writes of that log.
    *
    * <p>Raftlog stays correct however long a write takes. But a vote is also a write: if storages
    * are slower than the election timeout, elections take long. Raftlog limits the bytes of
@@ -93,10 +93,10 @@ public interface LogStorage {
   long indexOf(long offset);
 
   /**
-   * Returns how much room the disk has, so that raftlog can refuse appends before a write fails.
-   * Called very often, by the thread that calls {@link #write}, so it returns the last measurement
-   * and never blocks. The storage measures while it is idle too, logs its own warnings, and accepts
-   * writes at every level. A wrapper around a storage should pass this call on.
+   * Returns the free disk space, so that raftlog can refuse appends before a write fails. Called
+   * very often, by the thread that calls {@link #write}, so it returns the last measurement and
+   * never blocks. The storage measures while it is idle too, logs its own warnings, and accepts
+   * writes at every level. A wrapper around a storage should delegate this call.
    *
    * @return the last measurement; by default empty, and then nothing is refused for this disk
    */
@@ -105,8 +105,8 @@ public interface LogStorage {
   }
 
   /**
-   * Whether {@link #repair} is implemented. If not, every read of a damaged entry fails. Never
-   * blocks.
+   * Returns whether {@link #repair} is implemented. If not, every read of a corrupted entry fails.
+   * Never blocks.
    *
    * @return false unless overridden
    */
@@ -115,7 +115,7 @@ public interface LogStorage {
   }
 
   /**
-   * Stores durable entries again, after a read has found one of them damaged. Blocks until they are
+   * Rewrites durable entries after a read has found one of them corrupted. Blocks until they are
    * durable; called from any thread, also while a write is in progress. A crash must not damage
    * entries that were intact. Entries that were trimmed meanwhile must not come back.
    *

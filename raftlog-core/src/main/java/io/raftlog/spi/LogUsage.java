@@ -3,14 +3,14 @@ package io.raftlog.spi;
 import java.util.OptionalLong;
 
 /**
- * The space that a log takes on one node.
+ * The disk space and memory that a log uses on one node.
  *
  * @param retainedBytes the stored size of the committed entries that are not trimmed, without the
  *     storage's overhead. Empty while the log has entries of an older version that this node has
  *     not measured
  * @param tailCacheBytes the newest entries in memory
  * @param readCacheBytes older entries that are kept in memory after a read
- * @param inFlightAppends appends of this node without an outcome
+ * @param inFlightAppends the number of appends on this node that have not completed
  * @param inFlightBytes their size
  */
 public record LogUsage(

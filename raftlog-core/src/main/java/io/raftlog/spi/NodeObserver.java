@@ -13,7 +13,7 @@ public interface NodeObserver {
    * unobserved.
    *
    * @param log the log, for its id, status and subscriptions
-   * @param usage returns the log's present usage; any thread, does not block
+   * @param usage supplies the log's current usage; thread-safe and non-blocking
    * @return the observer of that log
    */
   LogObserver opened(RaftLog log, Supplier<LogUsage> usage);

@@ -9,16 +9,16 @@ import java.util.UUID;
  * Stores one node's identity and all its logs durably. One {@code NodeStorage} serves one node, is
  * opened once and closed once.
  *
- * <p><b>What a start must find.</b> A storage must keep everything that it reported as durable and
- * that was not replaced or removed since. If it notices that durable data is missing or damaged, it
- * refuses to open, and never replaces the missing data. It should be built to notice, because
- * raftlog cannot: its checksums reveal damaged bytes, but not missing or outdated ones. An
+ * <p><b>Durability across restarts.</b> A storage must keep everything that it reported as durable
+ * and that was not replaced or removed since. If it notices that durable data is missing or
+ * damaged, it refuses to open, and never replaces the missing data. It should be built to notice,
+ * because raftlog cannot: its checksums reveal damaged bytes, but not missing or outdated ones. An
  * unnoticed loss endangers the log:
  *
  * <ul>
  *   <li>With an outdated hard state, a node may vote twice in a term.
- *   <li>With a log that ends too early, or that was lost and created anew, a node may help to elect
- *       a leader that lacks committed records.
+ *   <li>With a log that ends too early, or that was lost and recreated, a node may help to elect a
+ *       leader that lacks committed records.
  * </ul>
  *
  * <p>So a storage should record which logs exist, and how much of each is durable, apart from the
@@ -82,7 +82,7 @@ public interface NodeStorage extends AutoCloseable {
    * <p>Raftlog passes no write of the log once it has called this method, but earlier writes may be
    * in progress. They need not be reported. Reads of the deleted log find nothing, or fail with a
    * {@link StorageException}. {@link #openLog} with the same name creates an empty log. A wrapper
-   * around a storage should pass this call on.
+   * around a storage should delegate this call.
    *
    * @param logId the log's name
    * @return whether this storage can delete logs; by default false, and raftlog trims all entries
@@ -94,8 +94,8 @@ public interface NodeStorage extends AutoCloseable {
   }
 
   /**
-   * Lists the stored logs, open or not. May block. A wrapper around a storage should pass this call
-   * on.
+   * Lists the stored logs, open or not. May block. A wrapper around a storage should delegate this
+   * call.
    *
    * @return their names; by default empty, which means that this storage cannot list them
    */
@@ -117,11 +117,12 @@ public interface NodeStorage extends AutoCloseable {
   }
 
   /**
-   * Where the data is that {@link #replaceDamaged} has set aside, at this start or an earlier one.
-   * As long as there is some, the node helps to form no log: if all members were damaged, they
-   * would form an empty one. Called once, after {@link #open}.
+   * Returns the location of data that {@link #replaceDamaged} has set aside, during this or an
+   * earlier startup. While such data exists, the node does not take part in bootstrapping a log,
+   * because members that were all corrupted would otherwise bootstrap an empty log. Called once,
+   * after {@link #open}.
    *
-   * @return the place, for log lines; by default none
+   * @return the location, for log messages; empty by default
    */
   default Optional<String> damagedData() {
     return Optional.empty();

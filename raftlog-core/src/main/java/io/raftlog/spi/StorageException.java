@@ -3,9 +3,9 @@ package io.raftlog.spi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A storage operation failed: the disk failed, or stored bytes are corrupted. The log's replica on
- * this node stops; the other nodes continue. {@link #isCorruption} selects what the application is
- * told: that the stored data cannot be trusted, or that it cannot be read.
+ * Thrown when a storage operation fails: the disk failed, or stored bytes are corrupted. The log's
+ * replica on this node stops; the other nodes continue. {@link #isCorruption} selects what the
+ * application is told: that the stored data cannot be trusted, or that it cannot be read.
  */
 public final class StorageException extends RuntimeException {
   private static final long serialVersionUID = 1;

@@ -19,7 +19,7 @@ public interface StorageListener {
 
   /**
    * Reports that a write failed. Every later write fails too, and is also reported. The replica
-   * stops for good. Earlier writes that became durable are reported before this call, or not at
+   * stops permanently. Earlier writes that became durable are reported before this call, or not at
    * all.
    *
    * @param writeId the failed write's id

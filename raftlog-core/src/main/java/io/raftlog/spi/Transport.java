@@ -23,7 +23,7 @@ import java.util.concurrent.Executor;
  *
  * <p><b>Authenticity.</b> A transport must not invent frames. It must deliver only frames that were
  * sent to this node, in the same cluster, by the member that it names as the sender. Raftlog trusts
- * that name. So if others than members can connect, the transport must authenticate them.
+ * that name. So if non-members can connect, the transport must authenticate them.
  *
  * <p><b>Connections.</b> The transport decides how many connections two nodes have, and which node
  * connects. But frames must get through in both directions between every two members, because
@@ -36,7 +36,7 @@ import java.util.concurrent.Executor;
  * The members change only through {@link #setMembers}.
  */
 public interface Transport extends AutoCloseable {
-  /** The longest note of {@link #introduce}, in bytes: 64 KiB. */
+  /** The maximum size of a note for {@link #introduce}, in bytes: 64 KiB. */
   int MAX_NOTE_BYTES = 64 << 10;
 
   /**
@@ -78,8 +78,8 @@ public interface Transport extends AutoCloseable {
   void send(NodeId to, Frame frame);
 
   /**
-   * Lends the node the thread that delivers frames. Raftlog then handles a frame and sends the
-   * answers on that thread, without waking another one.
+   * Lets the node run tasks on the thread that delivers frames. Raftlog then handles a frame and
+   * sends the responses on that thread, without waking another one.
    *
    * <p>Called once, after {@link #start}. Any thread may pass tasks to the executor, also from
    * within {@link TransportListener#onFrame} and while it holds locks of a storage. So the executor
@@ -111,11 +111,11 @@ public interface Transport extends AutoCloseable {
   }
 
   /**
-   * Returns the dates of the certificates that this transport shows and trusts, for the node's
-   * status and metrics. Called from any thread, also before {@link #start} and after {@link
-   * #close}; never blocks. A wrapper around a transport should pass this call on.
+   * Returns the expiry dates of the certificates that this transport presents and trusts, for the
+   * node's status and metrics. Called from any thread, even before {@link #start} and after {@link
+   * #close}; never blocks. A wrapper around a transport should delegate this call.
    *
-   * @return the one that expires first is the first; empty, the default, when none is known
+   * @return the certificates, earliest expiry first; empty, the default, when none is known
    */
   default List<CertificateStatus> certificates() {
     return List.of();
@@ -124,9 +124,9 @@ public interface Transport extends AutoCloseable {
   /**
    * Replaces the members. The transport connects to new members and to changed addresses, closes
    * the connections of nodes that are no longer listed, and keeps all others. The listening address
-   * stays. An address that cannot be parsed is that member's problem in {@link #connections}.
-   * Called by one thread at a time, after {@link #start}. Never blocks and never throws; may take
-   * effect a little later. A wrapper around a transport should pass this call on.
+   * stays. An address that cannot be parsed is reported as that member's problem in {@link
+   * #connections}. Called by one thread at a time, after {@link #start}. Never blocks and never
+   * throws; may take effect a little later. A wrapper around a transport should delegate this call.
    *
    * @param addresses as in {@link TransportContext#addresses}, this node included, but up to 128
    * @return whether the transport can do that; false by default, and then no node can be added
@@ -148,9 +148,10 @@ public interface Transport extends AutoCloseable {
   default void introduce(NodeId to, String address, ByteBuffer note) {}
 
   /**
-   * Whether all nodes that this transport can reach are in this process, as in a test. Otherwise a
-   * node that is alone in its list of members listens for 1.5 seconds before it forms a log: its
-   * cluster may have grown. A wrapper around a transport should pass this call on.
+   * Returns whether all nodes that this transport can reach are in this process, as in a test.
+   * Otherwise a node that is alone in its list of members listens for 1.5 seconds before it
+   * bootstraps a log, because its cluster may have grown. A wrapper around a transport should
+   * delegate this call.
    *
    * @return false by default
    */
@@ -159,10 +160,11 @@ public interface Transport extends AutoCloseable {
   }
 
   /**
-   * Whether any host that reaches this transport can act as a member. Access rules for clients then
-   * protect nothing, unless a firewall shields the members. Called after {@link #start}.
+   * Returns whether any host that reaches this transport can act as a member. Access rules for
+   * clients then protect nothing, unless a firewall protects the members' port. Called after {@link
+   * #start}.
    *
-   * @return false if peers must prove who they are, or only this host can connect
+   * @return false if peers must authenticate, or only this host can connect
    */
   default boolean admitsAnyHost() {
     return !isInProcess();

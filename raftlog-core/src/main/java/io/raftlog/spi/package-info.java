@@ -17,7 +17,7 @@
  * <p><b>Threads.</b> One thread at a time does the work of all logs of a node: the node's own
  * thread, or one that the transport lends ({@link io.raftlog.spi.Transport#frameThread}). While
  * that thread is in {@link io.raftlog.spi.Transport#send} or {@link
- * io.raftlog.spi.LogStorage#write}, all logs of the node stand still, heartbeats included. A few
+ * io.raftlog.spi.LogStorage#write}, all logs of the node are blocked, heartbeats included. A few
  * other threads call {@link io.raftlog.spi.LogStorage#read} and {@link
  * io.raftlog.spi.LogStorage#indexOf}. All other methods, and the reads of a start, are called on
  * the application's threads that start and close the node. Those threads may be interrupted; the
@@ -36,7 +36,7 @@
  * io.raftlog.NodeStartException}. An exception of {@code close} is logged, and closing continues.
  * After the start, an exception of {@code send}, {@code write}, {@code read} or {@code indexOf}
  * stops the log's replica until the node is started again: the replica neither votes, acknowledges
- * nor leads, and its appends and reads fail. The node's other logs continue. Raftlog never repeats
+ * nor leads, and its appends and reads fail. The node's other logs continue. Raftlog never retries
  * a failed call.
  */
 @NullMarked

@@ -105,7 +105,10 @@ final class BatchWriter implements Runnable {
     this.node = node;
     this.directory = directory;
     this.abandoned =
-        new StorageException("what writes to " + directory + " has ended, see the log", null);
+        new StorageException(
+            "the writer thread for %s has stopped; see the application log for the cause"
+                .formatted(directory),
+            null);
     this.committer = committer;
     this.afterwards = afterwards;
   }
@@ -312,11 +315,8 @@ final class BatchWriter implements Runnable {
     String message = isOfFile ? null : cause.getMessage();
     String what = HeldDirectory.readable(message == null ? cause.toString() : message, directory);
     if (cause instanceof OutOfMemoryError) {
-      return "no memory was left to write to "
-          + directory
-          + ", and nothing will be written any more: "
-          + what
-          + "; give the process more memory and restart the node";
+      return "out of memory while writing to %s, so the storage has stopped: %s; give the process more memory and restart the node"
+          .formatted(directory, what);
     }
     if (cause instanceof DirectoryLock.DirectoryLostException) {
       return what
@@ -328,7 +328,7 @@ final class BatchWriter implements Runnable {
         + " failed, and none will be tried again: "
         + what
         + (RocksErrors.isDiskFull(cause)
-            ? "; the disk is full, make room and restart the node"
+            ? "; the disk is full, free disk space and restart the node"
             : "; check the disk and the limits of this process (ulimit -a), and restart the node");
   }
 }

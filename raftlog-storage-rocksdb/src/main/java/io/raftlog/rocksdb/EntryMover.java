@@ -98,7 +98,10 @@ final class EntryMover {
       if (!e.isCorruption()) {
         throw e;
       }
-      LOG.warn("node={} keeps a sparse file, because an entry in it is damaged", node, e);
+      LOG.warn(
+          "node={} cannot compact a mostly unused file, because an entry in it is corrupted",
+          node,
+          e);
       usage.damaged(first.file);
       return Step.PROGRESS;
     }

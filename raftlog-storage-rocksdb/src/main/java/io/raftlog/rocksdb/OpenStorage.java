@@ -158,9 +158,9 @@ final class OpenStorage {
 
   private static String advice(IOException e) {
     if (e instanceof AccessDeniedException) {
-      return "; give this process's user the right to write there";
+      return "; give this process's user write permission for the directory";
     }
-    return RocksErrors.isDiskFull(e) ? "; make room and start again" : RocksErrors.ADVICE;
+    return RocksErrors.isDiskFull(e) ? "; free disk space and start again" : RocksErrors.ADVICE;
   }
 
   private static OpenStorage open(

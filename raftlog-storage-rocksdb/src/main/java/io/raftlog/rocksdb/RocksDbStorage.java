@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores a node's logs in a directory of a local disk. One write-ahead log holds the entries of all
- * logs of the node, and one RocksDB database knows their places.
+ * logs of the node, and one RocksDB database indexes their locations.
  *
  * <pre>{@code
  * RaftLogNode.builder("n1").storage(RocksDbStorage.at(Path.of("data/n1"))) ...
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Writing.</b> Logs share their syncs: one thread writes everything that the logs have queued
  * since the last sync as one record of the write-ahead log, and syncs it once. A write is durable
  * when that sync has returned. An entry's bytes are written to the disk only this once; RocksDB
- * gets their place. The first write, sync or flush that fails is final: every log of the node
+ * stores their location. The first write, sync or flush that fails is final: every log of the node
  * fails, and nothing is written until the node is started again. A write that finds no space is
  * such a failure, which {@link Builder#diskReserveBytes} is there to prevent, and so is a directory
  * that was deleted or replaced. While the process has no file descriptor left, writes and reads
@@ -40,12 +40,13 @@ import org.jspecify.annotations.Nullable;
  * when
  *
  * <ul>
- *   <li>a file is damaged or missing, or the database or the write-ahead log is older than it was;
+ *   <li>a file is corrupted or missing, or the database or the write-ahead log is older than it
+ *       was;
  *   <li>the directory belongs to another node or cluster, or is in use;
  *   <li>the directory is a copy, or a copy was restored over the original file by file.
  * </ul>
  *
- * <p>A node with a damaged or copied directory can start with an empty one, as a new incarnation,
+ * <p>A node with a corrupted or copied directory can start with an empty one, as a new incarnation,
  * and the other nodes bring it up to date. A start cannot detect a restore that overwrites each
  * file in place, as {@code cp} does, or a snapshot of a whole block device or btrfs subvolume. So
  * do not restore a node's directory; start the node with an empty one. A start takes no longer than
@@ -54,17 +55,17 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Resources.</b>
  *
  * <ul>
- *   <li>Native memory: up to 96 MiB for places and metadata, and the block cache, all of which fill
- *       only under load; also a few of the last checkpoints.
+ *   <li>Native memory: up to 96 MiB for the index and metadata, and the block cache, all of which
+ *       fill only under load; also a few of the last checkpoints.
  *   <li>Java's direct memory: 1 MiB, or less if the process has less.
  *   <li>Heap: writes that are queued or in progress, and up to 4 MiB for small writes; 8 MiB while
  *       entries are moved, and one small object for each log in each file.
  *   <li>Threads: two, named after the node, and RocksDB's two, which all databases of a process
  *       share.
- *   <li>Disk: the entries, uncompressed, with about 250 bytes more for each (under load an entry is
- *       a batch of records), and all other changes. A file is deleted when all entries in it have
- *       been trimmed. Entries that keep a mostly unused file are written again, and the file is
- *       deleted.
+ *   <li>Disk: the entries, which the storage does not compress itself, with about 250 bytes more
+ *       for each (under load an entry is a batch of records), and all other changes. A file is
+ *       deleted when all entries in it have been trimmed. A mostly unused file is compacted: its
+ *       remaining entries are rewritten, and the file is deleted.
  * </ul>
  *
  * <p>The directory must be on a file system whose syncs reach the disk, and which keeps the inode
@@ -235,10 +236,10 @@ public final class RocksDbStorage implements NodeStorage {
     }
 
     /**
-     * Sets whether a start that finds damage moves all files into the folder {@code damaged} of the
-     * directory, and fetches the logs from the other members. Default false: the start is refused,
-     * because the disk then needs room for the logs twice. Has no effect with fewer than three
-     * members, or while that folder exists.
+     * Sets whether a start that finds corruption moves all files into the folder {@code damaged} of
+     * the directory, and fetches the logs from the other members. Default false: the start is
+     * refused, because this recovery needs disk space for a second copy of the logs. Has no effect
+     * with fewer than three members, or while that folder exists.
      *
      * @param replace whether to start anew
      * @return this
@@ -260,14 +261,14 @@ public final class RocksDbStorage implements NodeStorage {
     public Builder logFileBytes(long bytes) {
       if (bytes < 1 << 20 || bytes > 1 << 30) {
         throw new IllegalArgumentException(
-            "a log file must have 1048576 to 1073741824 bytes, but has " + bytes);
+            "logFileBytes must be 1048576 to 1073741824, but was " + bytes);
       }
       logFileBytes = bytes;
       return this;
     }
 
     /**
-     * Sets how much memory caches the places of entries, in bytes. Default {@value
+     * Sets the size of the cache for the entry index, in bytes. Default {@value
      * #DEFAULT_BLOCK_CACHE_BYTES}. Entries themselves are cached by the node (see {@link
      * io.raftlog.LogOptions.Builder#cacheBytes}) and by the operating system.
      *
@@ -277,22 +278,21 @@ public final class RocksDbStorage implements NodeStorage {
     public Builder blockCacheBytes(long bytes) {
       if (bytes < 1 << 20) {
         throw new IllegalArgumentException(
-            "the block cache must have at least 1048576 bytes, but has " + bytes);
+            "blockCacheBytes must be at least 1048576, but was " + bytes);
       }
       blockCacheBytes = bytes;
       return this;
     }
 
     /**
-     * Sets how many files of the database are open at once. Default {@value
-     * #DEFAULT_MAX_OPEN_FILES}.
+     * Sets the maximum number of open database files. Default {@value #DEFAULT_MAX_OPEN_FILES}.
      *
      * @param files at least 16
      * @return this
      */
     public Builder maxOpenFiles(int files) {
       if (files < 16) {
-        throw new IllegalArgumentException("at least 16 files must be open, but was " + files);
+        throw new IllegalArgumentException("maxOpenFiles must be at least 16, but was " + files);
       }
       maxOpenFiles = files;
       return this;
@@ -328,7 +328,7 @@ public final class RocksDbStorage implements NodeStorage {
 
     private static OptionalLong notNegative(String option, long bytes) {
       if (bytes < 0) {
-        throw new IllegalArgumentException(option + " must not be negative, but is " + bytes);
+        throw new IllegalArgumentException(option + " must not be negative, but was " + bytes);
       }
       return OptionalLong.of(bytes);
     }

@@ -150,7 +150,7 @@ final class SpaceReclaimer implements Runnable {
           pause(reclaim());
         } catch (Throwable e) {
           knownUsage = null;
-          warn("give back disk space", e);
+          warn("reclaim disk space", e);
           pause(RETRY_PAUSE_MILLIS);
         }
       }

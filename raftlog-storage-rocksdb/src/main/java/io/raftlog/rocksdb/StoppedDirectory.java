@@ -35,8 +35,8 @@ import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
 
 /**
- * Reads the data directory of a stopped node, or a copy of it, and changes no byte there. No node
- * can start on it meanwhile. Owned by one thread.
+ * Provides read-only access to the data directory of a stopped node, or to a copy of it. No node
+ * can start on the directory while it is open. Not thread-safe.
  *
  * <p>RocksDB has to write in order to recover. So the index, {@code rocksdb/}, is copied to {@code
  * java.io.tmpdir}. The entries are read in place.
@@ -85,13 +85,13 @@ public final class StoppedDirectory implements Closeable {
   }
 
   /**
-   * Opens a directory, and checks for damage as a start does. Blocks.
+   * Opens a directory, and runs the same corruption checks as a node's startup. Blocks.
    *
    * @param path a node's data directory
    * @return the open directory
-   * @throws IOException when it is no data directory or cannot be read, or the index cannot be
+   * @throws IOException when it is not a data directory or cannot be read, or the index cannot be
    *     copied
-   * @throws io.raftlog.NodeStartException when it is in use, damaged, or of a newer format
+   * @throws io.raftlog.NodeStartException when it is in use, corrupted, or of a newer format
    */
   public static StoppedDirectory open(Path path) throws IOException {
     if (!DurableFiles.exists(path.resolve("identity"))) {
@@ -127,7 +127,7 @@ public final class StoppedDirectory implements Closeable {
   }
 
   /**
-   * The cluster to which the directory belongs.
+   * Returns the cluster to which the directory belongs.
    *
    * @return its name
    */
@@ -136,7 +136,7 @@ public final class StoppedDirectory implements Closeable {
   }
 
   /**
-   * The node to which the directory belongs.
+   * Returns the node to which the directory belongs.
    *
    * @return its id
    */
@@ -161,7 +161,7 @@ public final class StoppedDirectory implements Closeable {
    *
    * @param logId one of {@link #logIds}
    * @return the log, valid until {@link #close}
-   * @throws StorageException when there is no such log, or it is damaged
+   * @throws StorageException when there is no such log, or it is corrupted
    */
   public LogStorage log(String logId) {
     int number =

@@ -212,12 +212,9 @@ final class StorageDirectory {
               + identity.nodeId()
               + "\", or a copy was restored over it ("
               + difference
-              + "): two nodes with one identity, or one that has forgotten what it promised, would"
-              + " endanger the log. If the original will never be started again, and nothing was"
-              + " written to it since this copy was made, then run `touch "
+              + "): two nodes with one identity, or a node that has lost its votes, could lose acknowledged records. If the original will never be started again, and nothing was written to it since this copy was made, then run `touch "
               + consent().toAbsolutePath()
-              + "` and start the node again (or start it once with acceptCopiedDirectory(true));"
-              + " otherwise let it start with an empty directory",
+              + "` and start the node again (or start it once with acceptCopiedDirectory(true)); otherwise let it start with an empty directory",
           null);
     }
     LOG.warn(

@@ -122,12 +122,12 @@ final class UsedFiles implements AutoCloseable {
   private static void check(Path file, EntryLocation last) {
     try {
       if (Files.size(file) < last.position() + last.length()) {
-        throw StorageException.corrupted(file + " was cut short, and entries with it", null);
+        throw StorageException.corrupted(file + " was truncated, so entries are lost", null);
       }
     } catch (NoSuchFileException e) {
-      throw StorageException.corrupted(file + " is missing, and entries with it", e);
+      throw StorageException.corrupted(file + " is missing, so entries are lost", e);
     } catch (IOException e) {
-      throw new StorageException("cannot look at " + file + ": " + e, e);
+      throw new StorageException("cannot read the attributes of %s: %s".formatted(file, e), e);
     }
   }
 

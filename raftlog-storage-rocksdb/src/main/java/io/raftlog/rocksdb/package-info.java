@@ -1,6 +1,6 @@
 /**
- * Stores a node's logs on a local disk: their entries in a write-ahead log, and the places of the
- * entries and the metadata in RocksDB.
+ * Stores a node's logs on a local disk: their entries in a write-ahead log, and the locations of
+ * the entries and the metadata in RocksDB.
  *
  * <p>Start at {@link io.raftlog.rocksdb.RocksDbStorage}, which is all that applications use. To
  * follow a write, begin with {@code BatchWriter}; to follow a read, with {@code RocksDbLog}. {@code
@@ -15,9 +15,10 @@
  *       BatchWriter} makes batches of writes, {@code LoggedCommits} makes them durable.
  *   <li>The write-ahead log, which holds the entries: {@code WriteAheadLog} and every {@code Wal…},
  *       with {@code BlockWriter} and {@code DurableMark}.
- *   <li>A read: {@code EntryLocation} is the place of an entry in those files, {@code EntryReader}
- *       reads it.
- *   <li>RocksDB, which holds the places: {@code Database}, {@code DatabaseOptions}, {@code Layout}.
+ *   <li>A read: {@code EntryLocation} is the location of an entry in those files, {@code
+ *       EntryReader} reads it.
+ *   <li>RocksDB, which holds the locations: {@code Database}, {@code DatabaseOptions}, {@code
+ *       Layout}.
  *   <li>Deleting files: {@code UsedFiles} finds the files that are needed, {@code SpaceReclaimer}
  *       deletes the others.
  *   <li>Waiting for file descriptors: {@code FileDescriptors}.

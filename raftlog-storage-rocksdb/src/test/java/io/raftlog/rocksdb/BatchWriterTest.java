@@ -263,7 +263,7 @@ class BatchWriterTest {
     awaitReports(1);
 
     assertThat(causes.get(0))
-        .hasMessageContainingAll("data-n1", "the disk is full", "make room and restart");
+        .hasMessageContainingAll("data-n1", "the disk is full", "free disk space and restart");
   }
 
   @Test

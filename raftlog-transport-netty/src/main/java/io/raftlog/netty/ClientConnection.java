@@ -120,7 +120,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
       }
       socket.flush();
     } catch (OutOfMemoryError e) {
-      fail("there is no memory for its bytes: " + e);
+      fail("out of memory for the connection's data: " + e);
     }
   }
 
@@ -189,7 +189,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         receiver.onProgress();
       }
     } catch (OutOfMemoryError e) {
-      fail("there is no memory for its frame: " + e);
+      fail("out of memory for a frame: " + e);
     }
   }
 

@@ -60,7 +60,7 @@ final class LargeFrames {
               (connection, hold) -> {
                 if (now - hold.sinceNanos() >= HOLD_NANOS) {
                   connection.fail(
-                      "it sends a large frame too slowly, while others wait for the memory");
+                      "the client is sending a large frame too slowly, while other clients wait for the memory");
                 }
               });
     }

@@ -25,8 +25,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's port for clients, with one thread of its own; made by {@link NettyClients#listen}. Set
- * its options on one thread, before the start.
+ * Accepts client connections on a member, using one dedicated thread. Create it with {@link
+ * NettyClients#listen}, and configure it from a single thread before it starts.
  */
 // Netty's futures may be ignored: the repeated task ends with the loop.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -57,7 +57,8 @@ public final class NettyAcceptor implements ClientAcceptor {
   }
 
   /**
-   * Encrypts with certificates that are renewed without a restart. They may be the members' own.
+   * Enables TLS with certificates that are reloaded without a restart. You can use the same
+   * certificates as between the members.
    *
    * @param renewed must name the hosts that clients dial
    * @return this acceptor
@@ -67,7 +68,7 @@ public final class NettyAcceptor implements ClientAcceptor {
   }
 
   /**
-   * The same, with further options.
+   * Enables TLS with reloadable certificates and additional TLS options.
    *
    * @param renewed must name the hosts that clients dial
    * @param options sets protocols, ciphers or the provider; called again for each renewal
@@ -80,7 +81,7 @@ public final class NettyAcceptor implements ClientAcceptor {
   }
 
   /**
-   * Encrypts with a context of the application.
+   * Enables TLS with a context that the application provides.
    *
    * @param forServer from {@code SslContextBuilder.forServer}
    * @return this acceptor
@@ -88,7 +89,8 @@ public final class NettyAcceptor implements ClientAcceptor {
    */
   public NettyAcceptor tls(SslContext forServer) {
     if (forServer.isClient()) {
-      throw new IllegalArgumentException("tls needs a context from SslContextBuilder.forServer()");
+      throw new IllegalArgumentException(
+          "TLS requires a server context from SslContextBuilder.forServer()");
     }
     certificates = null;
     context = forServer;
@@ -96,8 +98,8 @@ public final class NettyAcceptor implements ClientAcceptor {
   }
 
   /**
-   * Allows plain TCP beyond loopback, for a network that encrypts by itself. A host that reads the
-   * traffic gets the tokens.
+   * Allows plain TCP on addresses other than loopback. Use it only on a network that is already
+   * encrypted, because anyone who can read the traffic can read the tokens.
    *
    * @return this acceptor
    */
@@ -107,7 +109,8 @@ public final class NettyAcceptor implements ClientAcceptor {
   }
 
   /**
-   * Declares that clients cannot reach the members' own port, although that has no TLS.
+   * Declares that a firewall keeps clients away from the members' replication port, which allows
+   * serving clients although that port does not use TLS.
    *
    * @return this acceptor
    */
@@ -123,7 +126,8 @@ public final class NettyAcceptor implements ClientAcceptor {
       Function<ClientChannel, ClientChannel.Receiver> receivers) {
     checkSafety(membersAreOpen);
     if (isUsed.getAndSet(true)) {
-      throw new IllegalStateException("an acceptor starts once; make a new one");
+      throw new IllegalStateException(
+          "an acceptor can be started only once; create a new acceptor");
     }
     ClientLoop started = new ClientLoop(member);
     loop = started;
@@ -144,13 +148,12 @@ public final class NettyAcceptor implements ClientAcceptor {
     }
     if (certificates == null && context == null && !isPlain) {
       throw new IllegalArgumentException(
-          "clients would send their tokens to "
-              + address
-              + " in plain text; set tls(...), or withoutTls() if the network encrypts");
+          "clients would send their tokens to %s in plain text; set tls(...), or withoutTls() if the network is already encrypted"
+              .formatted(address));
     }
     if (membersAreOpen && !membersAreShielded) {
       throw new IllegalArgumentException(
-          "the members talk without TLS, so a client that reaches their port could act as a member. Give them TLS; or shield that port by a firewall, and set membersAreShielded()");
+          "the members communicate without TLS, so a client that reaches their port could act as a member. Enable TLS between the members, or protect that port with a firewall and set membersAreShielded()");
     }
   }
 
@@ -196,11 +199,8 @@ public final class NettyAcceptor implements ClientAcceptor {
     if (!bound.isSuccess()) {
       throw new NodeStartException(
           NodeStartException.Reason.ADDRESS_IN_USE,
-          "cannot listen for clients on "
-              + address
-              + ": "
-              + bound.cause().getMessage()
-              + "; they need a free port of their own",
+          "cannot listen for clients on %s: %s; configure a separate, unused port for clients"
+              .formatted(address, bound.cause().getMessage()),
           bound.cause());
     }
     on.listening = bound.channel();

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Connects clients to members over TCP, on a port of its own. Beyond loopback both ends need TLS,
- * in which only the member shows a certificate: a client proves itself by its token.
+ * Connects clients to members over TCP, on a separate port from replication. TLS is required except
+ * on loopback. Only the member presents a certificate; the client authenticates with a token.
  *
  * <pre>{@code
  * node.serveClients(NettyClients.listen("0.0.0.0:7600").tls(certificates), access);
@@ -21,9 +21,9 @@ public final class NettyClients {
   private NettyClients() {}
 
   /**
-   * Prepares a member's side.
+   * Creates the acceptor with which a member listens for clients.
    *
-   * @param address {@code host:port} to listen on; port 0 takes a free one
+   * @param address {@code host:port} to listen on; port 0 selects a free port
    * @return for {@link io.raftlog.RaftLogNode#serveClients}
    * @throws IllegalArgumentException when the address is malformed
    */
@@ -35,10 +35,10 @@ public final class NettyClients {
   }
 
   /**
-   * Prepares a client's side. It tries the addresses in turn, from a random one on. A name is
-   * resolved again each time, and may stand for several members or a load balancer.
+   * Creates a client's transport. It tries the addresses in turn, starting with a random address. A
+   * host name is resolved on every attempt, and may refer to several members or a load balancer.
    *
-   * @param addresses one or more of {@code host:port}; each may also be a list with commas
+   * @param addresses one or more of {@code host:port}; each may also be a comma-separated list
    * @return for {@link io.raftlog.RaftLogClient.Builder#transport}
    * @throws IllegalArgumentException when there is no address, or one is malformed
    */

@@ -32,8 +32,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's way to the members, with one thread of its own; made by {@link NettyClients#dial}. Set
- * its options on one thread, before the start.
+ * Connects a client to the members, using one dedicated thread. Create it with {@link
+ * NettyClients#dial}, and configure it from a single thread before it starts.
  */
 // Netty's futures may be ignored: a failure ends the connection, and that is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -52,10 +52,11 @@ public final class NettyDialer implements ClientDialer {
   }
 
   /**
-   * Encrypts, and trusts the authorities in a file. The file is read again for each connection.
+   * Enables TLS, and trusts the certificate authorities (CAs) in a file. The file is reloaded for
+   * each connection.
    *
-   * @param authorities certificates in PEM. A member's certificate must name the host that is
-   *     dialed
+   * @param authorities CA certificates in PEM format. A member's certificate must name the host
+   *     that is dialed
    * @return this dialer
    * @throws IllegalArgumentException when the file cannot be read, or has no certificate
    */
@@ -66,7 +67,7 @@ public final class NettyDialer implements ClientDialer {
   }
 
   /**
-   * Encrypts with a context of the application.
+   * Enables TLS with a context that the application provides.
    *
    * @param forClient from {@code SslContextBuilder.forClient}
    * @return this dialer
@@ -74,7 +75,8 @@ public final class NettyDialer implements ClientDialer {
    */
   public NettyDialer tls(SslContext forClient) {
     if (!forClient.isClient()) {
-      throw new IllegalArgumentException("tls needs a context from SslContextBuilder.forClient()");
+      throw new IllegalArgumentException(
+          "TLS requires a client context from SslContextBuilder.forClient()");
     }
     context = () -> forClient;
     return this;
@@ -92,8 +94,8 @@ public final class NettyDialer implements ClientDialer {
   }
 
   /**
-   * Allows plain TCP beyond loopback, for a network that encrypts by itself. A host that reads the
-   * traffic gets the token.
+   * Allows plain TCP to addresses other than loopback. Use it only on a network that is already
+   * encrypted, because anyone who can read the traffic can read the token.
    *
    * @return this dialer
    */
@@ -106,12 +108,11 @@ public final class NettyDialer implements ClientDialer {
   public void start(NodeId client) {
     if (context == null && !isPlain && !addresses.stream().allMatch(NettyClients::isLoopback)) {
       throw new IllegalArgumentException(
-          "the client would send its token to "
-              + addresses
-              + " in plain text; set tls(...), or withoutTls() if the network encrypts");
+          "the client would send its token to %s in plain text; set tls(...), or withoutTls() if the network is already encrypted"
+              .formatted(addresses));
     }
     if (running.get() != null) {
-      throw new IllegalStateException("a dialer starts once; make a new one");
+      throw new IllegalStateException("a dialer can be started only once; create a new dialer");
     }
     running.set(
         new Running(

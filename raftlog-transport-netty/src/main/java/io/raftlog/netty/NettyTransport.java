@@ -33,21 +33,21 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Addresses are {@code host:port}, for instance {@code 10.0.0.1:7400}, {@code
  * n1.example.org:7400} or {@code [2001:db8::1]:7400}. Names are resolved again at each attempt to
- * connect. Each node dials each other member and keeps trying for ever, with growing, jittered
- * pauses of 50 ms to 2 s. A peer that falls silent without closing its connection is noticed after
- * about 5 s. A member may come back under a new IP address while its name still resolves to the old
- * one. It is reached as soon as it has dialed this node: at the IP address from which it dialed,
- * and its configured port.
+ * connect. Each node dials each other member and retries indefinitely, with a jittered backoff of
+ * 50 ms to 2 s. A peer that falls silent without closing its connection is noticed after about 5 s.
+ * A member may come back under a new IP address while its name still resolves to the old one. It is
+ * reached as soon as it has dialed this node: at the IP address from which it dialed, and its
+ * configured port.
  *
- * <p>First, both ends of a connection tell each other protocol version, cluster, node ids and
+ * <p>In the handshake, both ends of a connection exchange protocol version, cluster, node ids and
  * incarnation. A peer that does not match is refused, and the reason is logged once a minute. Of
  * two running processes with the same node id and incarnation, the second one is refused for as
  * long as the first one lives. Every frame carries checksums, and a connection on which one does
  * not match is closed.
  *
  * <p>Without {@link Builder#tls} the bytes are not encrypted and peers are not authenticated: use
- * it on a network that only trusted machines can reach. With it every connection uses TLS, and a
- * peer without a certificate that the other end trusts is refused before the greeting.
+ * it on a network that only trusted hosts can reach. With it every connection uses mutual TLS, and
+ * a peer without a certificate that the other end trusts is refused before the greeting.
  *
  * <p>Control frames overtake bulk frames, also in the middle of a large one. Frames of one priority
  * from one node to another arrive in the order of their {@link #send} calls; when a connection
@@ -107,7 +107,9 @@ public final class NettyTransport implements Transport {
     lifecycle.lock();
     try {
       if (state != State.NEW) {
-        throw new IllegalStateException("a transport starts once, but this one is " + state);
+        throw new IllegalStateException(
+            "a transport can be started only once, but this one is %s; create a new transport"
+                .formatted(state));
       }
       // Closed unless the start succeeds.
       state = State.CLOSED;
@@ -142,22 +144,23 @@ public final class NettyTransport implements Transport {
     }
   }
 
-  /** The thread that serves all connections, or one of several {@link Builder#eventLoopThreads}. */
+  /**
+   * Returns the thread that serves all connections, or one of several {@link
+   * Builder#eventLoopThreads}.
+   */
   @Override
   public Optional<Executor> frameThread() {
     return Optional.ofNullable(running).map(RunningTransport::lentThread);
   }
 
-  /**
-   * The state of the connection to each other member: the one that this node dialed, to send over.
-   */
+  /** Returns the state of the outbound connection to each other member. */
   @Override
   public Map<NodeId, PeerConnection> connections() {
     RunningTransport current = running;
     return current == null ? Map.of() : current.connections();
   }
 
-  /** The dates of the {@link Builder#tls(Certificates) certificates}, or none. */
+  /** Returns the expiry dates of the {@link Builder#tls(Certificates) certificates}, or none. */
   @Override
   public boolean admitsAnyHost() {
     RunningTransport current = running;
@@ -170,7 +173,7 @@ public final class NettyTransport implements Transport {
     return tls == null ? List.of() : tls.certificates();
   }
 
-  /** Replaces the members, and dials the new ones at once. Always returns true. */
+  /** Replaces the members, and dials the new ones immediately. Always returns true. */
   @Override
   public boolean setMembers(Map<NodeId, String> addresses) {
     RunningTransport current = running;
@@ -224,31 +227,32 @@ public final class NettyTransport implements Transport {
   /** Configures a transport. Not thread-safe. */
   public static final class Builder {
     /**
-     * One thread. It moves about a gigabyte a second, so only a network of about 10 Gbit/s or more
-     * is faster, and an embedded library should not take more threads than it needs. With {@link
-     * #tls} and the JDK's provider, it moves about a third of that.
+     * The default number of event loop threads: 1. One thread transfers about a gigabyte per
+     * second, which is enough for networks below about 10 Gbit/s. With {@link #tls} and the JDK's
+     * provider, it transfers about a third as much.
      */
     public static final int DEFAULT_EVENT_LOOP_THREADS = 1;
 
     /**
-     * 2 seconds: enough for one lost SYN, which is sent again after a second, and short enough to
-     * try the next address of a name soon.
+     * The default connect timeout: 2 seconds. This is long enough for one lost SYN, which is sent
+     * again after a second, and short enough to try the next address of a name soon.
      */
     public static final Duration DEFAULT_CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * 64 MiB, in bytes: two frames of maximal size, or half a second of a 1 Gbit/s network. For a
-     * peer that is further behind, new frames later are better than a longer queue.
+     * The default limit of a peer's outbound queue: 64 MiB, which is two frames of maximum size, or
+     * half a second on a 1 Gbit/s network. If a peer lags further, sending fresh frames later works
+     * better than a longer queue.
      */
     public static final long DEFAULT_MAX_OUTBOUND_BYTES_PER_PEER = 64L << 20;
 
     /**
-     * 36 MiB, in bytes: with less, the largest frame would never fit beside the sixteenth that is
-     * kept free for control frames.
+     * The smallest allowed limit of a peer's outbound queue: 36 MiB. This fits the largest frame in
+     * addition to the sixteenth that is reserved for control frames.
      */
     public static final long MIN_MAX_OUTBOUND_BYTES_PER_PEER = 36L << 20;
 
-    /** 64: more than any machine's network needs, so a higher value is a typing error. */
+    /** The maximum number of event loop threads: 64. */
     public static final int MAX_EVENT_LOOP_THREADS = 64;
 
     private @Nullable String bindAddress;
@@ -267,7 +271,7 @@ public final class NettyTransport implements Transport {
      * node: in a container, or behind address translation. For instance {@code 0.0.0.0:7400}.
      *
      * @param bindAddress {@code host:port}. Default: the node's own address among the members. If
-     *     that is a name that resolves to loopback here, as Debian's /etc/hosts has it, while other
+     *     that is a name that resolves to loopback here, as with Debian's /etc/hosts, while other
      *     members are on other hosts, the default is all addresses of this host
      * @return this builder
      */
@@ -289,8 +293,7 @@ public final class NettyTransport implements Transport {
     }
 
     /**
-     * Sets how long one attempt to connect may take. After that it has failed, and the next one is
-     * due.
+     * Sets the timeout of a connection attempt, after which the transport retries.
      *
      * @param connectTimeout 1 ms to 1 hour; default {@link #DEFAULT_CONNECT_TIMEOUT}
      * @return this builder
@@ -314,26 +317,29 @@ public final class NettyTransport implements Transport {
     }
 
     /**
-     * Encrypts every connection, and demands a certificate of both ends. New connections use
-     * renewed certificates, and the node reports when they expire. {@link #tls(SslContext,
-     * SslContext)} says what a certificate must contain, and what it proves.
+     * Enables mutual TLS on every connection. New connections use renewed certificates, and the
+     * node reports when they expire. {@link #tls(SslContext, SslContext)} says what a certificate
+     * must contain, and what it proves.
      *
-     * @param certificates with the authorities that members are trusted by
+     * @param certificates must include the CA certificates that verify the other members
      * @return this builder
-     * @throws IllegalArgumentException without authorities, or when Netty cannot use the keys
+     * @throws IllegalArgumentException when there are no CA certificates, or when Netty cannot use
+     *     the keys
      */
     public Builder tls(Certificates certificates) {
       return tls(certificates, builder -> {});
     }
 
     /**
-     * As {@link #tls(Certificates)}, with options such as protocols, ciphers or the provider.
+     * Enables mutual TLS like {@link #tls(Certificates)}, with options such as protocols, ciphers
+     * or the provider.
      *
-     * @param certificates with the authorities that members are trusted by
+     * @param certificates must include the CA certificates that verify the other members
      * @param options is applied to the builders of both contexts, also at each renewal. It must not
      *     choose {@code OPENSSL_REFCNT}, because replaced contexts are not released
      * @return this builder
-     * @throws IllegalArgumentException without authorities, or when Netty cannot use the keys
+     * @throws IllegalArgumentException when there are no CA certificates, or when Netty cannot use
+     *     the keys
      */
     public Builder tls(Certificates certificates, Consumer<SslContextBuilder> options) {
       tls = new Tls(certificates, options);
@@ -341,7 +347,7 @@ public final class NettyTransport implements Transport {
     }
 
     /**
-     * Encrypts every connection, in both directions, and demands a certificate of both ends. The
+     * Enables mutual TLS on every connection, with contexts that the application provides. The
      * transport neither renews these contexts nor knows when their certificates expire; {@link
      * #tls(Certificates)} does both.
      *
@@ -364,9 +370,9 @@ public final class NettyTransport implements Transport {
      * host. Before it reads a hello, it demands a certificate that its context trusts, whatever the
      * context says of client authentication.
      *
-     * <p><b>Trust.</b> Give both contexts a {@code trustManager}, best with an authority that is
-     * only for this cluster. A context without one trusts the public authorities that the JDK
-     * knows, and so every holder of a certificate from one of them.
+     * <p><b>Trust.</b> Give both contexts a {@code trustManager}, preferably with a certificate
+     * authority (CA) dedicated to this cluster. A context without one trusts the public CAs that
+     * the JDK knows, and so every holder of a certificate from one of them.
      *
      * <p><b>A certificate proves that a process may be a member, not which member it is.</b> A
      * process with a trusted certificate can introduce itself under any node id, also that of
@@ -375,7 +381,7 @@ public final class NettyTransport implements Transport {
      * <p>The contexts may use the JDK's provider or OpenSSL (netty-tcnative). They belong to the
      * application: transports may share them, and do not release them. They must be usable until
      * those transports are closed. Handshakes and trust managers run on this transport's threads,
-     * so a trust manager that asks the network holds up all connections of a thread.
+     * so a trust manager that makes network calls blocks all connections of a thread.
      *
      * @param forDialing a client context, for the connections that this node dials. Create it with
      *     {@link SslContextBuilder}: with Netty 4.2, a context that wraps a {@code
@@ -409,7 +415,7 @@ public final class NettyTransport implements Transport {
     }
 
     /**
-     * Checks the configuration. Opens nothing yet.
+     * Validates the configuration and builds the transport, without opening any socket.
      *
      * @return a transport that is not started
      * @throws IllegalArgumentException when a value is out of its range; the message names all such

@@ -125,7 +125,7 @@ final class PeerChannels {
                   + newer.channel().remoteAddress()
                   + " as "
                   + newer.incarnation()
-                  + "; if both processes run, two have this node id: stop one of them");
+                  + "; if both processes run, they share a node id: stop one of them");
     }
   }
 

@@ -348,8 +348,7 @@ final class RunningTransport {
     return new NodeStartException(
         Reason.ADDRESS_IN_USE,
         what
-            + "; stop the process that has the port, or, when other hosts reach this one by an"
-            + " address that it does not have itself, set a bindAddress such as 0.0.0.0:"
+            + "; stop the process that uses the port or, if this host is behind NAT, set a bindAddress such as 0.0.0.0:"
             + bind.port(),
         cause);
   }

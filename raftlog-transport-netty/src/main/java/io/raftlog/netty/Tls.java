@@ -67,7 +67,8 @@ final class Tls {
     static Contexts of(TlsKeys keys, Consumer<SslContextBuilder> options) {
       if (keys.trusted() == null) {
         // Otherwise every holder of a public authority's certificate could be a member.
-        throw new IllegalArgumentException("tls needs the authorities that members are trusted by");
+        throw new IllegalArgumentException(
+            "TLS requires CA certificates to verify the other members; configure a trust store");
       }
       var dialing = SslContextBuilder.forClient().keyManager(keys.own());
       var accepting = SslContextBuilder.forServer(keys.own());

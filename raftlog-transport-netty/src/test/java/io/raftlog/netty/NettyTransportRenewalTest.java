@@ -156,7 +156,7 @@ final class NettyTransportRenewalTest {
     TlsKeys keys = new TlsKeys(read(OURS.certificate()).keys().own(), null);
 
     assertThatThrownBy(() -> NettyTransport.builder().tls(Certificates.of("own", () -> keys)))
-        .hasMessageContaining("needs the authorities");
+        .hasMessageContaining("requires CA certificates");
   }
 
   @Test

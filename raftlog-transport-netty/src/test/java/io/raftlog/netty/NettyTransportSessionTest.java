@@ -114,7 +114,7 @@ final class NettyTransportSessionTest {
       RecordingListener listener = cluster.node("n1").listener();
       await().until(() -> listener.received().size() == 1);
       assertThat(older.drain()).isZero();
-      assertThat(log.linesWith("peer=n2", "two have this node id")).hasSize(1);
+      assertThat(log.linesWith("peer=n2", "they share a node id")).hasSize(1);
     }
   }
 

@@ -26,10 +26,7 @@ public final class Corruption {
         where
             + " is corrupted: "
             + what
-            + ". Check the disk, and keep this directory: it may have the only copy of acknowledged"
-            + " records. Only if the other members have a leader without this node, move the"
-            + " directory away and start with an empty one. Otherwise empty no directory, and see"
-            + " raftlog's docs/operate/damage.md",
+            + ". Check the disk, and keep this directory: it may have the only copy of acknowledged records. Only if the other members have a leader without this node, move the directory away and start with an empty one. Otherwise do not wipe any directory, and see raftlog's docs/operate/damage.md",
         cause);
   }
 }

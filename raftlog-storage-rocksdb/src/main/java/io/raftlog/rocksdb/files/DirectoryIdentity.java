@@ -79,7 +79,7 @@ public record DirectoryIdentity(
     }
     ByteBuffer bytes = ByteBuffer.wrap(file);
     if (bytes.getLong() != MAGIC) {
-      throw new UnreadableException("it does not begin as an identity does", false);
+      throw new UnreadableException("it does not have the header of an identity file", false);
     }
     int version = bytes.getInt();
     if (file.length < FIXED_BYTES && version == FORMAT_VERSION) {

@@ -316,7 +316,7 @@ public final class Database implements AutoCloseable {
     RocksDBException cause = backgroundError();
     String why =
         cause == null
-            ? ", perhaps since the disk was full, and does not any more"
+            ? ", perhaps because the disk was full at the time"
             : " with " + readable(cause);
     String what = "RocksDB failed in the background" + why + ", see " + directory.resolve("LOG");
     boolean isFull = cause != null && RocksErrors.isDiskFull(cause);
@@ -325,7 +325,7 @@ public final class Database implements AutoCloseable {
       what += ", bytes left on the disk: " + left;
       isFull |= left < DatabaseOptions.SPACE_TO_FLUSH;
     } catch (IOException unknown) {
-      what += ", which cannot be looked at: " + unknown;
+      what += ", which cannot be inspected: " + unknown;
     }
     throw isFull ? new DiskFullException(what, cause) : new IOException(what, cause);
   }

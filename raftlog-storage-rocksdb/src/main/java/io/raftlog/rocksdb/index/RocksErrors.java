@@ -57,11 +57,8 @@ public final class RocksErrors {
     if (isDiskFull(e)) {
       return new NodeStartException(
           Reason.DIRECTORY_UNUSABLE,
-          "no space left for data directory "
-              + directory
-              + ": "
-              + message
-              + "; make room and start again",
+          "no space left for data directory %s: %s; free disk space and start again"
+              .formatted(directory, message),
           e);
     }
     if (isMissingFile(status)) {

@@ -229,8 +229,7 @@ public final class WalRecovery {
         return;
       }
       LOG.warn(
-          "node={} passes over a damaged record that RocksDB's tables have; check this node's disk"
-              + " file={} record={} byte={}",
+          "node={} skips a corrupted record that RocksDB's tables already contain; check this node's disk file={} record={} byte={}",
           node,
           file.path(),
           next,

@@ -33,15 +33,15 @@ import org.junit.jupiter.api.TestInstance;
  * }</pre>
  *
  * <p>Override the other methods to declare what your storage does not support (the suite then
- * reports the tests of it as skipped), or to simulate faults that a test cannot cause by itself.
- * The entries' bytes are random: a storage has no reason to decode them.
+ * reports the corresponding tests as skipped), or to simulate faults that a test cannot cause by
+ * itself. The entries' bytes are random: a storage has no reason to decode them.
  */
 @TestInstance(TestInstance.Lifecycle.PER_METHOD)
 public abstract class StorageContract extends StorageRecovery {
   /** The number of writes that may be in flight while the storage is closed. */
   private static final int MAX_IN_FLIGHT = 50;
 
-  /** Called by the author's subclass. */
+  /** Constructor for subclasses. */
   protected StorageContract() {}
 
   @Test

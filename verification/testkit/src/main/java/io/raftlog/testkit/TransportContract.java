@@ -40,9 +40,9 @@ import org.junit.jupiter.api.TestInstance;
  * }</pre>
  *
  * <p>Override the other methods to provide addresses, and to declare what your transport does not
- * support; the suite then reports the tests of it as skipped. The tests demand no more than the SPI
- * promises: a transport that drops, delays, repeats and reorders frames passes them, as long as
- * some frames arrive.
+ * support; the suite then reports the corresponding tests as skipped. The tests demand no more than
+ * the SPI promises: a transport that drops, delays, duplicates and reorders frames passes them, as
+ * long as some frames arrive.
  *
  * <p>JUnit creates one instance of your class for each test. So the transports of one test share
  * the fields of your class (a simulated network, for example), and different tests do not.
@@ -56,7 +56,7 @@ public abstract class TransportContract extends TransportMembers {
    */
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
 
-  /** Called by the author's subclass. */
+  /** Constructor for subclasses. */
   protected TransportContract() {}
 
   @Test
