@@ -2,11 +2,8 @@ package io.raftlog;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftlog.internal.backup.LastSeek;
-import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -95,30 +92,5 @@ public final class DeadLetter {
    */
   public static boolean isReplayBookmark(String subscription) {
     return BOOKMARK.matcher(subscription).matches();
-  }
-
-  /**
-   * Identifies the dead-letter records that need no replay, because the consumer group's last
-   * {@link RaftLog#seek} redelivers their source records. Blocks while it reads that seek from the
-   * log.
-   *
-   * <p>The test compares the timestamps of the seek and the dead-letter record. It is false if the
-   * source record has been trimmed or skipped since.
-   *
-   * @param node a member that has caught up with the source log
-   * @param log the name of the source log
-   * @param group the consumer group
-   * @return a test for the dead-letter records of that group
-   * @throws IOException if the log cannot be read
-   * @throws IllegalStateException if called on a thread that must not block
-   */
-  public static Predicate<LogRecord> redeliveredBySeek(RaftLogNode node, String log, String group)
-      throws IOException {
-    LastSeek seek = node.lastSeek(log, group);
-    return letter ->
-        header(letter, OFFSET)
-            .filter(text -> text.matches("[0-9]{1,18}"))
-            .filter(text -> seek.redelivers(Long.parseLong(text), letter.timestamp()))
-            .isPresent();
   }
 }

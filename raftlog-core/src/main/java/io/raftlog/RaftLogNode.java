@@ -1,7 +1,7 @@
 package io.raftlog;
 
 import io.raftlog.internal.backup.BackupTarget;
-import io.raftlog.internal.backup.LastSeek;
+import io.raftlog.internal.backup.SeekHistory;
 import io.raftlog.internal.node.Node;
 import io.raftlog.internal.node.NodeConfig;
 import io.raftlog.spi.ClientAcceptor;
@@ -300,8 +300,8 @@ public final class RaftLogNode implements RaftLogs {
     return node.backup(out);
   }
 
-  LastSeek lastSeek(String logId, String group) throws IOException {
-    return node.lastSeek(log(logId).id(), group);
+  List<SeekHistory.Pass> seekHistory(String logId, String group) throws IOException {
+    return node.seekHistory(log(logId).id(), group);
   }
 
   LogBackup export(String logId, BackupTarget file) throws IOException {

@@ -6,16 +6,15 @@ import static io.raftlog.admin.Replay.Audience.FAILED_GROUP;
 import io.raftlog.CertificateStatus;
 import io.raftlog.Compression;
 import io.raftlog.Consistency;
-import io.raftlog.DeadLetter;
 import io.raftlog.LogBackup;
 import io.raftlog.LogOptions;
-import io.raftlog.LogRecord;
 import io.raftlog.NodeId;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
+import io.raftlog.Redeliveries;
 import io.raftlog.Retention;
 import io.raftlog.admin.internal.Appends;
 import io.raftlog.admin.internal.MembersView;
@@ -31,7 +30,6 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -74,13 +72,12 @@ final class Operations {
           request.answer(Repairs.retention(log(request), request));
       case "POST /v1/subscriptions" ->
           request.answer(Repairs.subscription(node, log(request), request));
-      case "GET /v1/replay" ->
-          request.answer(replay(ALL_GROUPS, request).plan(letter -> false).counts());
+      case "GET /v1/replay" -> request.answer(replay(ALL_GROUPS, request).plan(null).counts());
       case "POST /v1/replay" -> request.answer(replay(ALL_GROUPS, request).step(false));
       case "POST /v1/replay/skip" -> request.answer(replay(ALL_GROUPS, request).step(true));
       // Separate routes, because an older node would ignore a parameter and replay to all groups.
       case "GET /v1/replay/group" ->
-          request.answer(replay(FAILED_GROUP, request).plan(redelivered(request)));
+          request.answer(replay(FAILED_GROUP, request).plan(redeliveries(request)));
       case "POST /v1/replay/group" -> request.answer(replay(FAILED_GROUP, request).step(false));
       case "POST /v1/replay/group/skip" -> request.answer(replay(FAILED_GROUP, request).step(true));
       case "POST /v1/machine" -> request.answer(Repairs.machine(node, log(request), request));
@@ -126,11 +123,11 @@ final class Operations {
         NodeView.Log.of(log, node.stateStatus(log.id()).orElse(null), node.isReady()), offset);
   }
 
-  private Predicate<LogRecord> redelivered(AdminRequest request) throws IOException {
+  private Redeliveries redeliveries(AdminRequest request) throws IOException {
     RaftLog log = log(request);
     request.await(log.endOffset(Consistency.LINEARIZABLE));
     try {
-      return DeadLetter.redeliveredBySeek(node, log.id(), request.required("name"));
+      return Redeliveries.read(node, log.id(), request.required("name"));
     } catch (IOException e) {
       throw new ProblemException(Problem.Kind.UNAVAILABLE, String.valueOf(e.getMessage()));
     }

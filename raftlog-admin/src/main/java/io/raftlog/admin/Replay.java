@@ -11,6 +11,7 @@ import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLog;
+import io.raftlog.Redeliveries;
 import io.raftlog.StartAt;
 import io.raftlog.SubscribeOptions;
 import io.raftlog.Subscription;
@@ -30,7 +31,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,7 +108,7 @@ final class Replay {
   }
 
   /** Counts a page of the letters that wait, and changes nothing. */
-  ReplayPlan plan(Predicate<LogRecord> isRedelivered) throws IOException {
+  ReplayPlan plan(@Nullable Redeliveries seeks) throws IOException {
     long from = Math.max(position(), request.number("from", 0, Long.MAX_VALUE).orElse(0L));
     long to = Math.min(until, from + Protocol.MAX_RECORDS);
     Reader reader = new Reader(from, to);
@@ -122,7 +122,8 @@ final class Replay {
           new ReplayPlan.Pending(
               letter.content().offset(),
               origin(letter),
-              !isStray && isRedelivered.test(letter.description())));
+              isStray || seeks == null ? 0 : seeks.count(letter.description()),
+              !isStray && seeks != null && seeks.isPossible(letter.description())));
       if (isStray) {
         strays++;
         straysEnd = letter.description().offset() + 1;

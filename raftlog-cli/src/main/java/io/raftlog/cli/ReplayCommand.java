@@ -68,8 +68,7 @@ final class ReplayCommand extends GroupCommand {
       var unused = subscription(source); // rejects a mistyped name
     }
     if (waiting.letters() > 0 || first > 0) {
-      announce(
-          yes, consequence(waiting.letters(), selection.skippedCount(), first, source), terminal);
+      announce(yes, consequence(waiting.letters(), selection, first, source), terminal);
     } else if (!yes || !hasBookmark) {
       terminal.data(new NodeView.Replayed(0, 0, until));
       terminal.text("Log %s has no dead letters of %s to replay.".formatted(letters, subject()));
@@ -122,7 +121,9 @@ final class ReplayCommand extends GroupCommand {
             .formatted(log, Values.count(all.strays(), "dead letter"), advice));
   }
 
-  private String consequence(long waiting, long skipped, long first, NodeView.Log source) {
+  private String consequence(
+      long waiting, ReplaySelection selection, long first, NodeView.Log source) {
+    long skipped = selection.skippedCount();
     StringJoiner text = new StringJoiner(". ");
     text.add(
         "this appends %s of %s to the end of %s as new records"
@@ -137,6 +138,11 @@ final class ReplayCommand extends GroupCommand {
       text.add(
           "It skips %s whose records a seek has redelivered, unless you add --include-redelivered"
               .formatted(Values.count(skipped, "dead letter")));
+    }
+    if (selection.uncertainCount() > 0) {
+      text.add(
+          "Warning: for %s, the log cannot tell whether a seek has redelivered the record. If one has, the group handles that record twice"
+              .formatted(Values.count(selection.uncertainCount(), "dead letter")));
     }
     if (first > 0) {
       text.add("It permanently skips the dead letters before offset %s".formatted(first));

@@ -22,13 +22,22 @@ final class ReplaySelection {
     this.pending = pending;
     for (List<ReplayPlan.Pending> failures :
         pending.stream().collect(Collectors.groupingBy(ReplayPlan.Pending::origin)).values()) {
-      // The last of several failures is always replayed. It may have come just after the seek,
-      // and a clock that is behind would make it look older.
-      boolean isSettled = failures.size() == 1 && failures.get(0).redelivered();
+      // A clock that is behind can make the last failure look older than the seek that caused it.
+      // So there must also be more deliveries, counting the first one, than failures.
+      boolean isSettled =
+          failures.get(failures.size() - 1).redeliveries() > 0
+              && failures.get(0).redeliveries() >= failures.size();
       failures
-          .subList(0, isSettled ? 1 : failures.size() - 1)
+          .subList(0, isSettled ? failures.size() : failures.size() - 1)
           .forEach(letter -> skipped.add(letter.offset()));
     }
+  }
+
+  /** Counts the records that are replayed although the group may have handled them since. */
+  long uncertainCount() {
+    return pending.stream()
+        .filter(letter -> letter.maybeRedelivered() && !skipped.contains(letter.offset()))
+        .count();
   }
 
   int skippedCount() {

@@ -360,10 +360,7 @@ class RepairCommandsTest {
     shell.ok("append orders bad0 bad1");
     consume(ONE_ATTEMPT);
     awaitAllAt(2);
-    until(
-        () ->
-            failed.subscriptions().isEmpty()
-                && System.currentTimeMillis() > records(failed, 1).get(0).timestamp());
+    awaitClockAfterLetters();
     isFixed = true;
     log.seek("mails", StartAt.offset(1)).join();
     log.subscription("payments").join().close();
@@ -378,12 +375,41 @@ class RepairCommandsTest {
   }
 
   @Test
+  void shouldNotReplayRecordsThatSucceededAfterAnEarlierSeek() {
+    shell.ok("append orders bad0 bad1 bad2 tea");
+    consume(ONE_ATTEMPT.withSlices(4));
+    awaitAllAt(4);
+    seekAndCatchUp(2); // bad2 fails a second time
+    isFixed = true;
+    seekAndCatchUp(1);
+    seekAndCatchUp(3);
+    assertThat(shell.fails(Exit.USAGE, REPLAY)).contains("skips 3").doesNotContain("Warning");
+
+    shell.ok(REPLAY + " --yes");
+
+    assertThat(records(log, 4)).map(RepairCommandsTest::text).containsExactly("bad0");
+  }
+
+  private void seekAndCatchUp(long offset) {
+    awaitClockAfterLetters();
+    log.seek("mails", StartAt.offset(offset)).join();
+    awaitAllAt(log.status().endOffset());
+  }
+
+  private void awaitClockAfterLetters() {
+    long last = records(failed, failed.status().endOffset() - 1).get(0).timestamp();
+    until(() -> failed.subscriptions().isEmpty() && System.currentTimeMillis() > last);
+  }
+
+  @Test
   void shouldReplayARecordThatASecondSeekHasPassed() {
     shell.ok("append orders bad");
     failed.append("p", 0, letterAt(0, "bad")).join();
     log.subscription("mails").join().close();
+    awaitClockAfterLetters();
     shell.ok("subscriptions seek orders mails start --yes");
     shell.ok("subscriptions seek orders mails end --yes");
+    assertThat(shell.fails(Exit.USAGE, REPLAY)).contains("for 1 dead letter, the log cannot tell");
 
     assertThat(shell.ok(REPLAY + " --yes")).contains("Replayed 1");
   }

@@ -13,7 +13,8 @@ public record ReplayPlan(NodeView.Replayed counts, List<Pending> pending) {
    *
    * @param offset its offset in the dead-letter log
    * @param origin equal for all failures of one source record and of its replayed copies
-   * @param redelivered whether a later seek redelivers the source record to the group
+   * @param redeliveries how many later seeks are known to redeliver the source record
+   * @param maybeRedelivered whether any later seek may have redelivered it
    */
-  public record Pending(long offset, String origin, boolean redelivered) {}
+  public record Pending(long offset, String origin, long redeliveries, boolean maybeRedelivered) {}
 }

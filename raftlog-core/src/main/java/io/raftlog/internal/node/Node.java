@@ -18,9 +18,9 @@ import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
 import io.raftlog.internal.backup.BackupTarget;
-import io.raftlog.internal.backup.LastSeek;
 import io.raftlog.internal.backup.LogExport;
 import io.raftlog.internal.backup.RunningBackup;
+import io.raftlog.internal.backup.SeekHistory;
 import io.raftlog.internal.cluster.ClusterAgent;
 import io.raftlog.internal.cluster.ClusterContext;
 import io.raftlog.internal.cluster.catalog.Catalog;
@@ -279,10 +279,10 @@ public final class Node {
         out);
   }
 
-  /** Reads a consumer group's last seek from the log, on the calling thread. */
-  public LastSeek lastSeek(String logId, String group) throws IOException {
+  /** Reads a consumer group's seeks from the log, on the calling thread. */
+  public List<SeekHistory.Pass> seekHistory(String logId, String group) throws IOException {
     NonBlockingThread.checkMayWait();
-    return LastSeek.find(source(logs.require(logId)), group);
+    return SeekHistory.read(source(logs.require(logId)), group);
   }
 
   private RunningBackup.Source source(LocalLog log) {

@@ -1,0 +1,66 @@
+package io.raftlog;
+
+import io.raftlog.internal.backup.SeekHistory;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Tells which dead-letter records need no replay, because a later {@link RaftLog#seek} redelivered
+ * their source records. Compares the timestamps of the seek and the dead-letter record. Immutable.
+ */
+public final class Redeliveries {
+  private final List<SeekHistory.Pass> passes;
+
+  private Redeliveries(List<SeekHistory.Pass> passes) {
+    this.passes = passes;
+  }
+
+  /**
+   * Reads a consumer group's seeks from the log. Blocks.
+   *
+   * @param node a member that has caught up with the source log
+   * @param log the name of the source log
+   * @param group the consumer group
+   * @return the redeliveries as of this call
+   * @throws IOException if the log cannot be read
+   * @throws IllegalStateException if called on a thread that must not block
+   */
+  public static Redeliveries read(RaftLogNode node, String log, String group) throws IOException {
+    return new Redeliveries(node.seekHistory(log, group));
+  }
+
+  /**
+   * Counts the seeks that are known to redeliver a record after it failed. The last seek counts
+   * even if the group has not reached the record yet.
+   *
+   * @param letter a dead-letter record of the group
+   * @return the number of seeks
+   */
+  public long count(LogRecord letter) {
+    return countIn(SeekHistory.Pass::certain, letter);
+  }
+
+  /**
+   * Tells whether a record may have been redelivered after it failed. This includes the cases that
+   * the log cannot decide, such as a trimmed record, or a second seek before the group committed.
+   *
+   * @param letter a dead-letter record of the group
+   * @return false if no seek has redelivered the record
+   */
+  public boolean isPossible(LogRecord letter) {
+    return countIn(SeekHistory.Pass::possible, letter) > 0;
+  }
+
+  private long countIn(Function<SeekHistory.Pass, SeekHistory.Range> range, LogRecord letter) {
+    long offset =
+        DeadLetter.header(letter, DeadLetter.OFFSET)
+            .filter(text -> text.matches("[0-9]{1,18}"))
+            .map(Long::valueOf)
+            .orElse(-1L);
+    return passes.stream()
+        .filter(pass -> letter.timestamp() < pass.timestamp())
+        .filter(pass -> range.apply(pass).contains(offset) && !pass.skipped().contains(offset))
+        .count();
+  }
+}

@@ -1,0 +1,167 @@
+package io.raftlog.internal.backup;
+
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.format.entry.RunCursor;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.replica.log.Checkpoint;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.tables.Subscribed;
+import io.raftlog.internal.replica.trim.HeldLog;
+import io.raftlog.spi.StorageException;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Reads from a running log which records a consumer group's seeks have redelivered. Owned by the
+ * calling thread.
+ *
+ * <p>Each seek names the index of the log's previous seek, so the search runs backwards. A seek
+ * does not store the offset that it replaced; the group's last commits before the seek tell that.
+ */
+public final class SeekHistory {
+  private static final int MAX_SEEK_ENTRIES = 1_000;
+  private static final int MAX_COMMIT_ENTRIES = 20_000;
+
+  /**
+   * The deliveries between one seek and the next.
+   *
+   * @param timestamp when the leader appended the seek
+   * @param certain the offsets that were redelivered, or will be if this is the last seek
+   * @param possible the offsets that may have been redelivered
+   * @param skipped the offsets that an operator skipped during this pass
+   */
+  public record Pass(long timestamp, Range certain, Range possible, Set<Long> skipped) {
+    static Pass unknown(long timestamp, long toOffset) {
+      return new Pass(timestamp, new Range(0, 0), new Range(0, toOffset), Set.of());
+    }
+  }
+
+  /** A range of offsets whose end is exclusive. */
+  public record Range(long from, long to) {
+    public boolean contains(long offset) {
+      return offset >= from && offset < to;
+    }
+  }
+
+  private final Checkpoint now;
+  private final LogExport.Entries entries;
+  private final SubscriptionId group;
+  private int commitEntriesLeft = MAX_COMMIT_ENTRIES;
+
+  private SeekHistory(Checkpoint now, LogExport.Entries entries, SubscriptionId group) {
+    this.now = now;
+    this.entries = entries;
+    this.group = group;
+  }
+
+  /** Returns the group's passes, newest first. Blocks. */
+  public static List<Pass> read(RunningBackup.Source source, String group) throws IOException {
+    try (HeldLog log = source.hold()) {
+      return new SeekHistory(
+              Checkpoint.decode(log.checkpoint()),
+              source.repairing(index -> log.peek(index, 1)),
+              SubscriptionId.of(group))
+          .passes();
+    } catch (StorageException | MalformedEntryException e) {
+      throw new IOException(
+          "cannot read the seeks of log %s: %s".formatted(source.log().id(), e.getMessage()), e);
+    }
+  }
+
+  private List<Pass> passes() throws IOException {
+    Subscribed newest = now.tables().positions().get(SubscriptionId.SEEKS);
+    long index = newest == null ? 0 : newest.generation();
+    long baseIndex = now.marks().base().index();
+    long nextMoveIndex = 0;
+    List<Pass> passes = new ArrayList<>();
+    Set<Long> skipped = new HashSet<>();
+    for (int left = MAX_SEEK_ENTRIES; left > 0 && index > baseIndex; left--) {
+      LogEntry entry = entries.from(index).get(0);
+      for (ControlRun.Seek seek : newestFirst(entry, ControlRun.Seek.class)) {
+        index = seek.replaces();
+        if (!seek.group().equals(group)) {
+          continue;
+        }
+        switch (seek.mode()) {
+          case MOVE -> {
+            passes.add(pass(entry, seek.position(), nextMoveIndex, Set.copyOf(skipped)));
+            nextMoveIndex = entry.index();
+            skipped.clear();
+          }
+          case REMOVE -> {
+            // The group may have been created again at any offset.
+            passes.add(Pass.unknown(entry.header().timestamp(), entry.header().firstOffset()));
+            return passes;
+          }
+          case SKIP -> skipped.add(seek.position());
+          default -> {}
+        }
+      }
+    }
+    if (index > 0) { // Earlier seeks are trimmed, or beyond the limit of the search.
+      passes.add(
+          Pass.unknown(
+              Long.MAX_VALUE,
+              index > baseIndex ? Long.MAX_VALUE : now.tables().trim().startOffset()));
+    }
+    return passes;
+  }
+
+  private Pass pass(LogEntry seek, long from, long nextMoveIndex, Set<Long> skipped)
+      throws IOException {
+    long end = seek.header().firstOffset();
+    long reached =
+        nextMoveIndex == 0 || from >= end ? end : committedOffset(seek.index(), nextMoveIndex);
+    // A trimmed record may have been trimmed before the group reached it.
+    long retained = Math.max(from, now.tables().trim().startOffset());
+    return new Pass(
+        seek.header().timestamp(),
+        new Range(retained, Math.min(end, reached)),
+        // A consumer may have handled records that it could not commit before the next seek.
+        new Range(from, end),
+        skipped);
+  }
+
+  /** Returns the offset that all slices committed between two seeks, or 0 if none is found. */
+  private long committedOffset(long seekIndex, long nextSeekIndex) throws IOException {
+    Map<SubscriptionId, Long> commits = new HashMap<>();
+    for (long index = nextSeekIndex; index > seekIndex && commitEntriesLeft > 0; index--) {
+      commitEntriesLeft--;
+      for (ControlRun.Position commit :
+          newestFirst(entries.from(index).get(0), ControlRun.Position.class)) {
+        SubscriptionId slice = commit.subscription();
+        if (!slice.group().equals(group) || commits.putIfAbsent(slice, commit.position()) != null) {
+          continue;
+        }
+        LongSummaryStatistics offsets =
+            commits.entrySet().stream()
+                .filter(each -> each.getKey().sliceCount() == slice.sliceCount())
+                .mapToLong(Map.Entry::getValue)
+                .summaryStatistics();
+        if (offsets.getCount() == slice.sliceCount()) {
+          return offsets.getMin();
+        }
+      }
+    }
+    return 0;
+  }
+
+  private static <R> Deque<R> newestFirst(LogEntry entry, Class<R> type) {
+    Deque<R> found = new ArrayDeque<>();
+    for (RunCursor run = entry.checkBody().runs(); run.nextRun(); ) {
+      if (run.isControl() && type.isInstance(run.control())) {
+        found.addFirst(type.cast(run.control()));
+      }
+    }
+    return found;
+  }
+}
