@@ -63,7 +63,7 @@ class ReportTest {
     new Report(results()).write(folder);
 
     assertThat(Files.readString(folder.resolve("workloads.md")))
-        .contains("## Leader's process killed", "One reader takes", "| fdatasync | 512 B | 1 |")
+        .contains("## Leader's process killed", "One reader fetches", "| fdatasync | 512 B | 1 |")
         .doesNotContain("JMH", "exit code");
   }
 
