@@ -80,6 +80,7 @@ final class Operations {
           request.answer(replay(FAILED_GROUP, request).plan(redeliveries(request)));
       case "POST /v1/replay/group" -> request.answer(replay(FAILED_GROUP, request).step(false));
       case "POST /v1/replay/group/skip" -> request.answer(replay(FAILED_GROUP, request).step(true));
+      case "POST /v1/replay/group/one" -> request.answer(replay(FAILED_GROUP, request).one());
       case "POST /v1/machine" -> request.answer(Repairs.machine(node, log(request), request));
       default -> throw new ProblemException(Problem.ofUnknownOperation(request.route()));
     }

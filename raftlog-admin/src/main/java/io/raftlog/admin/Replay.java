@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +75,7 @@ final class Replay {
   private final Source source;
   private final String cursorName;
   private final String endName;
+  private final SingleReplays singles;
 
   /** Exclusive. A record that fails again becomes a letter beyond it, so a replay ends. */
   private final long until;
@@ -105,13 +107,14 @@ final class Replay {
     cursorName = Protocol.replayCursor(source.log(), source.subscription());
     endName = "replay-end/" + source.log() + "/" + source.subscription();
     until = request.offset("until");
+    singles = new SingleReplays(letters, source.log(), source.subscription(), request);
   }
 
   /** Counts a page of the letters that wait, and changes nothing. */
   ReplayPlan plan(@Nullable Redeliveries seeks) throws IOException {
     long from = Math.max(position(), request.number("from", 0, Long.MAX_VALUE).orElse(0L));
     long to = Math.min(until, from + Protocol.MAX_RECORDS);
-    Reader reader = new Reader(from, to);
+    Reader reader = new Reader(from, to, singles.done());
     long logEnd = request.await(log.endOffset(Consistency.LINEARIZABLE));
     List<ReplayPlan.Pending> pending = new ArrayList<>();
     long strays = 0;
@@ -195,12 +198,43 @@ final class Replay {
               ? new NodeView.Replayed(0, 0, Math.max(position, end.position()))
               : append(Math.max(cursor.position(), letters.status().startOffset()), end.position());
       request.awaitChange(cursor.commit(end.position()));
+      singles.removeBefore(end.position());
       request.awaitChange(end.remove());
       return done;
     } catch (SubscriptionFencedException e) {
-      throw new IllegalStateException(
-          "a concurrent replay of these dead letters has taken over; it is safe to retry", e);
+      throw takenOver(e);
     }
+  }
+
+  /** Replays only the letter just before {@link #until}; see {@link SingleReplays}. */
+  NodeView.Replayed one() throws IOException {
+    long offset = until - 1;
+    Letter letter = position() > offset ? null : new Reader(offset, until, singles.done()).next();
+    if (letter == null) {
+      return new NodeView.Replayed(0, 0, until);
+    }
+    try (Subscription reservation = singles.begin(offset)) {
+      if (reservation.position() == offset) {
+        request.await(letters.endOffset(Consistency.LINEARIZABLE));
+        if (positionOf(endName).isPresent() || position() > offset) {
+          request.awaitChange(reservation.remove());
+          throw new IllegalStateException(
+              "another replay of these dead letters is running or was interrupted; finish it by replaying without --offset");
+        }
+        request.awaitChange(reservation.commit(until));
+      }
+      AppendResult result = request.awaitChange(appendSingle(letter));
+      singles.finish(offset, reservation);
+      return new NodeView.Replayed(
+          1, result.outcome() == AppendResult.Outcome.DUPLICATE ? 1 : 0, until);
+    } catch (SubscriptionFencedException e) {
+      throw takenOver(e);
+    }
+  }
+
+  private static IllegalStateException takenOver(@Nullable Throwable cause) {
+    return new IllegalStateException(
+        "a concurrent replay of these dead letters has taken over; it is safe to retry", cause);
   }
 
   private long position() throws IOException {
@@ -217,7 +251,7 @@ final class Replay {
         .findAny();
   }
 
-  private NodeView.Replayed append(long from, long to) throws IOException {
+  private String producer(String from, Audience receivers) {
     // The formation tells a log of letters from a deleted one of the same name.
     String window =
         letters.status().formationId().orElseThrow()
@@ -229,15 +263,31 @@ final class Replay {
             + cursorName;
     // Consumers recognize a copy for one group by this id; see DeadLetter.isReplayForOtherGroup.
     String group =
-        audience == Audience.ALL_GROUPS
+        receivers == Audience.ALL_GROUPS
             ? ""
             : "for-" + UUID.nameUUIDFromBytes(source.subscription().getBytes(UTF_8)) + "-";
-    String producer = "raftlog-replay-" + group + UUID.nameUUIDFromBytes(window.getBytes(UTF_8));
-    Reader reader = new Reader(from, to);
+    return "raftlog-replay-" + group + UUID.nameUUIDFromBytes(window.getBytes(UTF_8));
+  }
+
+  private NodeView.Replayed append(long from, long to) throws IOException {
+    request.await(letters.endOffset(Consistency.LINEARIZABLE));
+    Set<Long> reserved = singles.fence(from, to);
+    request.await(letters.endOffset(Consistency.LINEARIZABLE));
+    Reader reader = new Reader(from, to, singles.done());
+    if (positionOf(cursorName).orElse(0L) > from) {
+      throw takenOver(null); // The other replay may have removed marks of this window.
+    }
+    String producer = producer(Long.toString(from), audience);
+    long sequence = 0;
     long count = 0;
     long duplicates = 0;
     for (Letter letter = reader.next(); letter != null; letter = reader.next()) {
-      AppendResult result = request.awaitChange(appendCopy(producer, count++, letter));
+      AppendResult result =
+          request.awaitChange(
+              reserved.contains(letter.content().offset())
+                  ? appendSingle(letter)
+                  : appendCopy(producer, sequence++, letter, audience));
+      count++;
       if (result.outcome() == AppendResult.Outcome.DUPLICATE) {
         duplicates++;
       }
@@ -245,11 +295,16 @@ final class Replay {
     return new NodeView.Replayed(count, duplicates, Math.max(from, to));
   }
 
+  private CompletableFuture<AppendResult> appendSingle(Letter letter) {
+    String producer = producer("@" + letter.content().offset(), Audience.FAILED_GROUP);
+    return appendCopy(producer, 0, letter, Audience.FAILED_GROUP);
+  }
+
   /** Appends the copy with as many of the replay headers as fit within the log's limits. */
   private CompletableFuture<AppendResult> appendCopy(
-      String producer, long sequence, Letter letter) {
+      String producer, long sequence, Letter letter, Audience receivers) {
     List<Map.Entry<String, String>> headers = new ArrayList<>();
-    if (audience == Audience.FAILED_GROUP) {
+    if (receivers == Audience.FAILED_GROUP) {
       originalOffset(letter)
           .ifPresent(offset -> headers.add(Map.entry(DeadLetter.REPLAY_OFFSET, offset)));
       headers.add(Map.entry(DeadLetter.REPLAY_LOG, source.log()));
@@ -275,9 +330,11 @@ final class Replay {
   private final class Reader {
     private final Deque<LogRecord> page = new ArrayDeque<>();
     private final long to;
+    private final Set<Long> excluded;
     private long nextOffset;
 
-    Reader(long from, long to) {
+    Reader(long from, long to, Set<Long> excluded) {
+      this.excluded = excluded;
       this.nextOffset = from;
       this.to = to;
     }
@@ -287,7 +344,7 @@ final class Replay {
         page.removeFirst();
         // An empty letter looks the same as the headers of a large one that is trimmed, or is in
         // the previous window.
-        if (isOnlyHeaders(record)) {
+        if (isOnlyHeaders(record) || excluded.contains(record.offset())) {
           continue;
         }
         LogRecord following = peek();

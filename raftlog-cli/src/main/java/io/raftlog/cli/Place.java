@@ -9,7 +9,7 @@ import picocli.CommandLine.TypeConversionException;
 /** An offset that an operator has named, and the log as it was then. */
 record Place(NodeView.Log log, long offset) {
   static final String FORMS =
-      "start, end, an offset, an age such as 15m, or a time such as 2026-01-31T12:00Z";
+      "start, end, an offset, an age such as 1h30m, or a time such as 2026-01-31 or 2026-01-31T12:00Z";
 
   static Place find(Cluster cluster, String log, String text) {
     boolean isOffset = text.matches("[0-9]+");

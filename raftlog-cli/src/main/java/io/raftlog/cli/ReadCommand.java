@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(name = "read", description = "Print records, starting at an offset or a time.")
+@Command(name = "read", description = "Print records, or find them by key, header, text and time.")
 final class ReadCommand extends RecordsCommand {
   @Option(
       names = "--from",
@@ -17,8 +17,12 @@ final class ReadCommand extends RecordsCommand {
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      description = "Start at this age or time, such as 15m or 2026-01-31T12:00Z.")
+      description =
+          "Start at this age or time, such as 1h30m, 2w, 2026-01-31 (UTC) or 2026-01-31T12:00Z.")
   @Nullable Instant since;
+
+  @Option(names = "--until", paramLabel = "TIME", description = "Stop before this age or time.")
+  @Nullable Instant until;
 
   @Option(
       names = {"-n", "--limit"},
@@ -31,7 +35,19 @@ final class ReadCommand extends RecordsCommand {
     if (from != null && since != null) {
       throw new Failure(Exit.USAGE, "--from and --since cannot be combined");
     }
+    if (until != null && follow) {
+      throw new Failure(Exit.USAGE, "--until and --follow cannot be combined");
+    }
+    if (until != null && since != null && !since.isBefore(until)) {
+      throw new Failure(
+          Exit.USAGE, "--since (%s) must be earlier than --until (%s)".formatted(since, until));
+    }
+    long untilMillis = until == null ? Long.MAX_VALUE : until.toEpochMilli();
     Long sinceMillis = since == null ? null : Math.max(0, since.toEpochMilli());
-    return print(records().with("from", from).with("sinceMillis", sinceMillis), limit, terminal);
+    return print(
+        records().with("from", from).with("sinceMillis", sinceMillis),
+        limit,
+        untilMillis,
+        terminal);
   }
 }

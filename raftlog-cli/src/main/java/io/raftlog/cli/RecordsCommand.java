@@ -16,6 +16,7 @@ abstract class RecordsCommand extends Action {
 
   @Mixin final Connection connection = new Connection();
   @Mixin final RecordFormat format = new RecordFormat();
+  @Mixin final RecordFilter filter = new RecordFilter();
 
   @Parameters(paramLabel = "LOG", description = "The name of the log.")
   String log = "";
@@ -35,9 +36,10 @@ abstract class RecordsCommand extends Action {
   }
 
   /**
-   * Prints up to a limit. Without {@code --follow} it stops at the end that the first page names.
+   * Prints matching records, up to a count and an exclusive timestamp. Without {@code --follow} it
+   * stops at the end that the first page names.
    */
-  final Exit print(Endpoint.Query first, long limit, Terminal terminal)
+  final Exit print(Endpoint.Query first, long limit, long untilMillis, Terminal terminal)
       throws IOException, InterruptedException {
     Cluster cluster = connection.open(terminal);
     RecordView.Page page = page(cluster, first, limit);
@@ -45,7 +47,10 @@ abstract class RecordsCommand extends Action {
     long left = limit;
     while (true) {
       for (RecordView record : page.records()) {
-        if (record.offset() < end && left-- > 0) {
+        if (record.timestamp() >= untilMillis) {
+          end = Math.min(end, record.offset());
+        }
+        if (record.offset() < end && filter.matches(record) && left-- > 0) {
           format.print(record, terminal);
         }
       }
@@ -77,9 +82,13 @@ abstract class RecordsCommand extends Action {
     }
   }
 
-  private static RecordView.Page page(Cluster cluster, Endpoint.Query query, long limit) {
+  private RecordView.Page page(Cluster cluster, Endpoint.Query query, long limit) {
     Endpoint.Query limited =
-        query.with("limit", Math.max(1, Math.min(limit, Protocol.MAX_RECORDS)));
+        query.with(
+            "limit",
+            filter.isEmpty()
+                ? Math.max(1, Math.min(limit, Protocol.MAX_RECORDS))
+                : Protocol.MAX_RECORDS);
     return cluster.any(node -> node.get(limited, RecordView.Page.class));
   }
 }

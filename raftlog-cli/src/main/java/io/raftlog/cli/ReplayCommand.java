@@ -3,7 +3,6 @@ package io.raftlog.cli;
 import io.raftlog.DeadLetter;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.NodeView;
-import io.raftlog.admin.internal.Protocol;
 import io.raftlog.admin.internal.ReplayPlan;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -36,6 +35,13 @@ final class ReplayCommand extends GroupCommand {
   @Nullable Long firstLetter;
 
   @Option(
+      names = "--offset",
+      paramLabel = "OFFSET",
+      description =
+          "Replay only the record at this offset of the dead-letter log. The others stay pending.")
+  @Nullable Long onlyLetter;
+
+  @Option(
       names = "--include-redelivered",
       description = "Also replay the dead letters whose records a seek has redelivered.")
   boolean includeRedelivered;
@@ -48,12 +54,18 @@ final class ReplayCommand extends GroupCommand {
 
   @Override
   Exit run(Terminal terminal) throws IOException {
+    if (onlyLetter != null && (firstLetter != null || allGroups)) {
+      throw new Failure(Exit.USAGE, "--offset cannot be combined with --from or --all-groups");
+    }
     long first = Objects.requireNonNullElse(firstLetter, 0L);
     Cluster cluster = connection.open(terminal);
     NodeView.Log source = Place.current(cluster, log);
     NodeView.Log ofLetters = Place.find(cluster, letters, Long.toString(first)).log();
     long until = ofLetters.endOffset();
     ReplayPlan plan = plan(cluster, first, until, terminal);
+    if (onlyLetter != null) {
+      return replayOne(cluster, onlyLetter, plan, source, terminal);
+    }
     NodeView.Replayed waiting = plan.counts();
     if (waiting.strays() > 0 && firstLetter == null) {
       throw strays(waiting, plan(cluster, waiting.straysEnd(), until, terminal).counts());
@@ -63,12 +75,21 @@ final class ReplayCommand extends GroupCommand {
     // Without dead letters, a replay still moves its bookmark, and finishes an interrupted replay.
     boolean hasBookmark =
         ofLetters.subscriptions().stream()
-            .anyMatch(each -> each.name().equals(Protocol.replayCursor(log, name)));
-    if (waiting.letters() == 0 && !hasBookmark) {
+            .anyMatch(
+                each ->
+                    DeadLetter.isReplayBookmark(each.name())
+                        && each.name().endsWith("/" + log + "/" + name));
+    if (waiting.letters() == 0
+        && !hasBookmark
+        && (first == 0 || plan(cluster, 0, first, terminal).counts().letters() == 0)) {
       var unused = subscription(source); // rejects a mistyped name
     }
     if (waiting.letters() > 0 || first > 0) {
-      announce(yes, consequence(waiting.letters(), selection, first, source), terminal);
+      announce(
+          yes,
+          consequence(
+              waiting.letters(), selection.skippedCount(), selection.uncertainCount(), source),
+          terminal);
     } else if (!yes || !hasBookmark) {
       terminal.data(new NodeView.Replayed(0, 0, until));
       terminal.text("Log %s has no dead letters of %s to replay.".formatted(letters, subject()));
@@ -81,6 +102,34 @@ final class ReplayCommand extends GroupCommand {
     for (ReplaySelection.Range range : selection.ranges(until)) {
       done = done.plus(advance(cluster, range, terminal));
     }
+    return report(done, terminal);
+  }
+
+  private Exit replayOne(
+      Cluster cluster, long offset, ReplayPlan plan, NodeView.Log source, Terminal terminal) {
+    List<ReplayPlan.Pending> chosen =
+        plan.pending().stream().filter(letter -> letter.offset() == offset).toList();
+    if (chosen.isEmpty()) {
+      throw new Failure(
+          Exit.FAILED,
+          "offset %s of log %s is not a pending dead letter of %s; it may already have been replayed or skipped. Find the offset with `raftlog read %s`"
+              .formatted(offset, letters, subject(), Values.word(letters)));
+    }
+    if (!includeRedelivered && new ReplaySelection(plan.pending()).skips(offset)) {
+      throw new Failure(
+          Exit.FAILED,
+          "the record of the dead letter at offset %s has been redelivered since. If it failed again, replay its newest dead letter; to replay this one anyway, add --include-redelivered"
+              .formatted(offset));
+    }
+    announce(
+        yes,
+        consequence(1, 0, chosen.get(0).maybeRedelivered() && !includeRedelivered ? 1 : 0, source),
+        terminal);
+    Endpoint.Query query = request("/one", offset + 1);
+    return report(cluster.any(true, node -> node.post(query, NodeView.Replayed.class)), terminal);
+  }
+
+  private static Exit report(NodeView.Replayed done, Terminal terminal) {
     terminal.data(done);
     String count = Values.count(done.letters(), "dead letter");
     terminal.text(
@@ -121,9 +170,7 @@ final class ReplayCommand extends GroupCommand {
             .formatted(log, Values.count(all.strays(), "dead letter"), advice));
   }
 
-  private String consequence(
-      long waiting, ReplaySelection selection, long first, NodeView.Log source) {
-    long skipped = selection.skippedCount();
+  private String consequence(long waiting, long skipped, long uncertain, NodeView.Log source) {
     StringJoiner text = new StringJoiner(". ");
     text.add(
         "this appends %s of %s to the end of %s as new records"
@@ -139,13 +186,13 @@ final class ReplayCommand extends GroupCommand {
           "It skips %s whose records a seek has redelivered, unless you add --include-redelivered"
               .formatted(Values.count(skipped, "dead letter")));
     }
-    if (selection.uncertainCount() > 0) {
+    if (uncertain > 0) {
       text.add(
           "Warning: for %s, the log cannot tell whether a seek has redelivered the record. If one has, the group handles that record twice"
-              .formatted(Values.count(selection.uncertainCount(), "dead letter")));
+              .formatted(Values.count(uncertain, "dead letter")));
     }
-    if (first > 0) {
-      text.add("It permanently skips the dead letters before offset %s".formatted(first));
+    if (firstLetter != null && firstLetter > 0) {
+      text.add("It permanently skips the dead letters before offset %s".formatted(firstLetter));
     }
     return text.toString();
   }

@@ -33,6 +33,10 @@ final class ReplaySelection {
     }
   }
 
+  boolean skips(long offset) {
+    return skipped.contains(offset);
+  }
+
   /** Counts the records that are replayed although the group may have handled them since. */
   long uncertainCount() {
     return pending.stream()

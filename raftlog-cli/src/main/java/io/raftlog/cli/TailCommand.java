@@ -14,6 +14,7 @@ final class TailCommand extends RecordsCommand {
 
   @Override
   Exit run(Terminal terminal) throws IOException, InterruptedException {
-    return print(records().with("last", last), follow ? Long.MAX_VALUE : last, terminal);
+    return print(
+        records().with("last", last), follow ? Long.MAX_VALUE : last, Long.MAX_VALUE, terminal);
   }
 }

@@ -5,18 +5,21 @@ import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses and formats numbers, times and sizes. */
 final class Values {
-  private static final Pattern DURATION = Pattern.compile("([0-9]{1,5})(ms|s|m|h|d)");
+  private static final Pattern DURATION_PART = Pattern.compile("([0-9]{1,5})(ms|s|m|h|d|w)");
+  private static final Pattern DURATION = Pattern.compile("(?:" + DURATION_PART + "){1,6}");
   private static final Pattern SIZE = Pattern.compile("([0-9]+(?:\\.[0-9]+)?) *(?:([KMGT])I?)?B?");
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX", Locale.ROOT)
@@ -34,17 +37,25 @@ final class Values {
   }
 
   static Duration duration(String text) {
-    Matcher parts = DURATION.matcher(text);
-    if (!parts.matches()) {
+    if (!DURATION.matcher(text).matches()) {
       throw new TypeConversionException(
-          "'%s' is not a duration such as 500ms, 10s, 5m, 2h or 7d".formatted(text));
+          "'%s' is not a duration such as 500ms, 10s, 1h30m, 7d or 2w".formatted(text));
     }
+    return DURATION_PART
+        .matcher(text)
+        .results()
+        .map(Values::durationPart)
+        .reduce(Duration.ZERO, Duration::plus);
+  }
+
+  private static Duration durationPart(MatchResult parts) {
     long count = Long.parseLong(parts.group(1));
     return switch (parts.group(2)) {
       case "ms" -> Duration.ofMillis(count);
       case "s" -> Duration.ofSeconds(count);
       case "m" -> Duration.ofMinutes(count);
       case "h" -> Duration.ofHours(count);
+      case "w" -> Duration.ofDays(7 * count);
       default -> Duration.ofDays(count);
     };
   }
@@ -60,14 +71,30 @@ final class Values {
     return duration.toMillis() + "ms";
   }
 
+  /** A duration in its two largest units, such as 1h30m. */
+  static String age(long millis) {
+    Duration age = Duration.ofMillis(millis);
+    if (age.toDays() > 0) {
+      return age.toDays() + "d" + age.toHoursPart() + "h";
+    }
+    if (age.toHours() > 0) {
+      return age.toHours() + "h" + age.toMinutesPart() + "m";
+    }
+    return (age.toMinutes() > 0 ? age.toMinutes() + "m" : "") + age.toSecondsPart() + "s";
+  }
+
+  /** Parses an age, a time with a zone offset, or a date, which means midnight UTC. */
   static Instant instant(String text) {
     try {
-      return DURATION.matcher(text).matches()
-          ? Instant.now().minus(duration(text))
-          : OffsetDateTime.parse(text).toInstant();
+      if (DURATION.matcher(text).matches()) {
+        return Instant.now().minus(duration(text));
+      }
+      return text.contains(":")
+          ? OffsetDateTime.parse(text).toInstant()
+          : LocalDate.parse(text).atStartOfDay(ZoneOffset.UTC).toInstant();
     } catch (DateTimeException e) {
       throw new TypeConversionException(
-          "'%s' is neither an age such as 15m nor a time such as 2026-01-31T12:00Z"
+          "'%s' is neither an age such as 1h30m nor a time such as 2026-01-31 or 2026-01-31T12:00Z"
               .formatted(text));
     }
   }

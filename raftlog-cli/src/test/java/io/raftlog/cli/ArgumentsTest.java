@@ -28,4 +28,15 @@ class ArgumentsTest {
       assertThatThrownBy(() -> Values.bytes(size)).hasMessageContaining("is not a size");
     }
   }
+
+  @Test
+  void shouldParseDatesAndCompoundDurations() {
+    assertThat(Values.duration("1h30m")).hasMinutes(90);
+    assertThat(Values.duration("2w")).hasDays(14);
+    assertThat(Values.duration("1m5ms")).hasMillis(60_005);
+    assertThat(Values.instant("2026-12-27")).isEqualTo("2026-12-27T00:00:00Z");
+    for (String wrong : List.of("1h30", "2026-02-30", "w", "")) {
+      assertThatThrownBy(() -> Values.instant(wrong)).hasMessageContaining("neither an age");
+    }
+  }
 }

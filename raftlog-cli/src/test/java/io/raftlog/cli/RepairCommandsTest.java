@@ -415,6 +415,63 @@ class RepairCommandsTest {
   }
 
   @Test
+  void shouldFindRecordsByKeyHeaderTextAndTime() {
+    shell.ok("append orders tea milk --key a -H shop=north");
+    long later = records(log, 1).get(0).timestamp() + 1;
+    until(() -> System.currentTimeMillis() > later);
+    shell.ok("append orders steak --key ab -H shop=south");
+    String read = "read orders --raw --since 2w ";
+
+    assertThat(shell.ok(read + "--key a").lines()).containsExactly("tea", "milk");
+    assertThat(shell.ok(read + "-H shop=south -n 1").lines()).containsExactly("steak");
+    assertThat(shell.ok(read + "-H shop --contains tea").lines()).containsExactly("tea", "steak");
+    assertThat(shell.ok(read + "--contains tea --until", Values.time(later)).lines())
+        .containsExactly("tea");
+    shell.fails(Exit.USAGE, read + "--until 3w");
+  }
+
+  @Test
+  void shouldReplayOneChosenLetterOnceAndKeepTheOthersPending() {
+    failed
+        .appendMessages(
+            "p", 0, Stream.of("a", "b", "c").map(each -> letter("mails", each)).toList())
+        .join();
+    shell.fails(Exit.USAGE, REPLAY + " --offset 1");
+
+    assertThat(shell.ok(REPLAY + " --offset 1 --yes")).contains("Replayed 1");
+    shell.fails(Exit.FAILED, REPLAY + " --offset 1 --yes");
+    assertThat(shell.ok(REPLAY + " --yes")).contains("Replayed 2");
+
+    assertThat(records(log, 0)).map(RepairCommandsTest::text).containsExactly("b", "a", "c");
+    assertThat(failed.subscriptions()).hasSize(1);
+  }
+
+  @Test
+  void shouldFinishInterruptedReplaysOfSingleLetters() {
+    failed
+        .appendMessages(
+            "p", 0, Stream.of("a", "b", "c").map(each -> letter("mails", each)).toList())
+        .join();
+    shell.ok(REPLAY + " --offset 1 --yes");
+    failed.removeSubscription("replay/@1/orders/mails").join();
+    // Letter 0 is only reserved, letter 1 is also appended, and letter 2 is not yet reserved.
+    for (int offset = 0; offset < 3; offset++) {
+      failed
+          .subscription(
+              "replay-end/@" + offset + "/orders/mails",
+              StartAt.offset(Math.min(2, offset + 1)),
+              SubscribeOptions.DEFAULT)
+          .join()
+          .close();
+    }
+
+    assertThat(shell.ok(REPLAY + " --yes")).contains("had appended 1");
+
+    assertThat(records(log, 0)).map(RepairCommandsTest::text).containsExactly("b", "a", "c");
+    assertThat(failed.subscriptions()).hasSize(1);
+  }
+
+  @Test
   void shouldNotShowAReplayBookmarkAsASubscription() {
     failed.append("p", 0, letter("mails", "a")).join();
     shell.ok(REPLAY + " --yes");

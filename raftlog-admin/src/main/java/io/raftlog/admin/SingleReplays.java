@@ -1,0 +1,111 @@
+package io.raftlog.admin;
+
+import io.raftlog.RaftLog;
+import io.raftlog.StartAt;
+import io.raftlog.SubscribeOptions;
+import io.raftlog.Subscription;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Marks the dead-letter records that are replayed on their own, ahead of the group's bookmark. The
+ * marks are subscriptions of the dead-letter log. Owned by a request's thread.
+ *
+ * <p>All attempts at a {@link Replay} window must agree on which records to leave out, so replaying
+ * the record at offset N takes these steps:
+ *
+ * <ol>
+ *   <li>Claim {@code replay-end/@N/LOG/GROUP} at N.
+ *   <li>Check that no window is open, and that the bookmark has not passed N.
+ *   <li>Commit N + 1, which reserves the record. A window that opens earlier fences this commit.
+ *   <li>Append the copy, with a producer id that depends on N.
+ *   <li>Create {@code replay/@N/LOG/GROUP}, and remove the reservation.
+ * </ol>
+ */
+final class SingleReplays {
+  /** Leaves most of the log's 1,000 subscriptions to the consumers that write dead letters. */
+  private static final int MAX_MARKS = 200;
+
+  private static final String RESERVED = "replay-end/@";
+  private static final String DONE = "replay/@";
+
+  private final RaftLog letters;
+  private final String suffix;
+  private final AdminRequest request;
+
+  SingleReplays(RaftLog letters, String log, String group, AdminRequest request) {
+    this.letters = letters;
+    this.suffix = "/" + log + "/" + group;
+    this.request = request;
+  }
+
+  /** The offsets whose replay is complete. */
+  Set<Long> done() {
+    return offsets(DONE);
+  }
+
+  /** Takes step 1. */
+  Subscription begin(long offset) throws IOException {
+    if (letters.subscriptions().stream().filter(each -> each.name().startsWith(DONE)).count()
+        >= MAX_MARKS) {
+      throw new IllegalStateException(
+          "log %s has reached the limit of %s individually replayed dead letters; replay or skip the remaining ones without --offset"
+              .formatted(letters.id(), MAX_MARKS));
+    }
+    return claim(RESERVED, offset);
+  }
+
+  /** Takes step 5. */
+  void finish(long offset, Subscription reservation) throws IOException {
+    claim(DONE, offset).close();
+    request.awaitChange(reservation.remove());
+  }
+
+  /** Prevents further reservations in an open window, and returns the reserved offsets. */
+  Set<Long> fence(long from, long to) throws IOException {
+    Set<Long> reserved = new HashSet<>();
+    for (long offset : offsets(RESERVED)) {
+      if (offset >= from && offset < to) {
+        try (Subscription mark = claim(RESERVED, offset)) {
+          if (mark.position() > offset) {
+            reserved.add(offset);
+          }
+        }
+      }
+    }
+    return reserved;
+  }
+
+  /** Removes the marks that the bookmark has passed. */
+  void removeBefore(long bookmark) throws IOException {
+    for (String kind : List.of(RESERVED, DONE)) {
+      for (long offset : offsets(kind)) {
+        if (offset < bookmark) {
+          try (Subscription mark = claim(kind, offset)) {
+            request.awaitChange(mark.remove());
+          }
+        }
+      }
+    }
+  }
+
+  private Subscription claim(String kind, long offset) throws IOException {
+    return request.awaitChange(
+        letters.subscription(
+            kind + offset + suffix, StartAt.offset(offset), SubscribeOptions.DEFAULT));
+  }
+
+  private Set<Long> offsets(String kind) {
+    Pattern name = Pattern.compile(kind + "([0-9]{1,18})" + Pattern.quote(suffix));
+    return letters.subscriptions().stream()
+        .map(each -> name.matcher(each.name()))
+        .filter(Matcher::matches)
+        .map(parts -> Long.valueOf(parts.group(1)))
+        .collect(Collectors.toSet());
+  }
+}

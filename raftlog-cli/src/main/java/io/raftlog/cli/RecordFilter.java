@@ -1,0 +1,57 @@
+package io.raftlog.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftlog.admin.internal.Bytes;
+import io.raftlog.admin.internal.RecordView;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that select records by content. All must match. Owned by the main thread. */
+final class RecordFilter {
+  @Option(
+      names = "--key",
+      paramLabel = "KEY",
+      description = "Print only records with this key. Write a binary key as base64:DATA.")
+  @Nullable String key;
+
+  @Option(
+      names = {"-H", "--header"},
+      paramLabel = "NAME[=VALUE]",
+      description = "Print only records with this header. Repeatable.")
+  List<String> headers = new ArrayList<>();
+
+  @Option(
+      names = "--contains",
+      paramLabel = "TEXT",
+      description =
+          "Print only records whose payload contains this text (case-sensitive). Repeatable.")
+  List<String> texts = new ArrayList<>();
+
+  boolean isEmpty() {
+    return key == null && headers.isEmpty() && texts.isEmpty();
+  }
+
+  boolean matches(RecordView record) {
+    return (key == null || isEqual(record.key(), key))
+        && headers.stream().allMatch(header -> hasHeader(record, header))
+        && (texts.isEmpty()
+            || texts.stream().allMatch(new String(record.payload().decode(), UTF_8)::contains));
+  }
+
+  private static boolean hasHeader(RecordView record, String wanted) {
+    String[] parts = wanted.split("=", 2);
+    return record.headers().stream()
+        .filter(header -> header.name().equals(parts[0]))
+        .anyMatch(header -> parts.length == 1 || isEqual(header.value(), parts[1]));
+  }
+
+  private static boolean isEqual(@Nullable Bytes bytes, String wanted) {
+    return bytes != null
+        && (wanted.equals(bytes.text())
+            || wanted.equals("base64:" + Base64.getEncoder().encodeToString(bytes.decode())));
+  }
+}
