@@ -23,6 +23,9 @@ tests:
       - {series: 'raftlog_certificate_expiry_seconds{member="n1"}', values: '9000+0x10 90000+0x19'}
       - {series: 'raftlog_certificate_due{member="n1"}', values: '0+0x5 1+0x4 0+0x19'}
       - {series: 'raftlog_certificate_refused{member="n1"}', values: '0+0x9 1 0+0x19'}
+      - {series: 'raftlog_subscription_dead_letters{subscription="s"}', values: '0+0x30'}
+      - {series: 'raftlog_template_failures_total{member="n1"}', values: '0+0x30'}
+      - {series: 'raftlog_listener_skipped_total{listener="l"}', values: '0+0x30'}
     promql_expr_test:
       - expr: count(count by (alertname) (last_over_time(ALERTS{alertstate="firing"}[30m])))
         eval_time: 30m
@@ -49,7 +52,10 @@ tests:
       - {series: 'raftlog_certificate_expiry_seconds{member="n1"}', values: '1200+0x30'}
       - {series: 'raftlog_certificate_due{member="n1"}', values: '1+0x30'}
       - {series: 'raftlog_certificate_refused{member="n1"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_dead_letters{subscription="s"}', values: '0+1x30'}
+      - {series: 'raftlog_template_failures_total{member="n1"}', values: '0+1x30'}
+      - {series: 'raftlog_listener_skipped_total{listener="l"}', values: '0+1x30'}
     promql_expr_test:
       - expr: count(count by (alertname) (last_over_time(ALERTS{alertstate="firing"}[30m])))
         eval_time: 30m
-        exp_samples: [{labels: '{}', value: 17}]
+        exp_samples: [{labels: '{}', value: 20}]

@@ -116,3 +116,22 @@ groups:
         annotations:
           summary: A consumer of {{ $labels.subscription }} on {{ $labels.log }} is blocked
           description: Correct the cause that `raftlog status` names, or run the command that it prints.
+      - alert: RaftLogDeadLetters
+        expr: max by (job, log, subscription, dead_letter_log) (raftlog_subscription_dead_letters) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Subscription {{ $labels.subscription }} of {{ $labels.log }} has {{ $value }} pending dead letters
+          description: Fix the cause, then run `raftlog subscriptions replay {{ $labels.log }} {{ $labels.subscription }} {{ $labels.dead_letter_log }}`.
+      - alert: RaftLogTemplateFailures
+        expr: sum by (job, member) (increase(raftlog_template_failures_total[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Appends of the RaftLogTemplate on {{ $labels.member }} have failed
+          description: The records may be missing from the log. The application's log output names the cause.
+      - alert: RaftLogListenerSkipping
+        expr: sum by (job, listener) (increase(raftlog_listener_skipped_total[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Listener {{ $labels.listener }} skips records of an unknown type
+          description: Add a listener for the type that the application's warning names, or configure a dead-letter log.

@@ -296,6 +296,20 @@ public final class RaftLogNode implements RaftLogs {
         Objects.requireNonNull(access, "access must not be null"));
   }
 
+  /**
+   * Measures a log's pending dead letters and its subscriptions' lag as a time, from this member's
+   * replica. Does not block, and needs no leader. The first call for a dead-letter log reads all
+   * its retained records; later calls read only the new ones.
+   *
+   * @param logId the name of the log
+   * @return the backlog; fails as {@link RaftLog#read(long)} does
+   * @throws IllegalArgumentException if this node has no such log
+   */
+  public CompletableFuture<Backlog> backlog(String logId) {
+    return node.backlog(logId)
+        .thenApply(result -> new Backlog(result.lagTimes(), result.deadLetters()));
+  }
+
   ClusterBackup backup(OutputStream out) throws IOException {
     return node.backup(out);
   }

@@ -21,7 +21,8 @@
  *       {@link Answer}
  *   <li><b>State machines with types:</b> {@link TypedStateMachine}, {@link Codec}, {@link
  *       TypedReplicated}, {@link TypedAnswer}
- *   <li><b>Operating:</b> {@link Members}, {@link ClusterBackup}, {@link LogBackup}
+ *   <li><b>Operating:</b> {@link Members}, {@link ClusterBackup}, {@link LogBackup}, {@link
+ *       Backlog}, {@link Redeliveries}
  *   <li><b>Status:</b> {@link LogStatus}, {@link PeerStatus}, {@link SubscriptionStatus}, {@link
  *       StateStatus}, {@link ClusterStatus}, {@link MemberStatus}, {@link DiskSpace}, {@link
  *       CertificateStatus}

@@ -72,6 +72,8 @@ final class Operations {
           request.answer(Repairs.retention(log(request), request));
       case "POST /v1/subscriptions" ->
           request.answer(Repairs.subscription(node, log(request), request));
+      case "GET /v1/groups" -> request.answer(Groups.view(node, request));
+
       case "GET /v1/replay" -> request.answer(replay(ALL_GROUPS, request).plan(null).counts());
       case "POST /v1/replay" -> request.answer(replay(ALL_GROUPS, request).step(false));
       case "POST /v1/replay/skip" -> request.answer(replay(ALL_GROUPS, request).step(true));

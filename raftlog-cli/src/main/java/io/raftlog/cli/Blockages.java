@@ -9,30 +9,64 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Describes blocked consumers and abandoned holds, each with the command that ends it. */
 final class Blockages {
   private Blockages() {}
 
-  /** Takes a consumer from its own node if that has answered: the others know it later. */
+  private record Report(NodeView.Log log, NodeView.Consumer consumer) {}
+
   static List<String> of(Collection<NodeView> nodes) {
-    Set<String> asked = nodes.stream().map(NodeView::node).collect(Collectors.toSet());
-    return nodes.stream()
-        .flatMap(
-            node ->
-                node.logs().stream()
-                    .flatMap(
-                        log ->
-                            consumers(log).stream()
-                                .filter(
-                                    consumer ->
-                                        consumer.node().equals(node.node())
-                                            || !asked.contains(consumer.node()))
-                                .filter(consumer -> isBlocked(log, consumer))
-                                .map(consumer -> describe(log, consumer))))
+    return reports(nodes)
+        .filter(each -> isBlocked(each.log(), each.consumer()))
+        .map(each -> describe(each.log(), each.consumer()))
         .distinct()
         .toList();
+  }
+
+  /** Describes the problems of consumers that are not blocked, except for ordinary retries. */
+  static List<String> warnings(Collection<NodeView> nodes, BiPredicate<String, String> isPaused) {
+    return reports(nodes)
+        .filter(
+            each ->
+                needsWarning(each.consumer())
+                    && !isPaused.test(each.log().log(), each.consumer().name()))
+        .map(
+            each ->
+                "consumer %s of log %s on %s (%s): %s"
+                    .formatted(
+                        each.consumer().name(),
+                        each.log().log(),
+                        each.consumer().node(),
+                        Terminal.cell(each.consumer().state()),
+                        each.consumer().problem()))
+        .distinct()
+        .toList();
+  }
+
+  private static boolean needsWarning(NodeView.Consumer consumer) {
+    return switch (consumer.state()) {
+      case STANDBY, STOPPED -> !consumer.problem().isEmpty();
+      case ACTIVE -> consumer.problem().startsWith("retry later");
+      case BLOCKED -> false;
+    };
+  }
+
+  /** Takes a consumer from its own node if that has answered: the others know it later. */
+  private static Stream<Report> reports(Collection<NodeView> nodes) {
+    Set<String> asked = nodes.stream().map(NodeView::node).collect(Collectors.toSet());
+    List<Report> reports = new ArrayList<>();
+    for (NodeView node : nodes) {
+      for (NodeView.Log log : node.logs()) {
+        consumers(log).stream()
+            .filter(each -> each.node().equals(node.node()) || !asked.contains(each.node()))
+            .forEach(each -> reports.add(new Report(log, each)));
+      }
+    }
+    return reports.stream();
   }
 
   /** Takes a node's view of all logs. An older node does not know consumers. */

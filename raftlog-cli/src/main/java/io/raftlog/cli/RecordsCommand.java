@@ -48,9 +48,11 @@ abstract class RecordsCommand extends Action {
     while (true) {
       for (RecordView record : page.records()) {
         if (record.timestamp() >= untilMillis) {
-          end = Math.min(end, record.offset());
-        }
-        if (record.offset() < end && filter.matches(record) && left-- > 0) {
+          // A timestamp in the future comes from a wrong clock, and earlier ones may follow it.
+          if (record.timestamp() <= System.currentTimeMillis()) {
+            end = Math.min(end, record.offset());
+          }
+        } else if (record.offset() < end && filter.matches(record) && left-- > 0) {
           format.print(record, terminal);
         }
       }

@@ -47,28 +47,43 @@ final class StatusCommand extends Action {
       description = "Wait up to this long for the cluster to become healthy.")
   Duration patience = Duration.ZERO;
 
-  record Report(boolean healthy, List<String> problems, List<NodeView> nodes) {}
+  record Report(
+      boolean healthy, List<String> problems, List<String> warnings, List<NodeView> nodes) {}
+
+  private record Health(boolean healthy, List<String> problems, Map<Endpoint, NodeView> nodes) {}
 
   @Override
   Exit run(Terminal terminal) throws IOException, InterruptedException {
-    Report report = awaitHealth(connection.open(terminal), terminal);
+    Health health = awaitHealth(connection.open(terminal), terminal);
+    GroupReport groups =
+        GroupReport.fetch(
+            health.nodes().entrySet().stream()
+                .sorted(Comparator.comparing(node -> !node.getValue().ready()))
+                .map(Map.Entry::getKey)
+                .toList());
+    groups.printGaps(terminal);
+    List<NodeView> nodes = List.copyOf(health.nodes().values());
+    Report report = new Report(health.healthy(), health.problems(), groups.warnings(nodes), nodes);
     terminal.data(report);
-    printTables(report.nodes(), terminal);
+    printTables(report.nodes(), groups, terminal);
     printCertificates(report.nodes(), terminal);
     terminal.text("");
     report.problems().forEach(problem -> terminal.text("PROBLEM: " + problem));
+    report.warnings().forEach(warning -> terminal.text("WARNING: " + warning));
     if (!report.healthy()) {
       return Exit.PROBLEM_FOUND;
     }
     terminal.text(
-        (report.problems().isEmpty() ? "Healthy" : "Otherwise healthy")
+        (report.problems().isEmpty() && report.warnings().isEmpty()
+                ? "Healthy"
+                : "Otherwise healthy")
             + ", as seen by "
             + report.nodes().stream().map(NodeView::node).collect(Collectors.joining(", "))
             + ".");
     return Exit.OK;
   }
 
-  private Report awaitHealth(Cluster cluster, Terminal terminal) throws InterruptedException {
+  private Health awaitHealth(Cluster cluster, Terminal terminal) throws InterruptedException {
     long startNanos = System.nanoTime();
     while (true) {
       boolean isLast = System.nanoTime() - startNanos >= patience.toNanos();
@@ -87,7 +102,7 @@ final class StatusCommand extends Action {
           }
           // A rolling update that corrects these waits after each node, and must get on.
           boolean healthy = (patience.isZero() ? all : problems).isEmpty();
-          return new Report(healthy, all, List.copyOf(survey.nodes().values()));
+          return new Health(healthy, all, survey.nodes());
         }
         terminal.progress("waiting: " + problems.get(0));
       } catch (Failure e) {
@@ -243,7 +258,7 @@ final class StatusCommand extends Action {
     return log.ready() && (machine == null || machine.ready() || node.ready());
   }
 
-  private static void printTables(List<NodeView> nodes, Terminal terminal) {
+  private static void printTables(List<NodeView> nodes, GroupReport groups, Terminal terminal) {
     List<List<?>> replicas = new ArrayList<>();
     Map<String, NodeView.Log> newest = new TreeMap<>();
     for (NodeView node : nodes) {
@@ -272,11 +287,19 @@ final class StatusCommand extends Action {
     for (NodeView.Log log : newest.values()) {
       log.subscriptions().stream()
           .filter(s -> !DeadLetter.isReplayBookmark(s.name()))
-          .forEach(s -> subscriptions.add(List.of(log.log(), s.name(), s.position(), s.lag())));
+          .forEach(
+              s ->
+                  subscriptions.add(
+                      Arrays.asList(
+                          log.log(),
+                          s.name(),
+                          s.position(),
+                          s.lag(),
+                          groups.lagTime(log.log(), s.name()))));
     }
     if (!subscriptions.isEmpty()) {
       terminal.text("");
-      terminal.table("LOG SUBSCRIPTION POSITION LAG", subscriptions);
+      terminal.table("LOG SUBSCRIPTION POSITION LAG LAG-TIME", subscriptions);
     }
     ReplayCommand.printBookmarks(newest.values(), terminal);
   }

@@ -2,13 +2,16 @@ package io.raftlog.cli;
 
 import io.raftlog.DeadLetter;
 import io.raftlog.SubscriptionStatus;
+import io.raftlog.admin.internal.GroupsView;
 import io.raftlog.admin.internal.NodeView;
 import io.raftlog.admin.internal.Protocol;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -29,7 +32,13 @@ final class SubscriptionsCommand {
   private SubscriptionsCommand() {}
 
   record Listed(
-      String log, String name, long position, long lag, List<NodeView.Consumer> consumers) {}
+      String log,
+      String name,
+      long position,
+      long lag,
+      List<NodeView.Consumer> consumers,
+      @Nullable Long lagMillis,
+      @Nullable Long deadLetters) {}
 
   @Command(name = "list", description = "List committed offsets, lag and consumers (default).")
   static final class Show extends Subcommand {
@@ -42,22 +51,29 @@ final class SubscriptionsCommand {
 
     @Override
     Exit run(Terminal terminal) throws IOException {
-      NodeView view = connection.open(terminal).any(node -> node.status(onlyLog));
+      Map.Entry<Endpoint, NodeView> answer =
+          connection.open(terminal).any(node -> Map.entry(node, node.status(onlyLog)));
+      NodeView view = answer.getValue();
+      GroupReport groups = GroupReport.fetch(List.of(answer.getKey()));
+      groups.printGaps(terminal);
       List<Listed> all = new ArrayList<>();
       for (NodeView.Log log : view.logs()) {
         for (SubscriptionStatus each : log.subscriptions()) {
+          Optional<GroupsView.Group> group = groups.group(log.log(), each.name());
           all.add(
               new Listed(
                   log.log(),
                   each.name(),
                   each.position(),
                   each.lag(),
-                  consumers(log, each.name())));
+                  consumers(log, each.name()),
+                  group.map(GroupsView.Group::lagMillis).orElse(null),
+                  groups.deadLetters(log.log(), each.name())));
         }
       }
       all.forEach(terminal::data);
       terminal.table(
-          "LOG SUBSCRIPTION POSITION LAG CONSUMERS",
+          "LOG SUBSCRIPTION POSITION LAG CONSUMERS LAG-TIME",
           all.stream()
               .filter(each -> !DeadLetter.isReplayBookmark(each.name()))
               .map(
@@ -67,10 +83,13 @@ final class SubscriptionsCommand {
                           each.name(),
                           each.position(),
                           each.lag(),
-                          owners(each.consumers())))
+                          owners(each.consumers()),
+                          groups.lagTime(each.log(), each.name())))
               .toList());
+
       ReplayCommand.printBookmarks(view.logs(), terminal);
       Blockages.of(List.of(view)).forEach(problem -> terminal.text("PROBLEM: " + problem));
+      groups.warnings(List.of(view)).forEach(warning -> terminal.text("WARNING: " + warning));
       if (view.logs().stream().anyMatch(log -> log.consumers() == null)) {
         terminal.note(
             "%s runs an older version of raftlog, which does not report consumers"

@@ -415,6 +415,52 @@ class RepairCommandsTest {
   }
 
   @Test
+  void shouldWarnOfDeadLettersUntilTheyAreReplayedOrSkipped() {
+    shell.ok("append failed unrelated");
+    assertThat(shell.ok("status")).contains("Healthy");
+    shell.ok("append orders bad0 bad1", "bad" + "x".repeat(MAX_PAYLOAD - 3));
+    ConsumerFeed first = consume(ONE_ATTEMPT);
+    awaitAllAt(3);
+    first.close();
+    first.stopped().join();
+    shell.ok("append failed unrelated");
+    isFixed = true;
+    consume(ONE_ATTEMPT);
+
+    assertThat(shell.ok("status orders --wait 1m"))
+        .contains("3 pending dead letters", REPLAY, "--from 6")
+        .doesNotContain("Healthy");
+    assertThat(shell.ok("status --json")).contains("\"healthy\":true", "3 pending");
+    shell.ok(REPLAY + " --offset 3 --yes");
+    assertThat(shell.ok("subscriptions")).contains("2 pending dead letters");
+    shell.ok(REPLAY + " --from 6 --yes");
+    assertThat(shell.ok("status")).doesNotContain("dead letter");
+  }
+
+  @Test
+  void shouldWarnOfLagWithoutAConsumer() {
+    shell.ok("append orders a b c");
+    log.subscription("retired").join().close();
+    assertThat(shell.ok("status")).contains("lags by 3 records and has no consumer");
+  }
+
+  @Test
+  void shouldWarnOfAStandbyWithAProblem() {
+    String status =
+        """
+        {"node": "n1", "logs": [{"log": "orders", "subscriptions": [], "consumers": [
+          {"name": "mails", "node": "n1", "state": "STANDBY", "problem": "its disk is full"}]}]}
+        """;
+    List<NodeView> nodes = List.of(Protocol.JSON.fromJson(status, NodeView.class));
+
+    assertThat(Blockages.of(nodes)).isEmpty();
+    assertThat(Blockages.warnings(nodes, (source, group) -> false))
+        .singleElement()
+        .asString()
+        .contains("its disk is full");
+  }
+
+  @Test
   void shouldFindRecordsByKeyHeaderTextAndTime() {
     shell.ok("append orders tea milk --key a -H shop=north");
     long later = records(log, 1).get(0).timestamp() + 1;

@@ -1,30 +1,40 @@
 package io.raftlog.micrometer;
 
+import io.micrometer.core.instrument.Tags;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /**
  * Keeps a gauge for each key of a changing map. One thread at a time; any thread reads the gauges.
  * Micrometer's {@code MultiGauge} replaces a gauge to change its value, and a scrape may miss it.
  */
-final class KeyedGauges {
+final class KeyedGauges<K> {
   private record Row(MeterGroup meters, AtomicLong value) {}
 
-  private final MeterGroup parent;
-  private final String name;
-  private final String description;
-  private final String tag;
-  private final Map<String, Row> rows = new HashMap<>();
+  private final Function<K, MeterGroup> groupOf;
+  private final BiConsumer<MeterGroup, AtomicLong> gauge;
+  private final Map<K, Row> rows = new HashMap<>();
 
-  KeyedGauges(MeterGroup parent, String name, String description, String tag) {
-    this.parent = parent;
-    this.name = name;
-    this.description = description;
-    this.tag = tag;
+  KeyedGauges(Function<K, MeterGroup> groupOf, BiConsumer<MeterGroup, AtomicLong> gauge) {
+    this.groupOf = groupOf;
+    this.gauge = gauge;
   }
 
-  void show(Map<String, Long> values) {
+  /** Gauges whose key is the value of one tag. */
+  static KeyedGauges<String> byTag(MeterGroup parent, String name, String description, String tag) {
+    return new KeyedGauges<>(
+        key -> parent.another(tag, key), (row, value) -> row.gauge(name, description, value::get));
+  }
+
+  static KeyedGauges<Tags> byTags(MeterGroup parent, String name, String description) {
+    return new KeyedGauges<Tags>(
+        parent::another, (row, value) -> row.gauge(name, description, value::get));
+  }
+
+  void show(Map<K, Long> values) {
     rows.forEach(
         (key, row) -> {
           if (!values.containsKey(key)) {
@@ -37,9 +47,9 @@ final class KeyedGauges {
             rows.computeIfAbsent(key, added -> register(added, value)).value().set(value));
   }
 
-  private Row register(String key, long value) {
-    Row row = new Row(parent.another(tag, key), new AtomicLong(value));
-    row.meters().gauge(name, description, row::value);
+  private Row register(K key, long value) {
+    Row row = new Row(groupOf.apply(key), new AtomicLong(value));
+    gauge.accept(row.meters(), row.value());
     return row;
   }
 }

@@ -40,12 +40,13 @@ final class LogMeters implements LogObserver {
   private final Counter reads;
   private final Counter readRecords;
   private final Counter leaderChanges;
-  private final KeyedGauges connections;
-  private final KeyedGauges followerLags;
-  private final KeyedGauges subscriptionLags;
-  private final KeyedGauges subscriptionPositions;
-  private final KeyedGauges blockedSubscriptions;
+  private final KeyedGauges<String> connections;
+  private final KeyedGauges<String> followerLags;
+  private final KeyedGauges<String> subscriptionLags;
+  private final KeyedGauges<String> subscriptionPositions;
+  private final KeyedGauges<String> blockedSubscriptions;
   private final MachineMeters machine;
+  private final GroupMeters groups;
 
   /** The last term in which a leader was known; 0 before the first. */
   private final AtomicLong leaderTerm = new AtomicLong();
@@ -81,26 +82,27 @@ final class LogMeters implements LogObserver {
     leaderChanges =
         meters.counter("raftlog.leader.changes", "Successful elections after the first");
     connections =
-        new KeyedGauges(meters, "raftlog.peer.connected", "1 if the peer can be reached", "peer");
+        KeyedGauges.byTag(meters, "raftlog.peer.connected", "1 if the peer can be reached", "peer");
     followerLags =
-        new KeyedGauges(
+        KeyedGauges.byTag(
             meters, "raftlog.follower.lag", "Committed records that a follower lacks", "peer");
     subscriptionLags =
-        new KeyedGauges(
+        KeyedGauges.byTag(
             meters,
             "raftlog.subscription.lag",
             "Records after the committed offset",
             "subscription");
     subscriptionPositions =
-        new KeyedGauges(
+        KeyedGauges.byTag(
             meters, "raftlog.subscription.position", "The committed offset", "subscription");
     blockedSubscriptions =
-        new KeyedGauges(
+        KeyedGauges.byTag(
             meters,
             "raftlog.subscription.blocked",
             "1 if a consumer cannot make progress",
             "subscription");
     machine = new MachineMeters(state, meters.another());
+    groups = new GroupMeters(node.logs, log, meters);
     registerStatus();
     registerUsage(usage);
     refresh();
@@ -238,6 +240,7 @@ final class LogMeters implements LogObserver {
             .toList();
     show(status.peers(), isCurrent(status) ? subscriptions : List.of(), log.consumers());
     machine.refresh();
+    groups.refresh();
   }
 
   private void show(
@@ -277,6 +280,7 @@ final class LogMeters implements LogObserver {
     show(List.of(), List.of(), List.of());
     node.appendFailures.remove(log.id(), appendFailures);
     machine.remove();
+    groups.remove();
     meters.remove();
   }
 }

@@ -44,6 +44,11 @@ final class MeterGroup {
     return new MeterGroup(registry, tags.and(key, value));
   }
 
+  /** A group with more or replaced tags, which is removed separately. */
+  MeterGroup another(Tags more) {
+    return new MeterGroup(registry, tags.and(more));
+  }
+
   /** This group if the condition holds; otherwise one whose meters reach no registry. */
   MeterGroup onlyIf(boolean condition) {
     return condition ? this : new MeterGroup(new CompositeMeterRegistry(), tags);

@@ -21,6 +21,7 @@ final class NodeMeters {
   /** False on a client, which has no replica and no disk. */
   final boolean isMember;
 
+  final RaftLogs logs;
   final Timer writes;
   final FailureCounters readFailures;
 
@@ -36,6 +37,7 @@ final class NodeMeters {
   private volatile @Nullable DiskSpace space;
 
   NodeMeters(RaftLogs node, MeterGroup meters) {
+    logs = node;
     isMember = node instanceof RaftLogNode;
     MeterGroup ofMember = meters.onlyIf(isMember);
     writes = ofMember.timer("raftlog.storage.write", "Time until a write is durable");

@@ -13,6 +13,8 @@ import io.raftlog.CertificateStatus;
 import io.raftlog.ClientAccess;
 import io.raftlog.ClientEndpoint;
 import io.raftlog.ClientRights;
+import io.raftlog.ConsumeOptions;
+import io.raftlog.ConsumerFeed;
 import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.LogStatus;
@@ -316,6 +318,7 @@ class RaftLogMetricsTest {
   void shouldAgreeWithDocsDashboardAndAlerts() throws Exception {
     RaftLogNode leader = observed(2);
     leader.log("orders").subscription("s").get();
+    failTwoRecords(leader);
     var unused = leader.replicated("orders", Broken::new); // closed with the node
     Path folder = Path.of("../examples/deploy/monitoring");
     String queries =
@@ -326,11 +329,50 @@ class RaftLogMetricsTest {
             .matcher(queries)
             .results()
             .map(name -> name.group() + "{")
+            // The Spring starter registers these meters.
+            .filter(name -> !name.matches("raftlog_(template_failures|listener_skipped)_total."))
             .toList();
 
     await().untilAsserted(() -> assertThat(registry.scrape()).contains(used));
 
     checkThatMetersAreDocumented();
+  }
+
+  @Test
+  void shouldShowDeadLettersAndLagAsATime() throws Exception {
+    RaftLogNode node = observed(1);
+    RaftLog log = failTwoRecords(node);
+
+    log.append("p", 2, new byte[1]).get();
+
+    await()
+        .ignoreExceptions()
+        .untilAsserted(
+            () -> {
+              assertThat(gauge("raftlog.subscription.dead.letters", "log", "jobs")).isEqualTo(2);
+
+              assertThat(gauge("raftlog.subscription.lag.time", "log", "jobs"))
+                  .isBetween(0.001, 60.0);
+            });
+    node.log("failed").trimBefore(2).get();
+    until(() -> gauge("raftlog.subscription.dead.letters") == 0);
+  }
+
+  private static RaftLog failTwoRecords(RaftLogNode node) throws Exception {
+    node.createLog("failed", OPTIONS).get();
+    RaftLog log = node.createLog("jobs", OPTIONS).get();
+    log.append("p", 0, List.of(new byte[1], new byte[1])).get();
+    ConsumerFeed feed =
+        log.consume(
+            "mails",
+            ConsumeOptions.DEFAULT.withSlices(2).withAttempts(1).withDeadLetters("failed"),
+            record -> {
+              throw new IllegalStateException("a bad record");
+            });
+    until(() -> log.subscriptions().stream().anyMatch(each -> each.position() == 2));
+    feed.close();
+    feed.stopped().get();
+    return log;
   }
 
   private void checkThatMetersAreDocumented() throws Exception {

@@ -35,6 +35,7 @@ final class LocalLog {
   final Replica replica;
   final LogOptions options;
   final ErasableLog storage;
+  final BacklogScanner backlog;
   private final AtomicReference<@Nullable MachineThreads> machine = new AtomicReference<>();
   private volatile WeakReference<@Nullable StateMachine> lastState = new WeakReference<>(null);
   private volatile boolean hadMachine;
@@ -49,6 +50,7 @@ final class LocalLog {
     this.replica = backend.replica();
     this.options = options;
     this.storage = storage;
+    this.backlog = new BacklogScanner(api, backend);
   }
 
   /**

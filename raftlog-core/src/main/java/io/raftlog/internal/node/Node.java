@@ -279,6 +279,10 @@ public final class Node {
         out);
   }
 
+  public CompletableFuture<BacklogScanner.Result> backlog(String logId) {
+    return logs.require(logId).backlog.measure(threads.callbacks);
+  }
+
   /** Reads a consumer group's seeks from the log, on the calling thread. */
   public List<SeekHistory.Pass> seekHistory(String logId, String group) throws IOException {
     NonBlockingThread.checkMayWait();

@@ -1,0 +1,87 @@
+package io.raftlog.admin;
+
+import io.raftlog.Backlog;
+import io.raftlog.DeadLetter;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
+import io.raftlog.SubscriptionStatus;
+import io.raftlog.admin.internal.GroupsView;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the state of all consumer groups of a node. Thread-safe. */
+final class Groups {
+  private Groups() {}
+
+  static GroupsView view(RaftLogNode node, AdminRequest request) throws IOException {
+    long deadlineNanos = System.nanoTime() + request.remaining().toNanos() / 2;
+    Map<RaftLog, CompletableFuture<Backlog>> backlogs = new LinkedHashMap<>();
+    node.logs().stream()
+        .flatMap(name -> node.findLog(name).stream())
+        .forEach(
+            log ->
+                backlogs.put(
+                    log, CompletableFuture.completedFuture(log.id()).thenCompose(node::backlog)));
+    GroupsView view = new GroupsView(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    for (var each : backlogs.entrySet()) {
+      RaftLog log = each.getKey();
+      Optional<Backlog> backlog = await(each.getValue(), deadlineNanos);
+      backlog.ifPresentOrElse(
+          known -> view.deadLetters().addAll(deadLetters(node, log, known)),
+          () -> view.unmeasured().add(log.id()));
+      Map<String, Duration> times = backlog.map(Backlog::lagTimes).orElse(Map.of());
+      log.subscriptions().stream()
+          .filter(group -> !DeadLetter.isReplayBookmark(group.name()))
+          .forEach(group -> view.groups().add(group(log, group, times.get(group.name()))));
+    }
+    view.deadLetters()
+        .sort(
+            Comparator.comparing(GroupsView.DeadLetters::log)
+                .thenComparing(GroupsView.DeadLetters::name));
+    return view;
+  }
+
+  private static Optional<Backlog> await(CompletableFuture<Backlog> backlog, long deadlineNanos)
+      throws IOException {
+    try {
+      return Optional.of(backlog.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS));
+    } catch (ExecutionException | TimeoutException e) {
+      return Optional.empty();
+    } catch (InterruptedException e) {
+      throw AdminRequest.interrupted();
+    }
+  }
+
+  /** Leaves out the dead letters of deleted logs, which cannot be replayed. */
+  private static List<GroupsView.DeadLetters> deadLetters(
+      RaftLogNode node, RaftLog letters, Backlog backlog) {
+    List<GroupsView.DeadLetters> all = new ArrayList<>();
+    long end = letters.status().endOffset();
+    backlog
+        .deadLetters()
+        .forEach(
+            (source, groups) ->
+                groups.forEach(
+                    (name, count) ->
+                        all.add(
+                            new GroupsView.DeadLetters(source, name, letters.id(), count, end))));
+    all.removeIf(each -> each.count() == 0 || node.findLog(each.log()).isEmpty());
+    return all;
+  }
+
+  private static GroupsView.Group group(
+      RaftLog log, SubscriptionStatus group, @Nullable Duration lag) {
+    return new GroupsView.Group(log.id(), group.name(), lag == null ? null : lag.toMillis());
+  }
+}

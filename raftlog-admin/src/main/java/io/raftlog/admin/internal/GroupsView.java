@@ -1,0 +1,19 @@
+package io.raftlog.admin.internal;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The consumer groups and pending dead letters of all logs of a node.
+ *
+ * @param unmeasured the logs whose backlog could not be read in time
+ */
+public record GroupsView(
+    List<Group> groups, List<DeadLetters> deadLetters, List<String> unmeasured) {
+  /** A consumer group. Its lag as a time is null if the log is unmeasured. */
+  public record Group(String log, String name, @Nullable Long lagMillis) {}
+
+  /** The pending records of one group in one dead-letter log, all before {@code endOffset}. */
+  public record DeadLetters(
+      String log, String name, String deadLetterLog, long count, long endOffset) {}
+}

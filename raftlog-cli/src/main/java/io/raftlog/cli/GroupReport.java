@@ -1,0 +1,135 @@
+package io.raftlog.cli;
+
+import io.raftlog.ConsumerStatus;
+import io.raftlog.SubscriptionStatus;
+import io.raftlog.admin.internal.GroupsView;
+import io.raftlog.admin.internal.LetterHold;
+import io.raftlog.admin.internal.NodeView;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Describes the consumer groups' backlog. Its warnings never change an exit code. */
+final class GroupReport {
+  private final GroupsView view;
+  private final List<String> gaps;
+
+  private GroupReport(GroupsView view, List<String> gaps) {
+    this.view = view;
+    this.gaps = gaps;
+  }
+
+  /** Asks the nodes in order. If none answers, the report is empty and says why. */
+  static GroupReport fetch(List<Endpoint> nodes) {
+    List<String> gaps = List.of();
+    for (Endpoint node : nodes) {
+      try {
+        return new GroupReport(node.get(Endpoint.Query.of("groups"), GroupsView.class), List.of());
+      } catch (Failure e) {
+        gaps = List.of("cannot check for dead letters: " + e.getMessage());
+      }
+    }
+    return new GroupReport(new GroupsView(List.of(), List.of(), List.of()), gaps);
+  }
+
+  /** Says why the report is empty, such as nodes that run an older version. */
+  void printGaps(Terminal terminal) {
+    gaps.forEach(terminal::note);
+  }
+
+  Optional<GroupsView.Group> group(String log, String name) {
+    return view.groups().stream()
+        .filter(each -> each.log().equals(log) && each.name().equals(name))
+        .findAny();
+  }
+
+  @Nullable String lagTime(String log, String name) {
+    return group(log, name).map(GroupsView.Group::lagMillis).map(Values::age).orElse(null);
+  }
+
+  /** Returns null if the count is unknown. */
+  @Nullable Long deadLetters(String log, String name) {
+    return !gaps.isEmpty() || !view.unmeasured().isEmpty()
+        ? null
+        : view.deadLetters().stream()
+            .filter(each -> each.log().equals(log) && each.name().equals(name))
+            .mapToLong(GroupsView.DeadLetters::count)
+            .sum();
+  }
+
+  /** Returns the warnings about the logs that the nodes have reported. */
+  List<String> warnings(Collection<NodeView> nodes) {
+    Map<String, List<NodeView.Log>> logs =
+        nodes.stream()
+            .flatMap(node -> node.logs().stream())
+            .collect(Collectors.groupingBy(NodeView.Log::log));
+    List<String> warnings = new ArrayList<>();
+    for (GroupsView.DeadLetters each : view.deadLetters()) {
+      if (logs.containsKey(each.log()) || logs.containsKey(each.deadLetterLog())) {
+        warnings.add(describe(each, logs.getOrDefault(each.log(), List.of())));
+      }
+    }
+    for (GroupsView.Group group : view.groups()) {
+      List<NodeView.Log> replicas = logs.get(group.log());
+      if (replicas != null && LetterHold.parse(group.name()).isEmpty()) {
+        idleWarning(group, replicas).ifPresent(warnings::add);
+      }
+    }
+    warnings.addAll(Blockages.warnings(nodes, (log, name) -> false));
+    if (!view.unmeasured().isEmpty()) {
+      warnings.add(
+          "the node could not read the backlog of %s in time, including %s, so this report may be incomplete; repeat the command"
+              .formatted(Values.count(view.unmeasured().size(), "log"), view.unmeasured().get(0)));
+    }
+    return warnings;
+  }
+
+  private static String describe(GroupsView.DeadLetters letters, List<NodeView.Log> source) {
+    String target = Values.word(letters.deadLetterLog());
+    String remedy =
+        source.stream().anyMatch(log -> log.stateMachine() != null)
+            ? "A log with a state machine accepts no replay, so handle them yourself and then trim "
+                + target
+            : "Fix the cause, then run `raftlog subscriptions replay %s %s %s`; add --from %s to discard them instead"
+                .formatted(
+                    Values.word(letters.log()),
+                    Values.word(letters.name()),
+                    target,
+                    letters.endOffset());
+    return "subscription %s of log %s has %s; see `raftlog read %s`. %s"
+        .formatted(
+            letters.name(),
+            letters.log(),
+            Values.count(letters.count(), "pending dead letter"),
+            target,
+            remedy);
+  }
+
+  private static Optional<String> idleWarning(GroupsView.Group group, List<NodeView.Log> replicas) {
+    long lag =
+        replicas.stream()
+            .flatMap(log -> log.subscriptions().stream())
+            .filter(each -> each.name().equals(group.name()))
+            .mapToLong(SubscriptionStatus::lag)
+            .max()
+            .orElse(0);
+    String subject = "subscription %s of log %s".formatted(group.name(), group.log());
+
+    boolean hasConsumer =
+        replicas.stream()
+            .flatMap(log -> Blockages.consumers(log).stream())
+            .anyMatch(
+                each ->
+                    each.name().equals(group.name())
+                        && each.state() != ConsumerStatus.State.STOPPED);
+    return hasConsumer || lag == 0
+        ? Optional.empty()
+        : Optional.of(
+            "%s lags by %s and has no consumer. Start its application, unless that reads with subscription(), which is not listed as a consumer"
+                .formatted(subject, Values.count(lag, "record")));
+  }
+}

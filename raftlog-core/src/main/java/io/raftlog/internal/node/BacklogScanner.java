@@ -1,0 +1,182 @@
+package io.raftlog.internal.node;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.raftlog.DeadLetter;
+import io.raftlog.Feed;
+import io.raftlog.LogRecord;
+import io.raftlog.OffsetTrimmedException;
+import io.raftlog.RaftLog;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.handles.ReplicaBackend;
+import io.raftlog.internal.support.Futures;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures a log's backlog from the local replica, without blocking. Its reads are not reported to
+ * observers. Any thread may ask; one measurement runs at a time and owns the other fields.
+ */
+public final class BacklogScanner {
+  private static final int PAGE_RECORDS = 1_000;
+
+  /** See {@link io.raftlog.Backlog}. */
+  public record Result(
+      Map<String, Duration> lagTimes, Map<String, Map<String, Long>> deadLetters) {}
+
+  private final RaftLog api;
+  private final ReplicaBackend log;
+  private final AtomicReference<@Nullable CompletableFuture<Result>> running =
+      new AtomicReference<>();
+  private final DeadLetterIndex index = new DeadLetterIndex();
+
+  /** The timestamps at the committed offsets, so that a stalled group costs no further reads. */
+  private final Map<Long, Long> timestamps = new HashMap<>();
+
+  private boolean isDeadLetterLog;
+  private long checkedOwnerChanges = -1;
+  private long indexedOffset;
+
+  BacklogScanner(RaftLog api, ReplicaBackend log) {
+    this.api = api;
+    this.log = log;
+  }
+
+  /** Starts a measurement, or joins the running one. */
+  CompletableFuture<Result> measure(Executor executor) {
+    CompletableFuture<Result> result = new CompletableFuture<>();
+    CompletableFuture<Result> other = running.compareAndExchange(null, result);
+    if (other != null) {
+      return other;
+    }
+    var unused =
+        completedFuture(log.endOffset())
+            .thenCompose(
+                end ->
+                    detectDeadLetters(end, executor).thenCompose(done -> indexUpTo(end, executor)))
+            .thenCompose(done -> lagTimes())
+            .thenApply(
+                times ->
+                    new Result(
+                        times, index.pending(log.startOffset(), log.positions().groupPositions())))
+            .whenComplete(
+                (measured, thrown) -> {
+                  running.set(null);
+                  if (thrown == null) {
+                    result.complete(measured);
+                  } else {
+                    result.completeExceptionally(thrown);
+                  }
+                });
+    return result;
+  }
+
+  /**
+   * Avoids scanning ordinary logs. A dead-letter log is recognized by its producers or, since
+   * producer ids expire, by its first or last record. Writing a dead letter claims a subscription,
+   * so the result holds until the next claim.
+   */
+  private CompletableFuture<Void> detectDeadLetters(long end, Executor executor) {
+    long changes = log.positions().ownerChanges();
+    if (isDeadLetterLog || changes == checkedOwnerChanges || end <= log.startOffset()) {
+      return completedFuture(null);
+    }
+    return producers()
+        .thenApplyAsync(
+            ids -> ids.stream().map(Object::toString).anyMatch(DeadLetterIndex::isWriter), executor)
+        .thenCompose(found -> found ? completedFuture(true) : isDeadLetter(log.startOffset()))
+        .thenCompose(found -> found ? completedFuture(true) : isDeadLetter(end - 1))
+        .thenAccept(
+            found -> {
+              isDeadLetterLog = found;
+              checkedOwnerChanges = changes;
+            });
+  }
+
+  /** Returns none if the log closes meanwhile, because its loop may never run the task. */
+  private CompletableFuture<List<ProducerId>> producers() {
+    CompletableFuture<List<ProducerId>> ids =
+        CompletableFuture.supplyAsync(log.replica()::producers, log.replica().tasks().always());
+    Feed watch = api.watchStatus(status -> {});
+    var unused = watch.ended().whenComplete((done, thrown) -> ids.complete(List.of()));
+    return ids.whenComplete((found, thrown) -> watch.close());
+  }
+
+  private CompletableFuture<Boolean> isDeadLetter(long offset) {
+    return read(offset, 1)
+        .thenApply(
+            page ->
+                page.records().stream()
+                    .map(LogRecord::producerId)
+                    .anyMatch(DeadLetterIndex::isWriter));
+  }
+
+  private CompletableFuture<Void> indexUpTo(long end, Executor executor) {
+    if (!isDeadLetterLog || indexedOffset >= end) {
+      return completedFuture(null);
+    }
+    return read(indexedOffset, PAGE_RECORDS)
+        .thenComposeAsync(
+            page -> {
+              page.records().forEach(index::add);
+              indexedOffset = page.nextOffset();
+              return indexUpTo(end, executor);
+            },
+            executor);
+  }
+
+  private CompletableFuture<Map<String, Duration>> lagTimes() {
+    Map<String, Long> offsets = new HashMap<>(log.positions().groupPositions());
+    offsets.keySet().removeIf(DeadLetter::isReplayBookmark);
+    offsets.replaceAll((name, offset) -> Math.max(offset, log.startOffset()));
+    Set<Long> distinct = Set.copyOf(offsets.values());
+    timestamps.keySet().retainAll(distinct);
+    List<Long> missing =
+        distinct.stream()
+            .filter(offset -> offset < log.endOffset() && !timestamps.containsKey(offset))
+            .toList();
+    CompletableFuture<Void> reads = completedFuture(null);
+    for (long offset : missing) {
+      reads =
+          reads
+              .thenCompose(done -> read(offset, 1))
+              .thenAccept(
+                  page ->
+                      page.records().forEach(record -> timestamps.put(offset, record.timestamp())));
+    }
+    return reads.thenApply(done -> ages(offsets));
+  }
+
+  private Map<String, Duration> ages(Map<String, Long> offsets) {
+    long now = System.currentTimeMillis();
+    Map<String, Duration> ages = new HashMap<>();
+    offsets.forEach(
+        (name, offset) ->
+            ages.put(
+                name, Duration.ofMillis(Math.max(0, now - timestamps.getOrDefault(offset, now)))));
+    return ages;
+  }
+
+  /** Reads from the first retained record at or after an offset. */
+  private CompletableFuture<ReadResult> read(long offset, int maxRecords) {
+    return log.read(
+            Math.max(offset, log.startOffset()),
+            ReadOptions.DEFAULT.withMaxRecords(maxRecords),
+            null)
+        .exceptionallyCompose(
+            thrown ->
+                Futures.cause(thrown) instanceof OffsetTrimmedException trimmed
+                        && trimmed.startOffset() > offset
+                    ? read(trimmed.startOffset(), maxRecords)
+                    : CompletableFuture.failedFuture(thrown));
+  }
+}

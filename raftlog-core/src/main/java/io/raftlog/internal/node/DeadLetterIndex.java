@@ -1,0 +1,99 @@
+package io.raftlog.internal.node;
+
+import io.raftlog.DeadLetter;
+import io.raftlog.LogRecord;
+import io.raftlog.internal.handles.consume.DeadLetters;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Remembers the offsets of each consumer group's records in a dead-letter log, with at most one bit
+ * for each group and retained offset. One thread at a time.
+ */
+final class DeadLetterIndex {
+  private static final int BLOCK_BITS = 4_096;
+
+  /** The subscription with which raftlog-admin marks an individually replayed record. */
+  private static final Pattern REPLAYED = Pattern.compile("(?s)replay/@([0-9]{1,18})/(.+)");
+
+  /** The keys are {@code LOG/GROUP}, and then the first offset of a block. */
+  private final Map<String, NavigableMap<Long, BitSet>> sources = new HashMap<>();
+
+  /** The offset of the record that holds only the headers of the previous, large record. */
+  private long headersOffset = -1;
+
+  static boolean isWriter(String producer) {
+    return DeadLetters.isOf(producer, (log, group) -> true);
+  }
+
+  /** Takes the log's records in order. */
+  void add(LogRecord record) {
+    String producer = record.producerId();
+    long offset = record.offset();
+    if (!isWriter(producer) || offset == headersOffset) {
+      return;
+    }
+    String source = producer.substring(producer.indexOf('/') + 1);
+    String named =
+        DeadLetter.header(record, DeadLetter.LOG).orElse("")
+            + "/"
+            + DeadLetter.header(record, DeadLetter.SUBSCRIPTION).orElse("");
+    if (!named.equals(source)) {
+      headersOffset = offset + 1;
+    }
+    sources
+        .computeIfAbsent(source, first -> new TreeMap<>())
+        .computeIfAbsent(blockOf(offset), first -> new BitSet())
+        .set((int) (offset % BLOCK_BITS));
+  }
+
+  /** Forgets trimmed records, and counts the pending ones by source log and group. */
+  Map<String, Map<String, Long>> pending(long startOffset, Map<String, Long> subscriptions) {
+    Map<String, Set<Long>> replayed =
+        subscriptions.keySet().stream()
+            .map(REPLAYED::matcher)
+            .filter(Matcher::matches)
+            .collect(
+                Collectors.groupingBy(
+                    mark -> mark.group(2),
+                    Collectors.mapping(mark -> Long.valueOf(mark.group(1)), Collectors.toSet())));
+    Map<String, Map<String, Long>> counts = new HashMap<>();
+    sources.values().forEach(blocks -> blocks.headMap(blockOf(startOffset)).clear());
+    sources.values().removeIf(Map::isEmpty);
+    sources.forEach(
+        (source, blocks) -> {
+          long from = Math.max(startOffset, subscriptions.getOrDefault("replay/" + source, 0L));
+          long done =
+              replayed.getOrDefault(source, Set.of()).stream()
+                  .filter(offset -> offset >= from)
+                  .count();
+          String[] names = source.split("/", 2);
+          counts
+              .computeIfAbsent(names[0], first -> new HashMap<>())
+              .put(names[1], Math.max(0, countFrom(blocks, from) - done));
+        });
+    return counts;
+  }
+
+  private static long countFrom(NavigableMap<Long, BitSet> blocks, long from) {
+    return blocks.tailMap(blockOf(from)).entrySet().stream()
+        .mapToLong(
+            block ->
+                block
+                    .getValue()
+                    .get((int) Math.max(0, from - block.getKey()), BLOCK_BITS)
+                    .cardinality())
+        .sum();
+  }
+
+  private static long blockOf(long offset) {
+    return offset - offset % BLOCK_BITS;
+  }
+}
