@@ -31,6 +31,8 @@ public final class ConsumeOptions {
     Duration backoff = Duration.ofMillis(200);
     Duration maxBackoff = Duration.ofSeconds(30);
     @Nullable String deadLetters;
+    Duration delay = Duration.ZERO;
+    @Nullable Duration handlerTimeout;
 
     Values copy() {
       Values copy = new Values();
@@ -45,6 +47,8 @@ public final class ConsumeOptions {
       copy.backoff = backoff;
       copy.maxBackoff = maxBackoff;
       copy.deadLetters = deadLetters;
+      copy.delay = delay;
+      copy.handlerTimeout = handlerTimeout;
       return copy;
     }
   }
@@ -125,8 +129,9 @@ public final class ConsumeOptions {
 
   /**
    * Sets the maximum number of delivery attempts before a record goes to the dead-letter log.
-   * Without such a log, the record is retried indefinitely. The count resets when the slice is
-   * reassigned.
+   * Without such a log, the record is retried indefinitely. The count is passed on when the slice
+   * is handed over. A record that keeps crashing its process is counted too, once the first crashes
+   * have singled it out.
    *
    * @param newAttempts at least 1; 5 by default
    * @return the changed options
@@ -200,6 +205,44 @@ public final class ConsumeOptions {
     return with(copy -> copy.deadLetters = logId);
   }
 
+  /**
+   * Delivers each record only when it has reached a minimum age. The order is kept, and waiting
+   * occupies no thread. Waiting records count as lag, and hold back retention.
+   *
+   * <p>The age is this instance's clock minus the record's timestamp. If a clock is wrong, a record
+   * is delivered at the latest about one delay after this consumer first saw it in the log.
+   *
+   * @param newDelay from zero to 365 days; zero by default
+   * @return the changed options
+   */
+  public ConsumeOptions withDelay(Duration newDelay) {
+    check(
+        !newDelay.isNegative() && newDelay.compareTo(Duration.ofDays(365)) <= 0,
+        "the delay must be from 0 to 365 days",
+        newDelay);
+    return with(copy -> copy.delay = newDelay);
+  }
+
+  /**
+   * Limits the duration of one handler call. When the limit is exceeded, the handler's thread is
+   * interrupted, the call counts as a failed attempt, and healthy instances take over this
+   * consumer's slices. A call that ignores the interrupt keeps running beside the next attempt.
+   *
+   * <p>There is no limit by default, because a hung handler looks like a long job. A consumer then
+   * reports {@code BLOCKED} after a minute, and keeps the slice.
+   *
+   * @param newTimeout from 100 ms to 365 days
+   * @return the changed options
+   */
+  public ConsumeOptions withHandlerTimeout(Duration newTimeout) {
+    check(
+        newTimeout.compareTo(Duration.ofMillis(100)) >= 0
+            && newTimeout.compareTo(Duration.ofDays(365)) <= 0,
+        "the handler timeout must be from 100 ms to 365 days",
+        newTimeout);
+    return with(copy -> copy.handlerTimeout = newTimeout);
+  }
+
   private ConsumeOptions with(Consumer<Values> change) {
     Values copy = values.copy();
     change.accept(copy);
@@ -265,5 +308,15 @@ public final class ConsumeOptions {
   /** {@return the name of the dead-letter log, if there is one} */
   public Optional<String> deadLetters() {
     return Optional.ofNullable(values.deadLetters);
+  }
+
+  /** {@return the minimum age of a record before it is delivered} */
+  public Duration delay() {
+    return values.delay;
+  }
+
+  /** {@return the time limit of one handler call, if there is one} */
+  public Optional<Duration> handlerTimeout() {
+    return Optional.ofNullable(values.handlerTimeout);
   }
 }

@@ -381,7 +381,7 @@ public interface RaftLog {
    *
    * @param name the group's name
    * @param options slices, retries, dead letters and the batch size
-   * @param handler receives each batch, which is never empty
+   * @param handler receives each batch, which is never empty. {@link Batch#of} tells its slice
    * @return a feed that stops the consumer when it is closed
    */
   default ConsumerFeed consumeBatches(
@@ -441,6 +441,43 @@ public interface RaftLog {
    */
   default CompletableFuture<Void> removeSubscription(String name) {
     throw noConsumers();
+  }
+
+  /**
+   * Pauses a consumer group on all instances. Its consumers finish their current handler calls,
+   * commit, and report {@code STANDBY}. The pause is stored in the log, so it survives restarts.
+   * Records that arrive meanwhile count as lag, and hold back retention. The owner of a {@link
+   * Subscription} is not affected.
+   *
+   * <p>The future fails like that of {@link #seek}. Pausing a paused group has no effect.
+   *
+   * @param name the group's name
+   * @return a future that completes when the pause is durable; handler calls may still be running
+   */
+  default CompletableFuture<Void> pause(String name) {
+    throw noConsumers();
+  }
+
+  /**
+   * Resumes a {@linkplain #pause paused} consumer group at its committed offsets. Has no effect on
+   * a group that is not paused. The future fails like that of {@link #seek}.
+   *
+   * @param name the group's name
+   * @return a future that completes when the change is durable
+   */
+  default CompletableFuture<Void> resume(String name) {
+    throw noConsumers();
+  }
+
+  /**
+   * Lists the committed offset of each slice, and whether its group is paused. Does not block.
+   *
+   * @return one status for each of the {@link #subscriptions}, ordered by name
+   */
+  default List<GroupStatus> groups() {
+    return subscriptions().stream()
+        .map(each -> GroupStatus.of(each.name(), false, List.of(each.position())))
+        .toList();
   }
 
   private UnsupportedOperationException noConsumers() {

@@ -15,7 +15,8 @@
  *   <li><b>Subscribing:</b> {@link Feed}, {@link StartAt}, {@link SubscribeOptions}, {@link
  *       OnTrimmed}, {@link GapListener}, {@link Subscription}
  *   <li><b>Consuming:</b> {@link ConsumeHandler}, {@link ConsumeOptions}, {@link ConsumerFeed},
- *       {@link ConsumerStatus}, {@link DeadLetter}
+ *       {@link ConsumerStatus}, {@link GroupStatus}, {@link Batch}, {@link RetryLaterException},
+ *       {@link DeadLetter}
  *   <li><b>Blocking calls:</b> {@link BlockingRaftLog}, {@link BlockingProducer}
  *   <li><b>State machines:</b> {@link StateMachine}, {@link StateOptions}, {@link Replicated},
  *       {@link Answer}

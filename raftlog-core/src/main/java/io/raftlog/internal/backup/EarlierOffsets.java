@@ -71,6 +71,7 @@ final class EarlierOffsets {
   /** Lowers the offsets in the later tables, and undoes the trims of records that they need. */
   void rewind(ReplicatedTables later) {
     offsets.forEach(later.positions()::limit);
+    later.positions().marks().dropProgress();
     long needed =
         Math.max(startOffset, offsets.values().stream().min(Long::compare).orElse(Long.MAX_VALUE));
     later.setTrim(limited(later.trim(), needed));

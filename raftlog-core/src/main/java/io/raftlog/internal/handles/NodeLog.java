@@ -8,6 +8,7 @@ import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.ConsumerStatus;
 import io.raftlog.Feed;
+import io.raftlog.GroupStatus;
 import io.raftlog.LogRecord;
 import io.raftlog.LogStatus;
 import io.raftlog.Message;
@@ -36,6 +37,7 @@ import io.raftlog.internal.handles.subscription.Subscriptions;
 import io.raftlog.internal.replica.append.AppendCaller;
 import io.raftlog.internal.replica.log.ControlOutcome;
 import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.replica.tables.Subscribed;
 import io.raftlog.internal.support.AppendGate;
 import io.raftlog.internal.support.Callbacks;
@@ -300,7 +302,7 @@ public final class NodeLog implements RaftLog, ProducerLog {
   public Flow.Publisher<LogRecord> subscribe(StartAt start, SubscribeOptions subscribeOptions) {
     Objects.requireNonNull(start, "start must not be null");
     Objects.requireNonNull(subscribeOptions, "subscribe options must not be null");
-    return publisher("", new FromStart(start), subscribeOptions, subscriptions);
+    return publisher("", new RecordsFromStart(this, start), subscribeOptions, subscriptions);
   }
 
   @Override
@@ -309,7 +311,7 @@ public final class NodeLog implements RaftLog, ProducerLog {
     Objects.requireNonNull(start, "start must not be null");
     Objects.requireNonNull(subscribeOptions, "subscribe options must not be null");
     SubscriptionId id = subscriptionId(name);
-    RecordSource first = new FromStart(start);
+    RecordSource first = new RecordsFromStart(this, start);
     return Futures.unwrapped(
         offsets
             .caughtUp()
@@ -366,6 +368,29 @@ public final class NodeLog implements RaftLog, ProducerLog {
   @Override
   public CompletableFuture<Void> removeSubscription(String name) {
     return change(name, Seeks::remove);
+  }
+
+  @Override
+  public CompletableFuture<Void> pause(String name) {
+    return change(name, (seeks, group) -> seeks.setPaused(group, true));
+  }
+
+  @Override
+  public CompletableFuture<Void> resume(String name) {
+    return change(name, (seeks, group) -> seeks.setPaused(group, false));
+  }
+
+  @Override
+  public List<GroupStatus> groups() {
+    PositionTable table = log.positions();
+    return table.slicePositions().entrySet().stream()
+        .map(
+            group ->
+                GroupStatus.of(
+                    group.getKey(),
+                    table.marks().isPaused(SubscriptionId.of(group.getKey())),
+                    group.getValue()))
+        .toList();
   }
 
   /** Changes a subscription, after an earlier {@code consume} on this instance has created it. */
@@ -425,40 +450,6 @@ public final class NodeLog implements RaftLog, ProducerLog {
   Flow.Publisher<LogRecord> publisher(
       String what, RecordSource source, SubscribeOptions subscribeOptions, Subscriptions to) {
     return new LogPublisher("node=" + node + " log=" + id + what, source, subscribeOptions, to);
-  }
-
-  /** Reads this log's records from a start on. */
-  private final class FromStart implements RecordSource {
-    private final StartAt start;
-
-    FromStart(StartAt start) {
-      this.start = start;
-    }
-
-    @Override
-    public CompletableFuture<Long> firstOffset() {
-      CompletableFuture<Long> offset = offsets.of(start);
-      if (start.kind() == StartAt.Kind.LATEST) {
-        gate.holdUntil(offset); // a client has to ask its member for the end
-      }
-      return offset;
-    }
-
-    @Override
-    public boolean beginsAtEarliest() {
-      return start.kind() == StartAt.Kind.EARLIEST;
-    }
-
-    @Override
-    public long endOffset() {
-      return NodeLog.this.endOffset();
-    }
-
-    @Override
-    public CompletableFuture<ReadResult> read(
-        long offset, ReadOptions readOptions, ReadLease lease) {
-      return NodeLog.this.read(offset, readOptions, lease);
-    }
   }
 
   @Override

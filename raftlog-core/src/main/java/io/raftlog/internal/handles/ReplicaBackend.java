@@ -113,16 +113,23 @@ public final class ReplicaBackend implements LogBackend {
   @Override
   public CompletableFuture<ControlOutcome> append(ControlRun run) {
     List<NodeId> older =
-        run instanceof ControlRun.Seek && !positions().hasSeeks()
-            ? replica.members().peersBelow(FeatureLevels.SEEKS)
+        run instanceof ControlRun.Seek seek && !isInUse(seek)
+            ? replica.members().peersBelow(FeatureLevels.of(seek))
             : List.of();
     if (older.isEmpty()) {
       return replica.appends().append(run);
     }
     return CompletableFuture.failedFuture(
         new BackpressureException(
-            "log %s: the first seek, skip or sliced group needs all members to run a version that supports it. Nothing was changed; start or update %s, then retry"
+            "log %s: a seek, skip, pause or change of the slice count needs all members to run a version that supports it. Nothing was changed; start or update %s, then retry"
                 .formatted(logId(), older)));
+  }
+
+  /** Whether the log proves that all members understand a seek, even those that are down. */
+  private boolean isInUse(ControlRun.Seek seek) {
+    return FeatureLevels.of(seek) == FeatureLevels.SEEKS
+        ? positions().hasSeeks()
+        : positions().marks().count() > 0;
   }
 
   @Override

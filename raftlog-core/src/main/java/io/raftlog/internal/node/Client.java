@@ -198,7 +198,7 @@ public final class Client {
   }
 
   public Optional<String> problem() {
-    return link.problem();
+    return link.problem().or(() -> consumers.findLost(link.logIds()));
   }
 
   public boolean isAlive() {

@@ -56,4 +56,9 @@ record NodeConsumerPorts(
       LogPort log, long offset, ReadOptions options, ReadLease lease) {
     return ObservedReads.read(log, offset, options, lease);
   }
+
+  @Override
+  public long wallMillis() {
+    return System.currentTimeMillis();
+  }
 }

@@ -2,6 +2,7 @@ package io.raftlog.internal.replica;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.EntryLayout;
 import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.format.entry.RunCursor;
@@ -113,7 +114,7 @@ final class FollowerLags {
             case RECORDS, REGISTRATION, CLAIM, POSITION, REMOVAL -> FeatureLevels.BASIC;
             case RESULTS -> FeatureLevels.STATE_MACHINES;
             case PRECEDENCE -> FeatureLevels.PRECEDENCE;
-            case SEEK -> FeatureLevels.SEEKS;
+            case SEEK -> FeatureLevels.of((ControlRun.Seek) runs.control());
           };
       level = Math.max(level, ofRun);
     }

@@ -78,7 +78,7 @@ public sealed interface ControlRun {
    * @param replaces the generation of that subscription, 0 for none
    * @param nonce a random number, not 0, by which the caller recognises its seek
    * @param group the subscription, as the application names it
-   * @param slices for {@link Mode#SLICE}, else 0
+   * @param slices the new count if the mode {@linkplain Mode#hasSlices has one}, else 0
    */
   record Seek(long replaces, long nonce, SubscriptionId group, Mode mode, int slices, long position)
       implements OfSubscription {
@@ -93,12 +93,26 @@ public sealed interface ControlRun {
       SKIP(1),
       /** Their number changes, and all begin at the lowest position. A new group gets the run's. */
       SLICE(2),
-      REMOVE(3);
+      REMOVE(3),
+      /** The leader assigns none of the group's slices. Fences no owner. Feature level 10. */
+      PAUSE(4),
+      /** Ends a pause. Feature level 10. */
+      RESUME(5),
+      /**
+       * Changes the slice count of an existing group, and keeps each old slice's progress. Feature
+       * level 10.
+       */
+      RESLICE(6);
 
       final byte code;
 
       Mode(int code) {
         this.code = (byte) code;
+      }
+
+      /** Whether a seek in this mode carries a slice count. */
+      public boolean hasSlices() {
+        return this == SLICE || this == RESLICE;
       }
 
       static Mode ofCode(byte code) {

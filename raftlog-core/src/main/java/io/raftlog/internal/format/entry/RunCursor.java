@@ -103,9 +103,7 @@ public final class RunCursor {
     ControlRun.Seek seek = seek();
     return seek.position() >= 0
         && !seek.group().name().isInternal()
-        && (seek.mode() == ControlRun.Seek.Mode.SLICE
-            ? seek.group().canHave(seek.slices())
-            : seek.slices() == 0);
+        && (seek.mode().hasSlices() ? seek.group().canHave(seek.slices()) : seek.slices() == 0);
   }
 
   private ControlRun.Seek seek() {

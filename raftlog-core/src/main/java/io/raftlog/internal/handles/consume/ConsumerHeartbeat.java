@@ -21,7 +21,8 @@ import java.util.stream.LongStream;
  * @param stampNanos the sender's steady clock, which orders the reports of a session
  * @param echo the receiver's last report that the sender has; leases count from its stamp
  * @param consumers all of the sender's, and those of its clients. If a client has one, the instance
- *     and the attachment of each follow the grants
+ *     and the attachment of each follow the grants. If one is unfit, these fields are present too,
+ *     and the fitness of each follows them
  * @param grants for all of the receiver's consumers on logs that the sender leads
  */
 record ConsumerHeartbeat(
@@ -68,10 +69,16 @@ record ConsumerHeartbeat(
               out.writeLong(echo.stampNanos());
               Fields.writeList(consumers, ConsumerHeartbeat::writeEntry, out);
               Fields.writeList(grants, ConsumerHeartbeat::writeGrant, out);
-              if (consumers.stream().anyMatch(entry -> entry.attachment() != 0)) {
+              boolean hasUnfit = consumers.stream().anyMatch(entry -> !entry.presence().isFit());
+              if (hasUnfit || consumers.stream().anyMatch(entry -> entry.attachment() != 0)) {
                 for (Entry entry : consumers) {
                   out.writeUTF(entry.status().node().value());
                   out.writeLong(entry.attachment());
+                }
+              }
+              if (hasUnfit) {
+                for (Entry entry : consumers) {
+                  out.writeBoolean(entry.presence().isFit());
                 }
               }
             }));
@@ -100,6 +107,12 @@ record ConsumerHeartbeat(
     List<Entry> named = new ArrayList<>();
     for (Entry entry : entries) {
       named.add(entry.of(new NodeId(in.readUTF()), in.readLong()));
+    }
+    for (int i = 0; i < named.size() && in.available() > 0; i++) {
+      Entry entry = named.get(i);
+      if (!in.readBoolean()) {
+        named.set(i, new Entry(entry.presence().unfit(), entry.status(), entry.attachment()));
+      }
     }
     return new ConsumerHeartbeat(session, stampNanos, echo, named, grants);
   }

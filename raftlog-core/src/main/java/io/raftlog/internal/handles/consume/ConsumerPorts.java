@@ -18,6 +18,9 @@ public interface ConsumerPorts {
   /** A random number above 0. */
   long nonce();
 
+  /** The wall clock, which only delayed delivery uses. */
+  long wallMillis();
+
   /** The clock, the threads for handlers, and the timer, whose tasks run one at a time. */
   DeliveryThreads threads();
 

@@ -11,6 +11,7 @@ import io.raftlog.internal.handles.port.LogPort;
 import io.raftlog.internal.handles.subscription.DeliveryThreads;
 import io.raftlog.internal.replica.port.ReplicaConfig;
 import io.raftlog.internal.support.AppendGate;
+import io.raftlog.internal.support.Callbacks;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,10 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -83,6 +86,11 @@ public final class Consumers {
   private final RemoteConsumers guests;
   private final long startNanos;
   private final Map<Long, GroupConsumer> own = new ConcurrentSkipListMap<>();
+  private final SuspectCalls suspects = new SuspectCalls();
+
+  /** The last consumers that ended with their log, and that the application has not replaced. */
+  private final Queue<GroupConsumer> lost = new ConcurrentLinkedQueue<>();
+
   private final AtomicInteger count = new AtomicInteger();
   private final AtomicBoolean isWoken = new AtomicBoolean();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -97,7 +105,7 @@ public final class Consumers {
   /** When a renewal or the end of a lease needs the next round. */
   private long roundNanos;
 
-  private boolean isTickPlanned;
+  private @Nullable Runnable cancelTicks;
 
   public Consumers(ConsumerPorts ports) {
     this.ports = ports;
@@ -117,7 +125,7 @@ public final class Consumers {
       Handling handling) {
     GroupConsumer consumer =
         new GroupConsumer(
-            new ConsumeCall(ports, log, group, options, handling), gate, this::wakeUp);
+            new ConsumeCall(ports, log, group, options, handling), gate, suspects, this::wakeUp);
     if (count.incrementAndGet() > MAX_CONSUMERS) {
       count.decrementAndGet();
       throw new IllegalStateException(
@@ -206,9 +214,29 @@ public final class Consumers {
     };
   }
 
-  /** On a client: ends a consumer that its member has refused. */
+  /** On a client: tells a consumer that its member has rejected it. */
   public void refuse(long id, RuntimeException cause) {
-    Optional.ofNullable(own.get(id)).ifPresent(consumer -> consumer.fail(cause));
+    Optional.ofNullable(own.get(id)).ifPresent(consumer -> consumer.rejected(cause));
+  }
+
+  /** Describes a consumer that has ended because its log was replaced by one of these logs. */
+  public Optional<String> findLost(Set<String> logIds) {
+    return lost.stream()
+        .filter(consumer -> consumer.hasLostItsLog() && logIds.contains(consumer.log().logId()))
+        .findFirst()
+        .map(
+            consumer ->
+                "consumer \"%s\" has ended because log %s was restored or created again; call consume again, close its feed, or restart this instance"
+                    .formatted(consumer.presence().name(), consumer.log().logId()));
+  }
+
+  private boolean isReplaced(GroupConsumer old) {
+    return own.values().stream()
+        .map(GroupConsumer::presence)
+        .anyMatch(
+            each ->
+                each.logId().equals(old.log().logId())
+                    && each.name().equals(old.presence().name()));
   }
 
   private void wakeUp() {
@@ -228,25 +256,26 @@ public final class Consumers {
 
   /** Looks for what no event tells. Most ticks find nothing, and must be cheap. */
   private void tick() {
-    isTickPlanned = false;
-    if (closed.isDone()) {
+    if (closed.isDone() || (terms.isEmpty() && own.isEmpty())) {
+      Objects.requireNonNull(cancelTicks).run();
+      cancelTicks = null;
       return;
     }
     Map<LogPort, LogStatus> statuses = new HashMap<>();
     own.values().forEach(each -> each.tick(statuses.computeIfAbsent(each.log(), LogPort::status)));
-    if (threads.nowNanos() - roundNanos >= 0
+    // A wake-up may have been lost in a heap shortage.
+    if (isWoken.getAndSet(false)
+        || threads.nowNanos() - roundNanos >= 0
         || terms.entrySet().stream()
             .anyMatch(each -> leadingTerm(each.getKey()) != each.getValue())) {
       round();
-    } else {
-      planTick();
     }
   }
 
   private void planTick() {
-    if (!isTickPlanned && !terms.isEmpty()) {
-      isTickPlanned = true;
-      threads.executeLater(this::tick, TICK_NANOS);
+    if (cancelTicks == null && !terms.isEmpty()) {
+      Runnable tick = this::tick;
+      cancelTicks = threads.repeat(() -> Callbacks.run(tick), TICK_NANOS);
     }
   }
 
@@ -276,6 +305,14 @@ public final class Consumers {
     Map<Group, SliceAssignor> nextPlans = new HashMap<>();
     Set<NodeId> concerned = new TreeSet<>();
     terms = byLog.keySet().stream().collect(Collectors.toMap(logId -> logId, this::leadingTerm));
+    InstanceLoads loads =
+        new InstanceLoads(
+            members.stream()
+                .collect(
+                    Collectors.toMap(
+                        member -> member.presence().id(),
+                        member -> member.entry().status().node())));
+    plans.values().forEach(plan -> plan.beginRound(loads));
     byLog.forEach(
         (logId, ofLog) ->
             ports
@@ -323,10 +360,17 @@ public final class Consumers {
       ConsumerStatus status = consumer.status();
       if (status.state() == ConsumerStatus.State.STOPPED) {
         own.remove(consumer.id());
+        if (consumer.log().isRemote()) {
+          lost.add(consumer);
+        }
         count.decrementAndGet();
       } else {
         entries.add(new ConsumerHeartbeat.Entry(consumer.presence(), status, 0));
       }
+    }
+    lost.removeIf(old -> !old.hasLostItsLog() || isReplaced(old));
+    while (lost.size() > MAX_CONSUMERS) {
+      lost.remove();
     }
     return entries;
   }
@@ -357,11 +401,15 @@ public final class Consumers {
               nextPlans.put(group, plan);
               List<GroupMember> live = members.stream().map(Member::presence).toList();
               SliceAssignor.Shares shares =
-                  plan.grants(
-                      live,
-                      slices ->
-                          log.positions().get(SubscriptionId.of(name).slice(0, slices)) != null,
-                      hasHeardAll || threads.nowNanos() - startNanos >= live.get(0).leaseNanos());
+                  log.positions().marks().isPaused(SubscriptionId.of(name))
+                      ? new SliceAssignor.Shares()
+                      : plan.grants(
+                          live,
+                          slices ->
+                              log.positions().get(SubscriptionId.of(name).slice(0, slices)) != null,
+                          hasHeardAll
+                              || threads.nowNanos() - startNanos >= live.get(0).leaseNanos(),
+                          threads.nowNanos());
               for (Member member : members) {
                 grants
                     .computeIfAbsent(member.node(), node -> new ArrayList<>())

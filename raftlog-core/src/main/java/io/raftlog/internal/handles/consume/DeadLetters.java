@@ -64,10 +64,10 @@ public final class DeadLetters {
   private volatile @Nullable Producer producer;
   private volatile long unsettledOffset = -1;
 
-  DeadLetters(ConsumeCall call, Slice slice, String targetId) {
+  DeadLetters(ConsumeCall call, SubscriptionId slice, String targetId) {
     this.call = call;
     this.targetId = targetId;
-    this.name = writerName(call.logId(), call.group(), slice.index, slice.count);
+    this.name = writerName(call.logId(), call.group(), slice.sliceIndex(), slice.sliceCount());
   }
 
   /** Names the producer and the hold. Both are stored in the target. */

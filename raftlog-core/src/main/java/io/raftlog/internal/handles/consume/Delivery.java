@@ -1,72 +1,170 @@
 package io.raftlog.internal.handles.consume;
 
 import io.raftlog.LogRecord;
+import io.raftlog.RetryLaterException;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntConsumer;
-import java.util.function.LongSupplier;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Calls the handler with the records of one chunk. Owned by the thread that runs it. */
+/**
+ * Calls the handler with records of a slice's first chunk, on a handler thread. The consumer
+ * watches it, and may abandon it. A lock ensures that an abandoned delivery never moves the slice,
+ * and that an interrupt reaches only the call for which it was meant.
+ */
 final class Delivery {
+  /** A call of the handler that is running. */
+  record Running(SliceBatch batch, long sinceNanos) {}
+
   /** A call of the handler that has thrown. */
-  record Failed(List<LogRecord> records, Throwable cause, boolean isWorthRetrying) {}
+  record Failed(
+      SliceBatch batch, Throwable cause, boolean mayRetry, @Nullable RetryLaterException later) {}
+
+  /** Bounds the search through an exception's causes, which may form a cycle. */
+  private static final int MAX_CAUSES = 16;
+
+  final long queuedNanos;
 
   private final ConsumeCall call;
   private final Slice slice;
   private final Slice.Chunk chunk;
+  private final int limit;
   private final long singlyUntil;
+  private final ReentrantLock lock = new ReentrantLock();
+  private volatile @Nullable Running running;
+  private volatile @Nullable Runnable interrupt;
+  private volatile @Nullable Failed failed;
+  private volatile boolean isDone;
+  private boolean isAbandoned;
 
-  Delivery(ConsumeCall call, Slice slice) {
+  /** Takes the number of records to deliver. */
+  Delivery(ConsumeCall call, Slice slice, int limit) {
     this.call = call;
     this.slice = slice;
     this.chunk = slice.chunks.element();
-    this.singlyUntil = slice.singlyUntil;
+    this.limit = limit;
+    this.singlyUntil = slice.attempts.singlyUntil();
+    this.queuedNanos = call.nowNanos();
   }
 
   /**
-   * Ends at the first failure, and retires the slice when the consumer no longer owns it.
+   * Stops at the first failure, and retires the slice when the consumer no longer owns it.
    *
-   * @param leaseEnd when the consumer's lease ends, by the steady clock
+   * @param mayHandle tests whether the consumer may start a call at a time
    * @param onHandled gets the number of records of each call that has returned
    */
-  @Nullable Failed run(LongSupplier leaseEnd, IntConsumer onHandled) {
-    List<LogRecord> records = chunk.records();
-    for (int from = 0; from < records.size(); ) {
-      long now = call.nowNanos();
-      if (slice.isRetired || now - leaseEnd.getAsLong() >= 0 || slice.isFenced(call.log())) {
-        slice.isRetired = true;
-        return null;
+  void run(LongPredicate mayHandle, IntConsumer onHandled) {
+    try {
+      interrupt = call.ports().threads().interrupter();
+      List<LogRecord> records = chunk.records();
+      for (int from = 0; from < limit; ) {
+        long now = call.nowNanos();
+        if (slice.isRetired || !mayHandle.test(now) || slice.claim.isReplaced()) {
+          slice.isRetired = true;
+          return;
+        }
+        long offset = records.get(from).offset();
+        int to = Math.min(limit, from + (offset < singlyUntil ? 1 : call.handling().maxRecords()));
+        List<LogRecord> part =
+            to - from == 1 ? List.of(records.get(from)) : List.copyOf(records.subList(from, to));
+        SliceBatch batch = new SliceBatch(part, slice.index, slice.count, slice.batchFrom);
+        long nextOffset = to < records.size() ? records.get(to).offset() : chunk.nextOffset();
+        running = new Running(batch, now);
+        if (!tryHandle(batch) || !tryPass(batch, nextOffset)) {
+          return;
+        }
+        onHandled.accept(to - from);
+        from = to;
       }
-      long offset = records.get(from).offset();
-      int to =
-          Math.min(
-              records.size(), from + (offset < singlyUntil ? 1 : call.handling().maxRecords()));
-      List<LogRecord> batch =
-          to - from == 1 ? List.of(records.get(from)) : List.copyOf(records.subList(from, to));
-      slice.inHandler = batch;
+    } finally {
+      lock.lock();
       try {
-        call.handling().handler().handle(batch);
-      } catch (Throwable e) {
-        return new Failed(batch, e, isWorthRetrying(e));
+        running = null;
+        isDone = true;
       } finally {
-        slice.inHandler = List.of();
-        call.ports()
-            .threads()
-            .clearInterrupt(); // a flag that the handler has left would fail its next call
+        lock.unlock();
       }
-      long next = to < records.size() ? records.get(to).offset() : chunk.nextOffset();
-      slice.position = next;
-      onHandled.accept(to - from);
-      from = to;
+      call.ports().threads().clearInterrupt();
+    }
+  }
+
+  private boolean tryHandle(SliceBatch batch) {
+    try {
+      call.handling().handler().handle(batch);
+      return true;
+    } catch (Throwable e) {
+      RetryLaterException later = findRetryLater(e);
+      failed = new Failed(batch, e, later != null || mayRetry(e), later);
+      return false;
+    }
+  }
+
+  /** Moves the slice past a successful call, unless the call was abandoned. */
+  private boolean tryPass(SliceBatch batch, long nextOffset) {
+    lock.lock();
+    try {
+      running = null;
+      call.ports().threads().clearInterrupt(); // a leftover flag would fail the next call
+      if (isAbandoned) {
+        return false;
+      }
+      slice.batchFrom = batch.lastOffset() + 1;
+      slice.position = nextOffset;
+      return true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private static @Nullable RetryLaterException findRetryLater(Throwable thrown) {
+    Throwable cause = thrown;
+    for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
+      if (cause instanceof RetryLaterException later) {
+        return later;
+      }
+      cause = cause.getCause();
     }
     return null;
   }
 
-  private boolean isWorthRetrying(Throwable failure) {
+  private boolean mayRetry(Throwable failure) {
     try {
       return call.options().retryIf().test(failure);
     } catch (Throwable e) {
-      return true; // a faulty rule must not give a record up
+      return true; // a faulty predicate must not create a dead letter
     }
+  }
+
+  /** Gives up on a call, unless it has returned meanwhile. */
+  @SuppressWarnings("ReferenceEquality") // it must be this very call
+  boolean tryAbandon(Running slow, boolean interrupts) {
+    lock.lock();
+    try {
+      isAbandoned = running == slow;
+      if (isAbandoned && interrupts) {
+        Objects.requireNonNull(interrupt).run();
+      }
+      return isAbandoned;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  boolean hasThread() {
+    return interrupt != null;
+  }
+
+  @Nullable Running running() {
+    return running;
+  }
+
+  boolean isDone() {
+    return isDone;
+  }
+
+  @Nullable Failed failed() {
+    return failed;
   }
 }

@@ -3,7 +3,6 @@ package io.raftlog.internal.handles.consume;
 import io.raftlog.AccessRefusedException;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.ConsumerStatus;
-import io.raftlog.LogRecord;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeClosedException;
 import io.raftlog.OffsetOutOfRangeException;
@@ -15,15 +14,12 @@ import io.raftlog.TooManySubscriptionsException;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.handles.port.LogPort;
 import io.raftlog.internal.replica.port.LogDroppedException;
-import io.raftlog.internal.replica.tables.PositionTable;
+import io.raftlog.internal.replica.tables.GroupMarks;
 import io.raftlog.internal.support.AppendGate;
 import io.raftlog.internal.support.Futures;
 import io.raftlog.internal.support.RateLimit;
 import io.raftlog.internal.support.SerialTasks;
 import java.util.BitSet;
-import java.util.Comparator;
-import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -32,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,21 +37,20 @@ import org.slf4j.LoggerFactory;
  * thread may call. The state is owned by serial tasks, after each of which {@link #step} does what
  * has become possible.
  */
-final class GroupConsumer implements ConsumerFeed {
+final class GroupConsumer implements ConsumerFeed, SliceOwner {
   private static final Logger LOG = LoggerFactory.getLogger(GroupConsumer.class);
 
   /** How often positions are committed that have passed only records of other slices. */
   private static final long LAZY_COMMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** A call of the handler that takes longer shows as a problem. */
-  private static final long HUNG_NANOS = TimeUnit.MINUTES.toNanos(1);
+  /** How long a closed consumer waits for its handler before it releases the slice. */
+  private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** The time that {@link Seeks#skipTrimmed} gets between its claim and its commit. */
   private static final long SKIP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final long CLAIM_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
-  static final int MAX_PROBLEM_CHARS = 400;
 
   private final ConsumeCall call;
   private final long id;
@@ -64,26 +60,34 @@ final class GroupConsumer implements ConsumerFeed {
   private final Map<Integer, Slice> slices = new TreeMap<>();
   private final SliceReads reads;
   private final SliceWork work;
+  private final Fitness fitness;
+  private final SliceCountChange countChange;
+  private final SubscriptionId pauseMark;
   private final RateLimit lazyCommits = new RateLimit(LAZY_COMMIT_NANOS);
-  private final RateLimit warnings = RateLimit.forWarnings();
+  private final StatusReporter status;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private volatile boolean isEnding;
-  private volatile String endCause = "";
+  private volatile long endingNanos;
+  private volatile boolean isClosedByApplication;
+  private volatile @Nullable Throwable failure;
   private volatile long leaseEndNanos;
   private volatile GroupMember presence;
-  private volatile ConsumerStatus status;
+
   private ConsumerHeartbeat.Grant grant;
   private boolean isWilling;
 
   /**
-   * Whether it has ever owned a slice. A refusal after that may be a passing mistake in the rules.
+   * Whether a leader has ever accepted this consumer. A later denial may be a mistake in the ACL.
    */
-  private boolean hasClaimed;
+  private boolean wasAdmitted;
+
+  /** Set after a heap shortage, which may have interrupted any change of a slice. */
+  private boolean mustReclaim;
 
   private final GroupCreation creation;
 
-  /** The last attempt to create the subscription. */
+  /** The last attempt to create the subscription or to change its slice count. */
   private CompletableFuture<?> creating = DONE;
 
   /** Holds this instance's appends until the subscription exists. */
@@ -91,34 +95,34 @@ final class GroupConsumer implements ConsumerFeed {
 
   private final CompletableFuture<Void> subscribed = new CompletableFuture<>();
 
-  /** See {@link #divide}. */
-  private boolean hasTakenOldSlices;
-
   private long nextClaimNanos;
 
   /** Why no slice can be claimed; empty if nothing is known. */
   private String problem = "";
 
-  GroupConsumer(ConsumeCall call, AppendGate gate, Runnable onChange) {
+  GroupConsumer(ConsumeCall call, AppendGate gate, SuspectCalls suspects, Runnable onChange) {
     this.gate = gate;
     this.creation = new GroupCreation(call);
     this.call = call;
     this.id = call.ports().nonce();
     this.onChange = onChange;
-    this.work = new SliceWork(call, serial, this::leaseEndNanos, this::failed);
-    this.reads = new SliceReads(call, slices.values(), serial, work::readFailed);
+    this.pauseMark = GroupMarks.pauseOf(call.group());
+    this.fitness = new Fitness(call);
+    this.countChange = new SliceCountChange(call, serial, this::fail);
+    this.work = new SliceWork(call, this, fitness, suspects);
+    this.reads = new SliceReads(call, slices.values(), this::wakeUp);
     this.grant = new ConsumerHeartbeat.Grant(id, 0, new BitSet());
     this.leaseEndNanos = call.nowNanos();
     this.nextClaimNanos = leaseEndNanos;
     this.presence = currentPresence();
-    this.status = currentStatus();
+    this.status = new StatusReporter(call, work);
     var unused = ended.whenComplete((closed, thrown) -> beginStop());
   }
 
   /** Starts to create the subscription. Later appends of this instance wait for the result. */
   void subscribe() {
     gate.holdUntil(subscribed);
-    serial.execute(() -> {});
+    wakeUp();
   }
 
   private void create() {
@@ -144,7 +148,7 @@ final class GroupConsumer implements ConsumerFeed {
       // A client's log does not exist yet, or its token was rejected. Appends fail for that too.
       gate.failWaiting(cause);
       nextClaimNanos = call.nowNanos() + CLAIM_PAUSE_NANOS;
-      warn(cause.toString());
+      problem = cause.toString();
     } else {
       failed(cause);
     }
@@ -189,7 +193,21 @@ final class GroupConsumer implements ConsumerFeed {
 
   @Override
   public ConsumerStatus status() {
-    return work.withCounts(status);
+    return status.current();
+  }
+
+  @Override
+  public void close() {
+    isClosedByApplication = true;
+    ended.complete(null);
+  }
+
+  /** Whether the consumer has ended with its log, and the application has not closed it since. */
+  boolean hasLostItsLog() {
+    Throwable cause = failure;
+    return cause != null
+        && cause.getCause() instanceof LogDroppedException
+        && !isClosedByApplication;
   }
 
   @Override
@@ -202,26 +220,57 @@ final class GroupConsumer implements ConsumerFeed {
     return stopped.copy();
   }
 
-  /** An ending consumer has no lease, so no further call of its handler begins. */
-  private long leaseEndNanos() {
-    return isEnding ? call.nowNanos() - TimeUnit.DAYS.toNanos(1) : leaseEndNanos;
+  @Override
+  public boolean mayHandle(long nowNanos) {
+    return !isEnding
+        && nowNanos - leaseEndNanos < 0
+        && call.log().positions().get(pauseMark) == null;
+  }
+
+  @Override
+  public boolean isCloseOverdue() {
+    return isEnding && call.nowNanos() - endingNanos >= CLOSE_NANOS;
+  }
+
+  @Override
+  public void wakeUp() {
+    tasks.execute(() -> run(() -> {}));
   }
 
   private void beginStop() {
+    if (!isEnding) {
+      endingNanos = call.nowNanos();
+    }
     isEnding = true;
-    serial.execute(() -> {});
+    wakeUp();
   }
 
   /** Ends the consumer with a cause. */
   void fail(Throwable cause) {
-    if (!isEnding
-        && !(cause instanceof NodeClosedException)
-        && !(cause.getCause() instanceof LogDroppedException)) {
-      LOG.error("{} has ended", call.label(), cause);
-      endCause = cause.toString();
+    if (!isEnding && !(cause instanceof NodeClosedException)) {
+      failure = cause;
+      if (hasLostItsLog()) {
+        LOG.warn(
+            "{} has ended because its log was deleted or restored; to continue, get the log again and call consume, or restart this instance",
+            call.label());
+      } else {
+        LOG.error("{} has ended", call.label(), cause);
+      }
     }
     call.ports().complete(() -> ended.completeExceptionally(cause));
     beginStop();
+  }
+
+  /** Handles a member's rejection of this client's consumer. Each heartbeat asks again. */
+  void rejected(RuntimeException cause) {
+    serial.execute(
+        () -> {
+          if (wasAdmitted) {
+            problem = cause.toString();
+          } else {
+            fail(cause);
+          }
+        });
   }
 
   /** Takes a leader's answer to the report of a time. */
@@ -234,6 +283,7 @@ final class GroupConsumer implements ConsumerFeed {
               // After a pause of the process, others may have owned the slices meanwhile.
               slices.values().forEach(slice -> slice.isRetired = true);
             }
+            wasAdmitted = true;
             leaseEndNanos = sinceNanos + call.options().lease().toNanos();
             if (!next.equals(grant)) {
               run(() -> grant = next);
@@ -256,7 +306,10 @@ final class GroupConsumer implements ConsumerFeed {
    * Whether each granted slice is owned and waits for a record, so that a step would do nothing.
    */
   private boolean isAtRest(LogStatus logStatus) {
-    if (!logStatus.caughtUp()
+    if (!fitness.isAtRest(logStatus)
+        || mustReclaim
+        || !hasLease()
+        || status.hasProblem()
         || !logStatus.isAlive()
         || !isWilling
         || !subscribed.isDone()
@@ -265,7 +318,7 @@ final class GroupConsumer implements ConsumerFeed {
       return false;
     }
     for (Slice slice : slices.values()) {
-      if (!slice.isAtRest(call.log())) {
+      if (!slice.isAtRest(logStatus.endOffset()) || isOld(slice)) {
         return false;
       }
     }
@@ -281,7 +334,7 @@ final class GroupConsumer implements ConsumerFeed {
     if (lazyCommits.isDue(call.nowNanos())) {
       slices.values().forEach(slice -> slice.isCommitDue = true);
     }
-    slices.values().forEach(slice -> slice.watch(call.nowNanos()));
+    fitness.check(logStatus, slices.values(), reads, isUnclaimed());
   }
 
   private boolean hasDeadLetterLog() {
@@ -291,12 +344,9 @@ final class GroupConsumer implements ConsumerFeed {
             .filter(target -> call.ports().log(target).isEmpty())
             .orElse(null);
     if (missing != null) {
-      warn(
-          "waits for the dead letter log \""
-              + missing
-              + "\", which this node does not have; create it with `raftlog logs create "
-              + missing
-              + "`. A client also needs the rights to read it and to append to it");
+      problem =
+          "waits for the dead letter log \"%s\"; create it with `raftlog logs create %s`. A client also needs the read and append permissions for that log"
+              .formatted(missing, missing);
     }
     return missing == null;
   }
@@ -306,53 +356,88 @@ final class GroupConsumer implements ConsumerFeed {
       task.run();
       step();
     } catch (RuntimeException | Error e) {
-      if (isEnding) {
+      if (Futures.cause(e) instanceof OutOfMemoryError) {
+        mustReclaim = true;
+      } else if (isEnding) {
         throw e;
+      } else {
+        fail(e);
       }
-      fail(e);
     }
   }
 
   private void step() {
     pursueSubscription();
-    if (status.state() == ConsumerStatus.State.STOPPED) {
+    if (status.isStopped()) {
       return;
     }
     BitSet granted = granted();
-    if (granted.isEmpty() && isWilling && subscribed.isDone()) {
-      problem = ""; // it was about a slice that this consumer no longer gets
+    if (!problem.isEmpty() && hasLease() && isWilling && subscribed.isDone() && holdsAll(granted)) {
+      problem = "";
     }
-    hasTakenOldSlices &= granted.get(0);
-    for (Slice slice : slices.values()) {
-      if (!granted.get(slice.grantedAs())
-          || (slice.generation != 0 && slice.isFenced(call.log()))) {
-        slice.isRetired = true;
-        if (slice.generation != 0 && isTrimmed(slice)) {
-          nextClaimNanos = call.nowNanos() + SKIP_NANOS;
-        }
-      }
+    if (!granted.get(0)) {
+      countChange.reset();
     }
-    // Otherwise a skip or a seek could not free a slice whose handler never returns.
-    slices.values().stream()
-        .filter(slice -> isHung(slice) && slice.isFenced(call.log()))
-        .forEach(work::abandon);
-    work.advance(slices.values());
+    slices.values().forEach(slice -> retireIfLost(slice, granted));
+    mustReclaim = false;
+    reads.collect();
+    int freeThreads = work.advance(slices.values());
     slices.values().removeIf(slice -> work.tryRelease(slice, isEnding));
     int[] missing = granted.stream().filter(index -> !slices.containsKey(index)).toArray();
     if (missing.length > 0 && mayClaim()) {
       claim(missing);
     }
-    reads.fetch();
+    reads.fetch(freeThreads);
     publish();
   }
 
+  private boolean holdsAll(BitSet granted) {
+    return granted.stream()
+        .mapToObj(slices::get)
+        .allMatch(slice -> slice != null && slice.claim.isHeld() && !slice.isRetired);
+  }
+
+  /** While the slice count is being changed, only the owner of slice 0 has anything to claim. */
+  private boolean isUnclaimed() {
+    return !granted().isEmpty()
+        && !status.ownsSlices()
+        && (granted().get(0)
+            || call.log().positions().get(call.group().slice(0, call.options().slices())) != null);
+  }
+
+  private void retireIfLost(Slice slice, BitSet granted) {
+    boolean isFenced = slice.isFenced();
+    if (isFenced && isTrimmed(slice)) {
+      nextClaimNanos = call.nowNanos() + SKIP_NANOS;
+    }
+    if (isFenced
+        || mustReclaim
+        || !granted.get(grantedAs(slice))
+        || (isOld(slice) && slice.claim.isHeld() && countChange.isDue())) {
+      slice.isRetired = true;
+    }
+  }
+
+  /** Whether a slice belongs to the count that this consumer is about to replace. */
+  private boolean isOld(Slice slice) {
+    return slice.count != call.options().slices();
+  }
+
+  private int grantedAs(Slice slice) {
+    return isOld(slice) ? 0 : slice.index;
+  }
+
+  private boolean hasLease() {
+    return call.nowNanos() - leaseEndNanos < 0;
+  }
+
   private boolean isTrimmed(Slice slice) {
-    long committed = call.log().positions().positionOf(slice.id);
+    long committed = call.log().positions().positionOf(slice.claim.id);
     return committed >= 0 && committed < call.log().startOffset();
   }
 
   private BitSet granted() {
-    return call.nowNanos() - leaseEndNanos() < 0 ? grant.slices() : new BitSet();
+    return mayHandle(call.nowNanos()) ? grant.slices() : new BitSet();
   }
 
   /** A grant of an earlier leader lets slices stay, but the present one may have other plans. */
@@ -364,90 +449,62 @@ final class GroupConsumer implements ConsumerFeed {
 
   private void claim(int[] missing) {
     int count = call.options().slices();
-    PositionTable positions = call.log().positions();
-    List<SubscriptionId> stored = positions.slicesOf(call.group());
-    if (slices.values().stream().anyMatch(slice -> slice.count != count)) {
+    if (slices.values().stream().anyMatch(this::isOld)) {
       return;
     }
-    if (stored.isEmpty()) {
+    int stored = call.log().positions().slicesOf(call.group()).size();
+    if (stored == 0) {
       create();
-    } else if (stored.size() == count) {
-      IntStream.of(missing).forEach(index -> claim(index, count, Slice.ENDLESS, DONE));
+    } else if (stored == count) {
+      countChange.reset();
+      IntStream.of(missing).forEach(index -> claim(index, count));
     } else if (missing[0] == 0 && slices.isEmpty()) {
-      divide(stored.size(), stored.stream().mapToLong(positions::positionOf).summaryStatistics());
+      creating =
+          countChange.step(() -> IntStream.range(0, stored).forEach(index -> claim(index, stored)));
     }
   }
 
-  /**
-   * The owner of slice 0 changes the number of slices. It first takes all old ones, and brings them
-   * to the highest of their positions. Otherwise the records after the lowest would come again,
-   * also dead letters and those that an operator has skipped.
-   */
-  private void divide(int oldCount, LongSummaryStatistics positions) {
-    if (hasTakenOldSlices && positions.getMin() == positions.getMax()) {
-      int count = call.options().slices();
-      claim(
-          0,
-          count,
-          Slice.ENDLESS,
-          new Seeks(call.log(), call.ports()).divide(call.group(), count, call.options().start()));
-    } else {
-      hasTakenOldSlices = true;
-      IntStream.range(0, oldCount)
-          .forEach(index -> claim(index, oldCount, positions.getMax(), DONE));
-    }
-  }
-
-  private void claim(int index, int count, long endOffset, CompletableFuture<?> exists) {
-    Slice slice = new Slice(call.group(), index, count, endOffset);
+  private void claim(int index, int count) {
+    Slice slice = new Slice(call, index, count);
     slices.put(index, slice);
-    work.claim(
-        slice,
-        exists,
-        () -> {
-          problem = "";
-          hasClaimed = true;
-        });
+    work.claim(slice);
   }
 
-  /** Handles the failure of a call that a slice needs, after which the slice is claimed again. */
-  private void failed(Throwable cause) {
+  @Override
+  public void claimed() {
+    problem = "";
+    wakeUp();
+  }
+
+  @Override
+  public void failed(Throwable cause) {
+    countChange.reset();
     nextClaimNanos = call.nowNanos() + CLAIM_PAUSE_NANOS;
     if (cause instanceof SubscriptionFencedException || cause instanceof ProducerFencedException) {
       return;
     }
     if (cause instanceof TooManySubscriptionsException
-        || (cause instanceof AccessRefusedException && !hasClaimed)
+        || (cause instanceof AccessRefusedException && !subscribed.isDone())
         || cause instanceof OffsetOutOfRangeException) {
       fail(cause);
     } else if (!isEnding && call.log().status().isAlive()) {
-      warn(cause.toString());
-    }
-  }
-
-  private void warn(String why) {
-    problem = why;
-    if (warnings.isDue(call.nowNanos())) {
-      LOG.warn("{} cannot go on, and keeps trying: {}", call.label(), why);
+      problem = cause.toString();
     }
   }
 
   private void publish() {
     GroupMember last = presence;
-    List<Integer> owned = status.slices();
     presence = currentPresence();
-    status = currentStatus();
-    if (!status.slices().equals(owned)
-        && slices.values().stream().allMatch(slice -> slice.generation != 0 && !slice.isRetired)) {
-      LOG.info(
-          "{} owns {} of {} slices: {}",
-          call.label(),
-          status.slices().size(),
-          call.options().slices(),
-          status.slices());
-    }
-    boolean isStopped = status.state() == ConsumerStatus.State.STOPPED;
-    if (isStopped) {
+    boolean isStopped = isEnding && slices.isEmpty();
+    if (!isStopped) {
+      status.update(
+          slices.values(),
+          leaseEndNanos,
+          problem.isEmpty() ? null : Problem.of(problem),
+          fitness.problem(!presence.held().isEmpty()),
+          countChange.problem());
+    } else {
+      status.stopped(failure);
       call.ports()
           .complete(
               () -> {
@@ -461,7 +518,7 @@ final class GroupConsumer implements ConsumerFeed {
 
   private GroupMember currentPresence() {
     BitSet held = (BitSet) granted().clone();
-    slices.values().forEach(slice -> held.set(slice.grantedAs()));
+    slices.values().forEach(slice -> held.set(grantedAs(slice)));
     return new GroupMember(
         id,
         call.logId(),
@@ -469,60 +526,7 @@ final class GroupConsumer implements ConsumerFeed {
         call.options().slices(),
         call.options().lease().toNanos(),
         isWilling && !isEnding,
-        held);
-  }
-
-  private ConsumerStatus currentStatus() {
-    List<Integer> owned =
-        slices.values().stream()
-            .filter(slice -> slice.generation != 0)
-            .map(slice -> slice.index)
-            .toList();
-    Optional<Slice> blocked =
-        slices.values().stream()
-            .filter(slice -> slice.isBlocked() || isHung(slice))
-            .min(
-                Comparator.comparing(this::goesOnByItself)
-                    .thenComparingLong(slice -> slice.position));
-    String why =
-        blocked.map(slice -> isHung(slice) ? describeHang(slice) : slice.problem).orElse(problem);
-    ConsumerStatus.State state =
-        owned.isEmpty() ? ConsumerStatus.State.STANDBY : ConsumerStatus.State.ACTIVE;
-    if (isEnding && slices.isEmpty()) {
-      state = ConsumerStatus.State.STOPPED;
-      why = endCause;
-    } else if (!problem.isEmpty() || blocked.filter(slice -> !goesOnByItself(slice)).isPresent()) {
-      state = ConsumerStatus.State.BLOCKED;
-    }
-    return new ConsumerStatus(
-        call.group().toString(),
-        call.ports().self(),
-        state,
-        owned,
-        0,
-        0,
-        0,
-        blocked.stream()
-            .filter(slice -> !isHung(slice) || slice.inHandler.size() <= 1)
-            .mapToLong(slice -> slice.position)
-            .findAny(),
-        why.substring(0, Math.min(why.length(), MAX_PROBLEM_CHARS)));
-  }
-
-  /** Any record of a batch may cause a hang, so the status must not suggest one to skip. */
-  private static String describeHang(Slice slice) {
-    List<LogRecord> batch = slice.inHandler;
-    return batch.size() <= 1
-        ? "the handler has not returned for a minute"
-        : "batch of offsets %s to %s: the handler has not returned for a minute. Take a thread dump, or restart with a batch size of 1 to find the record"
-            .formatted(batch.get(0).offset(), batch.get(batch.size() - 1).offset());
-  }
-
-  private boolean goesOnByItself(Slice slice) {
-    return slice.isFailureBounded && !isHung(slice);
-  }
-
-  private boolean isHung(Slice slice) {
-    return slice.work == Slice.Work.DELIVERY && call.nowNanos() - slice.movedNanos >= HUNG_NANOS;
+        held,
+        fitness.isFit());
   }
 }

@@ -58,7 +58,7 @@ final class RemoteConsumers {
     for (ConsumerHeartbeat.Entry entry : report.consumers()) {
       var unused =
           ConsumeOptions.DEFAULT.withLease(Duration.ofNanos(entry.presence().leaseNanos()));
-      if (entry.status().problem().length() > GroupConsumer.MAX_PROBLEM_CHARS) {
+      if (entry.status().problem().length() > Problem.MAX_CHARS) {
         throw new IllegalArgumentException("the status of a consumer is too long");
       }
     }

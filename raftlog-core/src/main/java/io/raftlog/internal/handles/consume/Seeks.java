@@ -1,6 +1,7 @@
 package io.raftlog.internal.handles.consume;
 
 import io.raftlog.BackpressureException;
+import io.raftlog.Batch;
 import io.raftlog.OffsetOutOfRangeException;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.ReadOptions;
@@ -108,7 +109,7 @@ public final class Seeks {
             result ->
                 result.records().stream()
                     .filter(record -> record.offset() == offset)
-                    .map(record -> group.slice(Slice.of(record.key(), offset, count), count))
+                    .map(record -> group.slice(Batch.sliceOf(record, count), count))
                     .toList())
         .exceptionally(damaged -> slices);
   }
@@ -127,11 +128,31 @@ public final class Seeks {
         .thenCompose(outcome -> outcome.isDone() ? done() : removeKnown(group));
   }
 
-  /** Gives a group another number of slices. The start counts only if a removal comes first. */
-  CompletableFuture<Void> divide(SubscriptionId group, int slices, StartAt start) {
+  /** See {@link io.raftlog.RaftLog#pause} and {@link io.raftlog.RaftLog#resume}. */
+  public CompletableFuture<Void> setPaused(SubscriptionId group, boolean isPaused) {
+    return existing(group)
+        .thenCompose(
+            slices ->
+                log.positions().marks().isPaused(group) == isPaused
+                    ? done()
+                    : seek(group, isPaused ? Mode.PAUSE : Mode.RESUME, 0, 0));
+  }
+
+  /**
+   * Tries once to give a group another slice count. Returns false if another seek came first.
+   * Slices that are all at one offset need no new feature level.
+   */
+  CompletableFuture<Boolean> tryDivide(SubscriptionId group, int slices, StartAt start) {
+    long lastSeek = lastSeek();
+    if (slicesOf(group).stream().map(log.positions()::positionOf).distinct().count() > 1) {
+      return trySeek(lastSeek, group, Mode.RESLICE, slices, 0);
+    }
+    // The start applies only if the group is removed meanwhile.
     return offsets
         .of(start)
-        .thenCompose(offset -> seek(group, Mode.SLICE, slices, Math.min(offset, log.endOffset())));
+        .thenCompose(
+            offset ->
+                trySeek(lastSeek, group, Mode.SLICE, slices, Math.min(offset, log.endOffset())));
   }
 
   /**

@@ -1,163 +1,145 @@
 package io.raftlog.internal.handles.consume;
 
 import io.raftlog.LogRecord;
-import io.raftlog.internal.format.entry.SubscriptionId;
-import io.raftlog.internal.handles.port.LogPort;
-import io.raftlog.internal.replica.tables.Subscribed;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.zip.CRC32C;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One slice, from its claim until its consumer lets it go. Owned by the consumer's serial tasks. A
+ * One slice, from its claim until its consumer releases it. Owned by the consumer's serial tasks; a
  * {@link Delivery} uses the volatile fields.
+ *
+ * <p>A slice starts by {@link Writing} its claim, and every other state leads back to {@link Idle}.
+ * A retired slice finishes its state, commits, and is released.
  */
 final class Slice {
-  /** This slice's records of one read, which has all offsets before {@code nextOffset}. */
-  record Chunk(List<LogRecord> records, long nextOffset, Runnable release) {}
+  /** What a slice is doing. */
+  sealed interface State {}
 
-  /** What is under way. */
-  enum Work {
-    NONE,
+  /** Waits for records, or for a free handler thread. */
+  record Idle() implements State {}
+
+  /** The handler has the slice's records. */
+  record Delivering(Delivery delivery) implements State {}
+
+  /** Waits for a backoff or a delay, and holds no records. */
+  record Waiting(long untilNanos, Runnable then) implements State {}
+
+  /** Waits for a write to the log. The future's value is the step that follows. */
+  record Writing(Write what, CompletableFuture<Runnable> then, long sinceNanos) implements State {}
+
+  /** The writes of a slice. */
+  enum Write {
     CLAIM,
-    DELIVERY,
-    DEAD_LETTER
+    NOTE,
+    DEAD_LETTER,
+    COMMIT
   }
 
-  static final long ENDLESS = Long.MAX_VALUE;
+  /** This slice's records from one read, which covers all offsets before {@code nextOffset}. */
+  record Chunk(List<LogRecord> records, long nextOffset, Runnable release) {}
+
+  static final State IDLE = new Idle();
 
   final int index;
   final int count;
-  final SubscriptionId id;
+  final SliceClaim claim;
+  final Attempts attempts;
 
-  /** The offset at which a slice of an earlier division ends; {@link #ENDLESS} for any other. */
-  final long endOffset;
-
-  /** Read and not handled yet. A delivery works on the first. */
+  /** Records that were read and not yet handled. A delivery works on the first chunk. */
   final ArrayDeque<Chunk> chunks = new ArrayDeque<>();
 
-  /** Of the claim; 0 until that is in the log. */
-  long generation;
+  State state = IDLE;
 
   /** The next offset to read. */
   long cursor;
 
-  long committed;
+  /** Why the read at the cursor failed. It is dealt with when all earlier records are handled. */
+  @Nullable Throwable readFailure;
 
-  Work work = Work.CLAIM;
-
-  @Nullable DeadLetters deadLetters;
-
-  /** All records of this slice before it are done. */
+  /** All records of this slice before this offset are handled. */
   volatile long position;
 
+  /** See {@link io.raftlog.Batch#from}. */
+  volatile long batchFrom;
+
   /**
-   * Whether the position is committed at once. One that has passed only other slices' records
-   * waits.
+   * False while the position has passed only other slices' records, which need no prompt commit.
    */
   volatile boolean isCommitDue;
 
-  volatile boolean isCommitting;
-
-  /** The records of the handler call in progress. */
-  volatile List<LogRecord> inHandler = List.of();
-
-  /** No further record is handled. */
+  /** Once true, no further record is handled. */
   volatile boolean isRetired;
 
-  /** When the present delivery began, or was last seen at another position. */
-  long movedNanos;
-
-  private long watchedPosition;
-
-  /** Records before it were in a batch that failed, and are handled one by one. */
-  long singlyUntil;
-
-  /** The last offset that could not be passed, how often in a row, and why. */
-  long failedOffset = -1;
-
-  long failures;
-  String problem = "";
-
-  /** Whether that failure ends by itself, at the latest as a dead letter. */
-  boolean isFailureBounded;
-
-  boolean isPaused;
-  long resumeNanos;
-
-  Slice(SubscriptionId group, int index, int count, long endOffset) {
+  Slice(ConsumeCall call, int index, int count) {
     this.index = index;
     this.count = count;
-    this.id = group.slice(index, count);
-    this.endOffset = endOffset;
+    this.claim = new SliceClaim(call, call.group().slice(index, count));
+    this.attempts = new Attempts(call);
   }
 
-  /** The slice whose grant lets a consumer own this one. */
-  int grantedAs() {
-    return endOffset == ENDLESS ? index : 0;
-  }
-
-  /** The slice of a record. Stored positions depend on it, so it never changes. */
-  static int of(@Nullable ByteBuffer key, long offset, int slices) {
-    if (key == null) {
-      return (int) (offset % slices);
-    }
-    CRC32C crc = new CRC32C();
-    crc.update(key);
-    // A CRC is linear: without mixing, the keys "a" to "z" reach only 2 of 4 slices.
-    return (int) (((crc.getValue() * 0x9E3779B97F4A7C15L) >>> 32) % slices);
-  }
-
-  void claimed(long newGeneration, long at) {
-    generation = newGeneration;
-    committed = at;
-    restartAt(at);
-  }
-
-  /** Drops what was read. No delivery may be under way. */
+  /** Drops the records that were read. No delivery may be running. */
   void restartAt(long offset) {
-    chunks.forEach(chunk -> chunk.release().run());
-    chunks.clear();
+    while (!chunks.isEmpty()) {
+      chunks.remove().release().run();
+    }
+    readFailure = null;
     cursor = offset;
     position = offset;
   }
 
-  /** Counts a failure at an offset. */
-  void failed(long offset, String why) {
-    failures = offset == failedOffset ? failures + 1 : 1;
-    failedOffset = offset;
-    problem = why;
-    isFailureBounded = false;
+  /** Continues at an offset that no delivery has led to. */
+  void moveTo(long offset) {
+    restartAt(offset);
+    batchFrom = offset;
   }
 
-  boolean isBlocked() {
-    return !isRetired && failedOffset >= position;
-  }
-
-  void watch(long nowNanos) {
-    if (position != watchedPosition) {
-      watchedPosition = position;
-      movedNanos = nowNanos;
+  /** Removes the handled records from the first chunk. */
+  void dropHandled() {
+    Chunk first = chunks.element();
+    List<LogRecord> rest =
+        position >= first.nextOffset
+            ? List.of()
+            : first.records.stream().dropWhile(record -> record.offset() < position).toList();
+    Chunk shorter = new Chunk(rest, first.nextOffset, first.release);
+    chunks.remove();
+    if (rest.isEmpty()) {
+      first.release.run();
+    } else {
+      chunks.addFirst(shorter);
     }
   }
 
-  boolean isAtRest(LogPort log) {
-    return work == Work.NONE && takesRecords() && position == committed && !isFenced(log);
+  boolean isIdle() {
+    return state instanceof Idle;
+  }
+
+  boolean isWriting(Write what) {
+    return state instanceof Writing writing && writing.what == what;
   }
 
   boolean takesRecords() {
-    return generation != 0
+    return claim.isHeld()
         && !isRetired
-        && !isPaused
-        && work != Work.DEAD_LETTER
-        && cursor < endOffset;
+        && readFailure == null
+        && (isIdle() || state instanceof Delivering || isWriting(Write.NOTE));
   }
 
-  /** Whether this node knows of a later claim, a seek or a removal. Any thread. */
-  boolean isFenced(LogPort log) {
-    Subscribed known = log.positions().get(id);
-    return known == null || known.generation() != generation;
+  /** Whether another claim, a seek or a removal has replaced this owner. */
+  boolean isFenced() {
+    return claim.isHeld()
+        && !isWriting(Write.CLAIM)
+        && !isWriting(Write.NOTE)
+        && claim.isReplaced();
+  }
+
+  /** Whether the slice has handled and committed every record of the log. */
+  boolean isAtRest(long endOffset) {
+    return isIdle()
+        && takesRecords()
+        && position >= endOffset
+        && claim.hasCommitted(position)
+        && !isFenced();
   }
 }

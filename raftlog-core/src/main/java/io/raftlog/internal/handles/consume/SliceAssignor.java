@@ -7,7 +7,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,14 +17,20 @@ import org.jspecify.annotations.Nullable;
  * timer's thread.
  *
  * <ol>
- *   <li>A slice stays with its consumer. A new leader takes that from the reports.
- *   <li>A free slice goes to the consumer that has the fewest.
- *   <li>A consumer that has two more than another gives one up.
+ *   <li>Unfit consumers get slices only if no consumer is fit.
+ *   <li>A slice stays with its consumer. A new leader learns the owners from the heartbeats.
+ *   <li>A free slice goes to the {@linkplain Seniority established} consumer that has the fewest,
+ *       and then to the least loaded instance.
+ *   <li>A consumer that has two slices more than another gives one up. So does a consumer with one
+ *       more, if its instance has far more slices in total.
  *   <li>The next owner is granted a slice only when no other consumer holds it any more.
  * </ol>
  */
 final class SliceAssignor {
   private static final long NO_CONSUMER = 0;
+
+  /** The difference between two instances' slice totals that justifies moving a working slice. */
+  private static final int LOAD_DIFFERENCE = 4;
 
   /** The slices of each consumer. */
   static final class Shares {
@@ -36,6 +44,18 @@ final class SliceAssignor {
   /** The consumer that is to have each slice. */
   private long[] targets = new long[0];
 
+  private final Seniority seniority = new Seniority();
+  private InstanceLoads loads = new InstanceLoads(Map.of());
+
+  /**
+   * Adds this group's slices to the loads of a new round. In its first round it only learns the
+   * owners.
+   */
+  void beginRound(InstanceLoads newLoads) {
+    loads = newLoads;
+    LongStream.of(targets).forEach(target -> loads.add(target, 1));
+  }
+
   /**
    * Returns the slices of each consumer.
    *
@@ -43,23 +63,35 @@ final class SliceAssignor {
    * @param isStored whether the log has the subscription with a number of slices
    * @param knowsAll false while a consumer that this node has not heard may have a lease
    */
-  Shares grants(List<GroupMember> live, IntPredicate isStored, boolean knowsAll) {
+  Shares grants(List<GroupMember> live, IntPredicate isStored, boolean knowsAll, long nowNanos) {
+    seniority.update(live, nowNanos);
     int slices = sliceCount(live, isStored);
     List<GroupMember> takers =
-        live.stream().filter(each -> each.isWilling() && each.slices() == slices).toList();
+        prefer(
+            live.stream().filter(each -> each.isWilling() && each.slices() == slices).toList(),
+            GroupMember::isFit);
     Shares shares = new Shares();
     if (targets.length != slices) {
+      LongStream.of(targets).forEach(target -> loads.add(target, -1));
       targets = new long[slices];
     }
     BitSet free = keepOwners(takers, shares);
     if (knowsAll && !takers.isEmpty()) {
       Comparator<GroupMember> byShare =
-          Comparator.comparingInt(each -> shares.of(each).cardinality());
-      free.stream().forEach(slice -> give(slice, Collections.min(takers, byShare), shares));
-      balance(takers, byShare, shares);
+          Comparator.<GroupMember>comparingInt(each -> shares.of(each).cardinality())
+              .thenComparingInt(loads::of);
+      List<GroupMember> receivers = prefer(takers, each -> seniority.isEstablished(each, nowNanos));
+      free.stream().forEach(slice -> give(slice, Collections.min(receivers, byShare), shares));
+      balance(takers, receivers, byShare, shares);
     }
     live.forEach(each -> withholdHeldByOthers(each, live, shares.of(each)));
     return shares;
+  }
+
+  /** Returns the consumers that pass a test, or all of them if none does. */
+  private static List<GroupMember> prefer(List<GroupMember> all, Predicate<GroupMember> test) {
+    List<GroupMember> preferred = all.stream().filter(test).toList();
+    return preferred.isEmpty() ? all : preferred;
   }
 
   /** The stored number holds as long as a consumer wants it: a rolling update changes it once. */
@@ -78,7 +110,7 @@ final class SliceAssignor {
     for (int slice = 0; slice < targets.length; slice++) {
       GroupMember owner = ownerOf(slice, takers);
       if (owner == null) {
-        targets[slice] = NO_CONSUMER;
+        setTarget(slice, NO_CONSUMER);
         free.set(slice);
       } else {
         give(slice, owner, shares);
@@ -102,14 +134,20 @@ final class SliceAssignor {
    * Takes only slices that a consumer has confirmed. A grant that is still on its way would give a
    * slice two owners.
    */
-  private void balance(List<GroupMember> takers, Comparator<GroupMember> byShare, Shares shares) {
+  private void balance(
+      List<GroupMember> takers,
+      List<GroupMember> receivers,
+      Comparator<GroupMember> byShare,
+      Shares shares) {
     while (true) {
-      GroupMember poorest = Collections.min(takers, byShare);
+      GroupMember poorest = Collections.min(receivers, byShare);
       GroupMember richest = Collections.max(takers, byShare);
       BitSet share = shares.of(richest);
       BitSet confirmed = (BitSet) share.clone();
       confirmed.and(richest.held());
-      if (confirmed.isEmpty() || share.cardinality() - shares.of(poorest).cardinality() < 2) {
+      boolean isOverloaded = loads.of(richest) - loads.of(poorest) >= LOAD_DIFFERENCE;
+      if (confirmed.isEmpty()
+          || share.cardinality() - shares.of(poorest).cardinality() < (isOverloaded ? 1 : 2)) {
         return;
       }
       int slice = confirmed.length() - 1;
@@ -119,8 +157,14 @@ final class SliceAssignor {
   }
 
   private void give(int slice, GroupMember to, Shares shares) {
-    targets[slice] = to.id();
+    setTarget(slice, to.id());
     shares.of(to).set(slice);
+  }
+
+  private void setTarget(int slice, long consumer) {
+    loads.add(targets[slice], -1);
+    loads.add(consumer, 1);
+    targets[slice] = consumer;
   }
 
   private static void withholdHeldByOthers(

@@ -1,5 +1,6 @@
 package io.raftlog.internal.handles.consume;
 
+import io.raftlog.Batch;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.DeadLetter;
 import io.raftlog.LogRecord;
@@ -13,11 +14,9 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -40,13 +39,26 @@ final class SliceReads {
   /** Records that are handled sooner may use the reserve of the node's budget. */
   private static final long PROMPT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /**
+   * A consumer that holds this many bytes reads only for a handler thread that has nothing to do.
+   */
+  private static final long READ_AHEAD_BYTES = 8 << 20;
+
   /** One read. Its records count in the node's budget until the last slice is done with them. */
   private final class Read {
-    final ReadLease lease = new ReadLease(kind);
+    final ReadLease lease =
+        new ReadLease(
+            heldBytes < READ_AHEAD_BYTES / 4 ? kind : ReadLease.Kind.SLOW,
+            full -> waitsForMemory = true);
     final long from;
     final CompletableFuture<ReadResult> result;
     int users = 1;
     long arrivedNanos;
+    long bytes;
+    volatile boolean waitsForMemory;
+
+    /** When the log was first seen to have records for this read. */
+    OptionalLong dueNanos = OptionalLong.empty();
 
     Read(long from) {
       this.from = from;
@@ -59,6 +71,7 @@ final class SliceReads {
 
     void release() {
       if (--users == 0) {
+        heldBytes -= bytes;
         lease.release();
         kind =
             call.nowNanos() - arrivedNanos < PROMPT_NANOS
@@ -70,24 +83,49 @@ final class SliceReads {
 
   private final ConsumeCall call;
   private final Collection<Slice> slices;
-  private final Executor serial;
-  private final BiConsumer<Slice, Throwable> onFailure;
+  private final Runnable wakeUp;
   private final List<Read> underWay = new ArrayList<>();
   private ReadLease.Kind kind = ReadLease.Kind.SLOW;
+  private long heldBytes;
 
-  SliceReads(
-      ConsumeCall call,
-      Collection<Slice> slices,
-      Executor serial,
-      BiConsumer<Slice, Throwable> onFailure) {
+  SliceReads(ConsumeCall call, Collection<Slice> slices, Runnable wakeUp) {
     this.call = call;
     this.slices = slices;
-    this.serial = serial;
-    this.onFailure = onFailure;
+    this.wakeUp = wakeUp;
+  }
+
+  /** Hands the records of the finished reads to the slices. */
+  void collect() {
+    for (Read read : List.copyOf(underWay)) {
+      if (read.result.isDone()) {
+        ended(read);
+      }
+    }
+  }
+
+  /**
+   * Returns why a read of records that the log has is overdue, or null. To be called on each tick.
+   */
+  @Nullable String stall(long nowNanos) {
+    for (Read read : underWay) {
+      if (read.from < call.log().endOffset() && !read.result.isDone()) {
+        long dueNanos = read.dueNanos.orElse(nowNanos);
+        read.dueNanos = OptionalLong.of(dueNanos);
+        if (nowNanos - dueNanos >= Stalls.SLOW_NANOS
+            && slices.stream()
+                .anyMatch(
+                    slice -> slice.isIdle() && slice.chunks.isEmpty() && read.serves(slice))) {
+          return read.waitsForMemory
+              ? "a read has waited 10 s for memory that slow handlers hold; lower their withThreads, or increase the heap"
+              : "a read has not completed for 10 s; check this instance's network, disk and callback executor";
+        }
+      }
+    }
+    return null;
   }
 
   /** Begins the reads that are needed, and cancels the others. */
-  void fetch() {
+  void fetch(int freeThreads) {
     for (Read read : List.copyOf(underWay)) {
       if (slices.stream().noneMatch(slice -> slice.takesRecords() && read.serves(slice))) {
         underWay.remove(read);
@@ -96,34 +134,41 @@ final class SliceReads {
       }
     }
     slices.stream()
-        .filter(slice -> slice.takesRecords() && slice.chunks.size() < FEW_CHUNKS)
+        .filter(slice -> slice.takesRecords() && hasSpace(slice, FEW_CHUNKS))
+        .filter(slice -> heldBytes < READ_AHEAD_BYTES || freeThreads > 0)
         .sorted(Comparator.comparingLong(slice -> slice.cursor))
         .forEach(this::fetchFor);
+  }
+
+  private boolean hasSpace(Slice slice, int chunks) {
+    return slice.chunks.size() < (heldBytes < READ_AHEAD_BYTES ? chunks : 1);
   }
 
   private void fetchFor(Slice slice) {
     if (underWay.stream().noneMatch(read -> read.serves(slice))) {
       Read read = new Read(slice.cursor);
       underWay.add(read);
-      var unused =
-          read.result.whenCompleteAsync((result, thrown) -> ended(read, result, thrown), serial);
+      var unused = read.result.whenComplete((result, thrown) -> wakeUp.run());
     }
   }
 
-  private void ended(Read read, @Nullable ReadResult result, @Nullable Throwable thrown) {
-    if (!underWay.remove(read)) {
-      return;
-    }
+  private void ended(Read read) {
+    underWay.remove(read);
     read.arrivedNanos = call.nowNanos();
-    if (result != null) {
-      distribute(read, result);
-    } else {
-      Throwable cause = Futures.cause(Objects.requireNonNull(thrown));
-      slices.stream()
-          .filter(slice -> slice.takesRecords() && slice.cursor == read.from)
-          .forEach(slice -> onFailure.accept(slice, cause));
+    try {
+      Throwable thrown = Futures.failureOf(read.result);
+      if (thrown == null) {
+        distribute(read, read.result.join());
+        read.bytes = read.lease.heldBytes();
+        heldBytes += read.bytes;
+      } else {
+        slices.stream()
+            .filter(slice -> slice.takesRecords() && slice.cursor == read.from)
+            .forEach(slice -> slice.readFailure = Futures.cause(thrown));
+      }
+    } finally {
+      read.release();
     }
-    read.release();
   }
 
   private void distribute(Read read, ReadResult result) {
@@ -135,22 +180,19 @@ final class SliceReads {
         count == 1
             ? Map.of(0, wanted)
             : wanted.stream()
-                .collect(
-                    Collectors.groupingBy(
-                        record -> Slice.of(record.key(), record.offset(), count)));
+                .collect(Collectors.groupingBy(record -> Batch.sliceOf(record, count)));
     for (Slice slice : slices) {
       if (slice.takesRecords()
-          && slice.chunks.size() < MAX_CHUNKS
+          && hasSpace(slice, MAX_CHUNKS)
           && slice.cursor >= read.from
           && slice.cursor < result.nextOffset()) {
-        long next = Math.min(result.nextOffset(), slice.endOffset);
+        long next = result.nextOffset();
         List<LogRecord> all = bySlice.getOrDefault(slice.index, List.of());
         List<LogRecord> records =
-            slice.cursor == read.from && next == result.nextOffset()
-                ? all
-                : all.stream()
-                    .filter(record -> record.offset() >= slice.cursor && record.offset() < next)
-                    .toList();
+            all.stream()
+                .filter(record -> record.offset() >= slice.cursor)
+                .filter(record -> !slice.claim.wasHandledEarlier(record))
+                .toList();
         if (!records.isEmpty()) {
           read.users++;
           slice.chunks.add(new Slice.Chunk(records, next, read::release));

@@ -8,8 +8,11 @@
  *       in the leader's report.
  *   <li>A {@code GroupConsumer} claims each granted {@code Slice} in the log, which fences the
  *       previous owner.
- *   <li>{@code SliceReads} reads the log once for all slices, a {@code Delivery} calls the handler,
- *       and the slice commits.
+ *   <li>{@code SliceReads} reads the log once for all slices. {@code SliceWork} starts a {@code
+ *       Delivery}, which calls the handler, and commits. {@code Retries} decides what follows a
+ *       failure.
+ *   <li>{@code Stalls} and {@code Fitness} explain what is not advancing, for the status and for
+ *       the leader.
  * </ol>
  *
  * <p>Only the claim gives safety. Leases and grants live in memory, and only keep the instances

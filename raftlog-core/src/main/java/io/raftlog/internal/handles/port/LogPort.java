@@ -24,6 +24,11 @@ public interface LogPort {
 
   LogStatus status();
 
+  /** Whether this instance is a client, and so outlives a restore of the cluster. */
+  default boolean isRemote() {
+    return false;
+  }
+
   /** The durable subscriptions. The caller must not change them. */
   PositionTable positions();
 

@@ -1,5 +1,7 @@
 package io.raftlog.internal.handles.subscription;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+
 /** Runs the calls of subscribers. Any thread. */
 public interface DeliveryThreads {
   /**
@@ -19,6 +21,33 @@ public interface DeliveryThreads {
 
   /** Whether tasks wait for a thread, so that one that has run for long should let others run. */
   boolean areShort();
+
+  /**
+   * Runs a short task periodically. The task must not throw.
+   *
+   * @return an action that cancels the task
+   */
+  default Runnable repeat(Runnable task, long intervalNanos) {
+    AtomicBoolean isCancelled = new AtomicBoolean();
+    repeat(task, intervalNanos, isCancelled);
+    return () -> isCancelled.set(true);
+  }
+
+  private void repeat(Runnable task, long intervalNanos, AtomicBoolean isCancelled) {
+    executeLater(
+        () -> {
+          if (!isCancelled.get()) {
+            task.run();
+            repeat(task, intervalNanos, isCancelled);
+          }
+        },
+        intervalNanos);
+  }
+
+  /** Returns an action that interrupts the calling thread. */
+  default Runnable interrupter() {
+    return Thread.currentThread()::interrupt;
+  }
 
   /** Clears the calling thread's interrupt flag. */
   default void clearInterrupt() {

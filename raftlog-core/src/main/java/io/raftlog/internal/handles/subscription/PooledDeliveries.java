@@ -139,6 +139,12 @@ public final class PooledDeliveries implements DeliveryThreads {
     timer.execute(task, delayNanos);
   }
 
+  /** The timer reuses its task, which therefore survives a heap shortage. */
+  @Override
+  public Runnable repeat(Runnable task, long intervalNanos) {
+    return timer.repeat(task, intervalNanos);
+  }
+
   @Override
   public boolean areShort() {
     return !waiting.isEmpty();

@@ -93,7 +93,9 @@ final class LogMirror {
         gone.add(id);
       } else {
         gone.remove(id);
-        positions.put(id, new Subscribed(position.getGeneration(), 0, position.getPosition()));
+        positions.put(
+            id,
+            new Subscribed(position.getGeneration(), position.getNonce(), position.getPosition()));
       }
     }
     gone.forEach(positions::drop);
@@ -106,7 +108,8 @@ final class LogMirror {
         && known.generation() == commit.generation()
         && known.position() < commit.position()) {
       positions.put(
-          commit.subscription(), new Subscribed(known.generation(), 0, commit.position()));
+          commit.subscription(),
+          new Subscribed(known.generation(), known.nonce(), commit.position()));
     }
   }
 

@@ -226,6 +226,11 @@ public final class RemoteLog implements LogBackend, Commands {
   }
 
   @Override
+  public boolean isRemote() {
+    return true;
+  }
+
+  @Override
   public LogStatus status() {
     return mirror.status();
   }

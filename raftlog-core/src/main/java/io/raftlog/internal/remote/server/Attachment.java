@@ -217,7 +217,10 @@ final class Attachment {
             (id, known) -> {
               if (!known.equals(before.get(id))) {
                 view.addPositions(
-                    position(id).setGeneration(known.generation()).setPosition(known.position()));
+                    position(id)
+                        .setGeneration(known.generation())
+                        .setPosition(known.position())
+                        .setNonce(known.nonce()));
               }
             });
     before.keySet().stream()

@@ -15,10 +15,20 @@ import java.util.Objects;
 public final class Controls {
   private static final Map<ControlRun.Seek.Mode, Control.Kind> SEEKS =
       Map.of(
-          ControlRun.Seek.Mode.MOVE, Control.Kind.SEEK_MOVE,
-          ControlRun.Seek.Mode.SKIP, Control.Kind.SEEK_SKIP,
-          ControlRun.Seek.Mode.SLICE, Control.Kind.SEEK_SLICE,
-          ControlRun.Seek.Mode.REMOVE, Control.Kind.SEEK_REMOVE);
+          ControlRun.Seek.Mode.MOVE,
+          Control.Kind.SEEK_MOVE,
+          ControlRun.Seek.Mode.SKIP,
+          Control.Kind.SEEK_SKIP,
+          ControlRun.Seek.Mode.SLICE,
+          Control.Kind.SEEK_SLICE,
+          ControlRun.Seek.Mode.REMOVE,
+          Control.Kind.SEEK_REMOVE,
+          ControlRun.Seek.Mode.PAUSE,
+          Control.Kind.SEEK_PAUSE,
+          ControlRun.Seek.Mode.RESUME,
+          Control.Kind.SEEK_RESUME,
+          ControlRun.Seek.Mode.RESLICE,
+          Control.Kind.SEEK_RESLICE);
 
   private Controls() {}
 
@@ -90,10 +100,10 @@ public final class Controls {
         check(position < endOffset, "position");
         yield seek(group, ControlRun.Seek.Mode.SKIP, 0, control);
       }
-      case SEEK_SLICE -> {
-        check(group.canHave(control.getSlices()), "slices");
-        yield seek(group, ControlRun.Seek.Mode.SLICE, control.getSlices(), control);
-      }
+      case SEEK_SLICE -> seek(group, ControlRun.Seek.Mode.SLICE, control.getSlices(), control);
+      case SEEK_RESLICE -> seek(group, ControlRun.Seek.Mode.RESLICE, control.getSlices(), control);
+      case SEEK_PAUSE -> seek(group, ControlRun.Seek.Mode.PAUSE, 0, control);
+      case SEEK_RESUME -> seek(group, ControlRun.Seek.Mode.RESUME, 0, control);
       case KIND_UNSPECIFIED, UNRECOGNIZED ->
           throw new UnsupportedOperationException(
               "the member does not support this call; upgrade the member");
@@ -102,6 +112,7 @@ public final class Controls {
 
   private static ControlRun seek(
       SubscriptionId group, ControlRun.Seek.Mode mode, int slices, Control control) {
+    check(!mode.hasSlices() || group.canHave(slices), "slices");
     return new ControlRun.Seek(
         control.getGeneration(), nonce(control), group, mode, slices, control.getPosition());
   }

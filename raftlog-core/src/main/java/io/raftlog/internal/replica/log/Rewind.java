@@ -62,6 +62,7 @@ public final class Rewind {
   /** The checkpoint at {@link #last}. */
   public Checkpoint checkpoint() {
     PositionTable positions = later.tables().positions().copy();
+    positions.marks().dropProgress();
     for (SubscriptionId id : positions.ids()) {
       boolean isOfMachine = id.equals(SubscriptionId.SNAPSHOT) || id.equals(SubscriptionId.APPLIED);
       if (positions.positionOf(id) != Long.MAX_VALUE) {

@@ -45,6 +45,12 @@ public final class ReadLease {
     return !isReleased;
   }
 
+  /** The bytes that the result keeps in memory. To be called when the read has completed. */
+  public long heldBytes() {
+    ReadBudget.Hold held = hold;
+    return held == null ? 0 : held.cost().bytes();
+  }
+
   /** Gives back what the read holds, or will hold. Idempotent. */
   public void release() {
     isReleased = true;

@@ -1,6 +1,7 @@
 package io.raftlog.internal.replica.port;
 
 import io.raftlog.NodeId;
+import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.message.AppendRequest;
 import io.raftlog.internal.format.message.Envelope;
 import java.util.Collections;
@@ -47,8 +48,11 @@ public final class FeatureLevels {
   /** Request ids that are scoped by principal, and state machine snapshots of version 3. */
   public static final int SCOPED_REQUESTS = 9;
 
+  /** Paused groups, and slice counts that change while slices lag. */
+  public static final int GROUP_MARKS = 10;
+
   /** The level of this version. */
-  public static final int OWN = SCOPED_REQUESTS;
+  public static final int OWN = GROUP_MARKS;
 
   /** Each peer's level; 0 for a version that sends none. */
   private final Map<NodeId, Integer> levels = new ConcurrentSkipListMap<>();
@@ -60,6 +64,14 @@ public final class FeatureLevels {
   private int lowest = OWN;
 
   private boolean areEqual = true;
+
+  /** The level that a member needs to apply a seek. */
+  public static int of(ControlRun.Seek seek) {
+    return switch (seek.mode()) {
+      case MOVE, SKIP, SLICE, REMOVE -> SEEKS;
+      case PAUSE, RESUME, RESLICE -> GROUP_MARKS;
+    };
+  }
 
   /** Sets the peers. In a cluster with a catalog, all of them have at least {@link #MEMBERS}. */
   public void setPeers(List<NodeId> peers, boolean hasCatalog) {

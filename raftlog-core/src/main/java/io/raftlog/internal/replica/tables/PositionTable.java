@@ -2,6 +2,9 @@ package io.raftlog.internal.replica.tables;
 
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.SubscriptionId;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class PositionTable {
   /** Most durable subscriptions of a log; each slice counts as one. */
   public static final int MAX_SUBSCRIPTIONS = 1_000;
+
+  /** The number of marks from which a slice count changes only when no slice lags. */
+  private static final int MAX_MARKS = 2 * MAX_SUBSCRIPTIONS;
 
   /** Set in the generation that a seek gives, which so differs from a claim's in the same entry. */
   private static final long OF_SEEK = 1L << 62;
@@ -79,7 +85,13 @@ public final class PositionTable {
 
   private boolean hasRoomFor(int more) {
     int markers = (hasResults() ? 1 : 0) + (hasSeeks() ? 1 : 0);
-    return subscriptions.size() - markers + more <= MAX_SUBSCRIPTIONS;
+    int excess = subscriptions.size() - markers + more - MAX_SUBSCRIPTIONS;
+    return excess <= 0 || excess <= marks().count();
+  }
+
+  /** The pauses of the groups, and the progress of their earlier slices. */
+  public GroupMarks marks() {
+    return new GroupMarks(subscriptions);
   }
 
   /** The slices of a group, in no order; empty if there is no such group. */
@@ -100,6 +112,20 @@ public final class PositionTable {
           }
         });
     return lowest;
+  }
+
+  /** The positions of each of the application's groups in slice order, sorted by name. */
+  public Map<String, List<Long>> slicePositions() {
+    Map<String, List<Long>> groups = new TreeMap<>();
+    all().entrySet().stream()
+        .filter(slice -> !slice.getKey().group().name().isInternal())
+        .sorted(Comparator.comparingInt(slice -> slice.getKey().sliceIndex()))
+        .forEach(
+            slice ->
+                groups
+                    .computeIfAbsent(slice.getKey().group().toString(), name -> new ArrayList<>())
+                    .add(slice.getValue().position()));
+    return groups;
   }
 
   /** Whether the log has ever had a seek. That proves what {@link #hasResults} does for results. */
@@ -190,6 +216,9 @@ public final class PositionTable {
       return Answer.FENCED;
     }
     boolean fits = seek.slices() == 0 || hasRoomFor(seek.slices() - slicesOf(seek.group()).size());
+    if (seek.mode() == ControlRun.Seek.Mode.RESLICE) {
+      fits &= marks().count() - marks().obsolete(groupPositions()).size() < MAX_MARKS;
+    }
     return fits ? Answer.NEXT : Answer.FULL;
   }
 
@@ -220,6 +249,7 @@ public final class PositionTable {
       subscriptions.put(id, new Subscribed(index, seek.nonce(), Long.MAX_VALUE));
     } else {
       subscriptions.remove(id);
+      dropMarks(id);
     }
     changes.incrementAndGet();
     ownerChanges.addAndGet(run instanceof ControlRun.Position ? 0 : 1);
@@ -248,6 +278,9 @@ public final class PositionTable {
   private void apply(
       ControlRun.Seek seek, List<SubscriptionId> old, LongFunction<Subscribed> unowned) {
     long position = seek.position();
+    if (seek.mode() == ControlRun.Seek.Mode.MOVE) {
+      marks().dropProgress(seek.group());
+    }
     switch (seek.mode()) {
       case MOVE -> old.forEach(id -> subscriptions.put(id, unowned.apply(position)));
       case SKIP ->
@@ -263,8 +296,48 @@ public final class PositionTable {
           old.forEach(subscriptions::remove);
         }
       }
-      case REMOVE -> old.forEach(subscriptions::remove);
+      case REMOVE -> {
+        old.forEach(subscriptions::remove);
+        dropMarks(seek.group());
+      }
+      case PAUSE -> marks().setPaused(seek.group(), !old.isEmpty());
+      case RESUME -> marks().setPaused(seek.group(), false);
+      case RESLICE -> reslice(seek.group(), old, seek.slices(), unowned);
     }
+  }
+
+  private void dropMarks(SubscriptionId group) {
+    marks().setPaused(group, false);
+    marks().dropProgress(group);
+  }
+
+  /**
+   * Starts each new slice at the lowest offset of the old slices that share records with it. Two
+   * slices share records if their indexes are equal modulo the greatest common divisor of the two
+   * counts. An old slice that was further ahead leaves a mark, so its records are not redelivered.
+   */
+  private void reslice(
+      SubscriptionId group, List<SubscriptionId> old, int count, LongFunction<Subscribed> unowned) {
+    if (old.isEmpty() || old.size() == count) {
+      return;
+    }
+    marks().obsolete(groupPositions()).forEach(subscriptions::remove);
+    int divisor = BigInteger.valueOf(count).gcd(BigInteger.valueOf(old.size())).intValue();
+    long[] starts = new long[divisor];
+    Arrays.fill(starts, Long.MAX_VALUE);
+    for (SubscriptionId slice : old) {
+      int residue = slice.sliceIndex() % divisor;
+      starts[residue] = Math.min(starts[residue], positionOf(slice));
+    }
+    for (SubscriptionId slice : old) {
+      if (positionOf(slice) > starts[slice.sliceIndex() % divisor]) {
+        marks().addProgress(slice, positionOf(slice));
+      }
+    }
+    for (int index = 0; index < count; index++) {
+      subscriptions.put(group.slice(index, count), unowned.apply(starts[index % divisor]));
+    }
+    old.forEach(subscriptions::remove);
   }
 
   /** Lowers a position. Only for a table that no replica uses yet. */

@@ -8,6 +8,7 @@ import io.raftlog.NodeId;
 import io.raftlog.internal.format.entry.GoldenBytes;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.support.Slicing;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
@@ -68,8 +69,8 @@ class ConsumeGoldenTest {
   @Test
   void shouldKeepTheSliceOfAKeyAndTheNameOfASlice() {
     // The check value of CRC-32C is 0xE3069283, which is mixed to 0xF0071C4A.
-    assertThat(Slice.of(ByteBuffer.wrap("123456789".getBytes(UTF_8)), 0, 250)).isEqualTo(84);
-    assertThat(Slice.of(null, 35, 16)).isEqualTo(3);
+    assertThat(Slicing.sliceOf(ByteBuffer.wrap("123456789".getBytes(UTF_8)), 0, 250)).isEqualTo(84);
+    assertThat(Slicing.sliceOf(null, 35, 16)).isEqualTo(3);
     SubscriptionId group = SubscriptionId.of("a/b");
     assertThat(group.slice(3, 16).name()).isEqualTo(ProducerId.internal("16/3/a/b"));
     assertThat(group.slice(3, 16).group()).isEqualTo(group);

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class SliceAssignorTest {
   private final SliceAssignor plan = new SliceAssignor();
+  private long nowNanos;
 
   private static GroupMember consumer(long id, int slices, int... held) {
     BitSet bits = new BitSet();
@@ -20,7 +21,8 @@ class SliceAssignorTest {
 
   /** The log has the subscription with four slices. */
   private String grants(boolean knowsAll, GroupMember... live) {
-    SliceAssignor.Shares shares = plan.grants(List.of(live), slices -> slices == 4, knowsAll);
+    SliceAssignor.Shares shares =
+        plan.grants(List.of(live), slices -> slices == 4, knowsAll, nowNanos);
     return Stream.of(live).map(each -> shares.of(each).toString()).collect(Collectors.joining(" "));
   }
 

@@ -8,6 +8,7 @@ import io.raftlog.simulation.checkers.Violation;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -105,7 +106,25 @@ public final class Positions {
         }
       }
       case REMOVE -> states.keySet().removeAll(old.keySet());
+      case RESLICE -> reslice(seek, old);
+      case PAUSE, RESUME -> {}
     }
+  }
+
+  /** Tries every hash value to find the old slices that a new slice takes records from. */
+  private void reslice(ControlRun.Seek seek, Map<SubscriptionId, Long> old) {
+    if (old.size() == seek.slices()) {
+      return;
+    }
+    Map<SubscriptionId, Long> starts = new HashMap<>();
+    for (int hash = 0; hash < old.size() * seek.slices(); hash++) {
+      starts.merge(
+          seek.group().slice(hash % seek.slices(), seek.slices()),
+          Objects.requireNonNull(old.get(seek.group().slice(hash % old.size(), old.size()))),
+          Math::min);
+    }
+    states.keySet().removeAll(old.keySet());
+    starts.forEach(this::disown);
   }
 
   private void disown(SubscriptionId slice, long position) {

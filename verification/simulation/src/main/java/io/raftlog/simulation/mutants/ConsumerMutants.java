@@ -28,9 +28,9 @@ public final class ConsumerMutants {
               Mutant.of(
                   "a consumer goes on after a batch that has failed",
                   "the records of the batch are lost",
-                  WORK,
-                  "slice.restartAt(first.offset());",
-                  "slice.restartAt(failed.records().get(failed.records().size() - 1).offset());"),
+                  "handles/consume/Retries.java",
+                  "slice.attempts.batchFailed(failed.batch());",
+                  "slice.restartAt(failed.batch().lastOffset());"),
               Mutant.of(
                   "a slice takes records past a gap",
                   "a slice that has fallen behind loses records",
@@ -47,13 +47,13 @@ public final class ConsumerMutants {
                   "a slice has two deliveries at once",
                   "records of a key overtake each other",
                   WORK,
-                  "slice.work == Slice.Work.NONE && slice.generation != 0",
-                  "slice.generation != 0"),
+                  "slice.isIdle() && !slice.isRetired",
+                  "slice.takesRecords()"),
               Mutant.of(
                   "a handler is called after its node knows of a seek",
                   "a fenced owner works beside the next one",
                   DELIVERY,
-                  " || slice.isFenced(call.log())",
+                  " || slice.claim.isReplaced()",
                   ""),
               Mutant.of(
                   "a seek does not fence",
@@ -93,9 +93,9 @@ public final class ConsumerMutants {
                       "mapToLong(this::positionOf).min()",
                       "mapToLong(this::positionOf).max()")
                   .and(
-                      "handles/consume/GroupConsumer.java",
-                      "hasTakenOldSlices && positions.getMin() == positions.getMax()",
-                      "true")
+                      "handles/consume/Seeks.java",
+                      "distinct().count() > 1",
+                      "distinct().count() < 0")
                   .andIsSlow(),
               Mutant.of(
                   "a skip moves all slices",
@@ -119,7 +119,7 @@ public final class ConsumerMutants {
                   "no consumer gives a slice up",
                   "new instances get no work",
                   "handles/consume/SliceAssignor.java",
-                  "balance(takers, byShare, shares);",
+                  "balance(takers, receivers, byShare, shares);",
                   ""),
               Mutant.of(
                   "a renewal does not extend the owner's lease",

@@ -41,7 +41,11 @@ final class GroupHistory {
 
     long idleSinceNanos;
 
-    Owner(String session, long began) {
+    /** How far the slices of earlier counts had come at the time of the claim. */
+    final Map<SubscriptionId, Long> earlier;
+
+    Owner(String session, long began, Map<SubscriptionId, Long> earlier) {
+      this.earlier = Map.copyOf(earlier);
       this.session = session;
       this.began = began;
       this.committed = began;
@@ -56,6 +60,7 @@ final class GroupHistory {
   private final Site site;
   private final Group group;
   private final Positions positions = new Positions();
+  private final Map<SubscriptionId, Long> earlier = new HashMap<>();
   private final List<LogRecord> records = new ArrayList<>();
   private final Map<Claimed, Owner> owners = new LinkedHashMap<>();
   private final Map<Sought, List<Long>> seeks = new LinkedHashMap<>();
@@ -85,6 +90,15 @@ final class GroupHistory {
     for (RunCursor run = new RunCursor(entry.inflated().bytes().duplicate()); run.nextRun(); ) {
       if (run.isControl() && run.control() instanceof ControlRun.OfSubscription control) {
         boolean wasThere = !positions.of(group.id).isEmpty();
+        Mode mode =
+            control instanceof ControlRun.Seek seek && seek.group().equals(group.id)
+                ? seek.mode()
+                : null;
+        if (!wasThere || mode == Mode.MOVE) {
+          earlier.clear();
+        } else if (mode == Mode.RESLICE) {
+          positions.of(group.id).forEach((slice, at) -> earlier.merge(slice, at, Math::max));
+        }
         positions.add(entry.index(), control);
         Violation.unless(
             wasThere || positions.of(group.id).values().stream().allMatch(at -> at == 0),
@@ -104,7 +118,7 @@ final class GroupHistory {
           .add(seek.position());
     } else if (run instanceof ControlRun.Claim claim && slice.group().equals(group.id)) {
       long position = positions.of(group.id).getOrDefault(slice, -1L);
-      owners.put(new Claimed(slice, index), new Owner(sessionOf(claim.nonce()), position));
+      owners.put(new Claimed(slice, index), new Owner(sessionOf(claim.nonce()), position, earlier));
     } else if (run instanceof ControlRun.Position moved) {
       Owner owner = owners.get(new Claimed(slice, moved.generation()));
       if (owner != null) {
@@ -114,14 +128,14 @@ final class GroupHistory {
   }
 
   private String sessionOf(long nonce) {
-    return site.sessionByNonce.getOrDefault(nonce, "");
+    return site.sessionByNonce.getOrDefault(nonce & Site.RANDOM_BITS_OF_NONCE, "");
   }
 
   void check() {
     group.handled.forEach(this::check);
     owners.forEach(
         (claimed, owner) -> {
-          long unhandled = next(claimed.slice(), owner.handled);
+          long unhandled = next(claimed.slice(), owner, owner.handled);
           Violation.unless(
               owner.committed <= unhandled,
               "NoRecordIsSkipped",
@@ -143,7 +157,7 @@ final class GroupHistory {
         () -> group.storageId + ": the call before has not returned: " + call);
     long from = owner.handled;
     for (long offset : call.offsets()) {
-      long due = next(call.slice(), from);
+      long due = next(call.slice(), owner, from);
       Violation.unless(
           offset == due,
           "SlicesStayInOrder",
@@ -158,8 +172,8 @@ final class GroupHistory {
     }
   }
 
-  /** The first record of a slice from an offset on, or the end of the log. */
-  private long next(SubscriptionId slice, long from) {
+  /** The first unhandled record of a slice from an offset on, or the end of the log. */
+  private long next(SubscriptionId slice, Owner owner, long from) {
     // The name of one of several slices is a mark, and then count/index/group.
     String[] parts =
         slice.equals(group.id)
@@ -168,10 +182,20 @@ final class GroupHistory {
     int slices = Integer.parseInt(parts[0]);
     int index = Integer.parseInt(parts[1]);
     int offset = (int) from;
-    while (offset < records.size() && sliceOf(records.get(offset), slices) != index) {
+    while (offset < records.size()
+        && (sliceOf(records.get(offset), slices) != index
+            || wasHandled(records.get(offset), owner))) {
       offset++;
     }
     return offset;
+  }
+
+  private static boolean wasHandled(LogRecord record, Owner owner) {
+    return owner.earlier.entrySet().stream()
+        .anyMatch(
+            old ->
+                record.offset() < old.getValue()
+                    && sliceOf(record, old.getKey().sliceCount()) == old.getKey().sliceIndex());
   }
 
   /** A call has at most one seek in the log, and one that has succeeded has exactly one. */
@@ -201,7 +225,7 @@ final class GroupHistory {
     seeks.forEach(
         (sought, left) ->
             Violation.unless(
-                sought.mode() == Mode.SLICE || left.size() <= unsure.getOrDefault(sought, 0),
+                sought.mode().hasSlices() || left.size() <= unsure.getOrDefault(sought, 0),
                 "SeeksApplyOnce",
                 () -> "%s: the log has %s too often, to %s".formatted(group, sought, left)));
   }

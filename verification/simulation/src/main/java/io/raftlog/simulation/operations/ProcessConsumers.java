@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** What the consumers of one process get from it: threads, small reads, and the network. */
@@ -51,8 +50,11 @@ final class ProcessConsumers implements ConsumerPorts, DeliveryThreads, TaskTime
 
   @Override
   public long nonce() {
-    long nonce = random.between(1, Long.MAX_VALUE - 1);
-    site.sessionByNonce.put(nonce, process.session());
+    long nonce;
+    do {
+      nonce = random.between(1, Long.MAX_VALUE - 1);
+    } while (site.sessionByNonce.putIfAbsent(nonce & Site.RANDOM_BITS_OF_NONCE, process.session())
+        != null);
     return nonce;
   }
 
@@ -111,20 +113,18 @@ final class ProcessConsumers implements ConsumerPorts, DeliveryThreads, TaskTime
 
   @Override
   public Runnable repeat(Runnable task, long intervalNanos) {
-    AtomicBoolean isCancelled = new AtomicBoolean();
-    repeat(task, intervalNanos, isCancelled);
-    return () -> isCancelled.set(true);
+    return DeliveryThreads.super.repeat(task, intervalNanos);
   }
 
-  private void repeat(Runnable task, long intervalNanos, AtomicBoolean isCancelled) {
-    executeLater(
-        () -> {
-          if (!isCancelled.get()) {
-            task.run();
-            repeat(task, intervalNanos, isCancelled);
-          }
-        },
-        intervalNanos);
+  @Override
+  public long wallMillis() {
+    return process.wallMillis();
+  }
+
+  /** Simulated handlers ignore interrupts. */
+  @Override
+  public Runnable interrupter() {
+    return () -> {};
   }
 
   private void resume(Coroutine delivery) {

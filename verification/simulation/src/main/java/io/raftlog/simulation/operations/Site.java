@@ -26,6 +26,9 @@ final class Site {
   /** Logs whose names start with this prefix keep only the records that a subscription needs. */
   static final String QUEUE = "queue-";
 
+  /** The other bits of a claim's nonce count delivery attempts. */
+  static final long RANDOM_BITS_OF_NONCE = (1L << 30) - 1;
+
   private static final int SERVERS = 7;
 
   final MemoryNetwork network = new MemoryNetwork();

@@ -1,0 +1,53 @@
+package io.raftlog;
+
+import io.raftlog.internal.support.Slicing;
+import java.util.List;
+
+/**
+ * The records of one call of a {@link RaftLog#consumeBatches} handler, and the slice to which they
+ * belong. Use it to store an offset for each slice in your own database. Immutable.
+ */
+public interface Batch extends List<LogRecord> {
+  /**
+   * Returns the batch that a handler has received.
+   *
+   * @param records the handler's argument, not a copy of it
+   * @return the same object as a batch
+   * @throws IllegalArgumentException if the list did not come from {@code consumeBatches}
+   */
+  static Batch of(List<LogRecord> records) {
+    if (records instanceof Batch batch) {
+      return batch;
+    }
+    throw new IllegalArgumentException(
+        "the list is not a batch; pass the list that consumeBatches gave to the handler, not a copy");
+  }
+
+  /**
+   * Computes the slice of a record. The result is the same in every version of raftlog.
+   *
+   * @param record any record
+   * @param slices the slice count, at least 1
+   * @return the slice's number, from 0
+   */
+  static int sliceOf(LogRecord record, int slices) {
+    if (slices < 1) {
+      throw new IllegalArgumentException("slices must be at least 1, but was " + slices);
+    }
+    return Slicing.sliceOf(record.key(), record.offset(), slices);
+  }
+
+  /** {@return the number of the slice, from 0} */
+  int slice();
+
+  /** {@return the group's current slice count, which differs from the options during a change} */
+  int slices();
+
+  /**
+   * Returns the offset after the slice's previous record, or the offset at which this owner began
+   * to read. The slice has no unhandled record between that offset and this batch.
+   *
+   * @return at most the offset of the first record
+   */
+  long from();
+}

@@ -1,0 +1,48 @@
+package io.raftlog;
+
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Thrown by a consumer's handler when the record is fine but cannot be processed now, for example
+ * during a database outage. The slice waits without occupying a thread, and the records are then
+ * redelivered. This uses no attempt, splits no batch, and never creates a dead letter. It also
+ * works as the cause of another exception.
+ *
+ * <p>Until the handler succeeds, the consumer reports {@code BLOCKED} with this exception's
+ * message. Operators see that message, so do not put a payload into it.
+ */
+public class RetryLaterException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  /** How long the slice waits. */
+  private final Duration delay;
+
+  /**
+   * Creates the exception.
+   *
+   * @param reason what the handler is waiting for
+   * @param delay how long to wait. The consumer waits at least 100 ms and at most a day
+   */
+  public RetryLaterException(String reason, Duration delay) {
+    this(reason, delay, null);
+  }
+
+  /**
+   * Creates the exception with a cause.
+   *
+   * @param reason what the handler is waiting for
+   * @param delay how long to wait. The consumer waits at least 100 ms and at most a day
+   * @param cause the underlying failure, or null
+   */
+  public RetryLaterException(String reason, Duration delay, @Nullable Throwable cause) {
+    super(reason, cause);
+    this.delay = Objects.requireNonNull(delay, "delay must not be null");
+  }
+
+  /** {@return how long the slice waits before the records are redelivered} */
+  public final Duration delay() {
+    return delay;
+  }
+}

@@ -1,0 +1,35 @@
+package io.raftlog.internal.handles;
+
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.StartAt;
+import io.raftlog.internal.handles.subscription.RecordSource;
+import io.raftlog.internal.replica.memory.ReadLease;
+import java.util.concurrent.CompletableFuture;
+
+/** Reads a log's records for a subscriber, from a {@link StartAt} on. Any thread. */
+record RecordsFromStart(NodeLog log, StartAt start) implements RecordSource {
+  @Override
+  public CompletableFuture<Long> firstOffset() {
+    CompletableFuture<Long> offset = log.offsets().of(start);
+    if (start.kind() == StartAt.Kind.LATEST) {
+      log.gate().holdUntil(offset); // a client has to ask its member for the end
+    }
+    return offset;
+  }
+
+  @Override
+  public boolean beginsAtEarliest() {
+    return start.kind() == StartAt.Kind.EARLIEST;
+  }
+
+  @Override
+  public long endOffset() {
+    return log.endOffset();
+  }
+
+  @Override
+  public CompletableFuture<ReadResult> read(long offset, ReadOptions options, ReadLease lease) {
+    return log.read(offset, options, lease);
+  }
+}

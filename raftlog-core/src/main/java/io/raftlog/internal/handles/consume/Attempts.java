@@ -1,0 +1,169 @@
+package io.raftlog.internal.handles.consume;
+
+import java.util.Objects;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the attempts for a slice's next record, across owners. Owned by the consumer's serial
+ * tasks.
+ *
+ * <p>Healthy records cost no write, so a crash does not reveal its cause immediately:
+ *
+ * <ol>
+ *   <li>An owner that claims a slice with a backlog notes that it is working.
+ *   <li>If the next owner finds that note at the same offset, the slice is suspect.
+ *   <li>That owner delivers the next records one at a time, and stores each attempt before the
+ *       call.
+ *   <li>An owner that finds such an attempt knows that the process ended during that record.
+ * </ol>
+ */
+final class Attempts {
+  /** How many records are delivered one at a time after a crash, unless a batch has more. */
+  private static final int SUSPECT_RECORDS = 256;
+
+  /** Suspect records first run concurrently, so one crash does not single out a record. */
+  private static final int MIN_CRASHES = 2;
+
+  /**
+   * The history of one record.
+   *
+   * @param used the failed attempts
+   * @param setbacks all failures in a row, including those that use no attempt
+   * @param cause the last failure of the handler; null if the last attempt ended its process
+   */
+  private record Tried(
+      long offset, int used, int setbacks, @Nullable Throwable cause, @Nullable Problem problem) {}
+
+  private final ConsumeCall call;
+  private Tried last = new Tried(-1, 0, 0, null, null);
+
+  /** Records before this offset are delivered one at a time, because their batch failed. */
+  private long singlyUntil;
+
+  /** At most {@link #suspects} records before this offset are still suspect. */
+  private long suspectUntil;
+
+  private int suspects;
+
+  Attempts(ConsumeCall call) {
+    this.call = call;
+  }
+
+  private Tried at(long offset) {
+    return last.offset == offset ? last : new Tried(offset, 0, 0, null, null);
+  }
+
+  /** Continues the count of the previous owner. */
+  void inherit(AttemptNote note, long offset) {
+    if (note.kind() != AttemptNote.Kind.CLEAN) {
+      suspectBacklog();
+    }
+    if (note.kind() == AttemptNote.Kind.CALLING) {
+      String text =
+          "the process ended during attempt %s of this record; fix the handler, or skip the record"
+              .formatted(note.attempts());
+      last =
+          new Tried(
+              offset,
+              note.attempts(),
+              0,
+              null,
+              note.attempts() < MIN_CRASHES ? null : failure(offset, text));
+    } else if (note.attempts() > 0) {
+      // This instance may have a corrected handler, so it gets at least one attempt.
+      String text = "the record failed %s times on previous owners".formatted(note.attempts());
+      last =
+          new Tried(
+              offset,
+              Math.min(note.attempts(), call.options().attempts() - 1),
+              0,
+              new IllegalStateException(text),
+              failure(offset, text));
+    }
+  }
+
+  /** Examines the next records one at a time, here or on the next owner. */
+  void suspectBacklog() {
+    suspectUntil = call.log().endOffset();
+    suspects = Math.max(SUSPECT_RECORDS, call.handling().maxRecords());
+  }
+
+  boolean isSuspect(long offset) {
+    return suspects > 0 && offset < suspectUntil;
+  }
+
+  void suspectSucceeded() {
+    suspects--;
+  }
+
+  /** Whether the last attempt for a record ended its process. */
+  boolean hasCrashed(long offset) {
+    return last.offset == offset && last.used > 0 && last.cause == null;
+  }
+
+  int used(long offset) {
+    return last.offset == offset ? last.used : 0;
+  }
+
+  int setbacks(long offset) {
+    return at(offset).setbacks;
+  }
+
+  boolean areExhausted(long offset) {
+    int limit = call.options().attempts();
+    return used(offset)
+        >= (hasCrashed(offset)
+            ? Math.max(MIN_CRASHES, Math.min(limit, AttemptNote.MAX_ATTEMPTS))
+            : limit);
+  }
+
+  /** The failure that a record's dead letter names. */
+  Throwable cause(long offset) {
+    return Objects.requireNonNullElseGet(
+        at(offset).cause,
+        () ->
+            new IllegalStateException(
+                "the consumer's process ended while it was handling this record, in attempt %s"
+                    .formatted(used(offset))));
+  }
+
+  /** Counts a failed call with one record. A failure that must not be retried uses all attempts. */
+  void failed(long offset, Throwable cause, String text, boolean mayRetry) {
+    last =
+        new Tried(
+            offset,
+            mayRetry ? used(offset) + 1 : call.options().attempts(),
+            setbacks(offset) + 1,
+            cause,
+            failure(offset, text));
+  }
+
+  private Problem failure(long offset, String text) {
+    return new Problem(text, OptionalLong.of(offset), call.options().deadLetters().isEmpty());
+  }
+
+  /** Notes a failure that uses no attempt. */
+  void postponed(long offset, @Nullable Problem problem) {
+    Tried before = at(offset);
+    last = new Tried(offset, before.used, before.setbacks + 1, before.cause, problem);
+  }
+
+  void batchFailed(SliceBatch batch) {
+    singlyUntil = batch.lastOffset() + 1;
+  }
+
+  long singlyUntil() {
+    return singlyUntil;
+  }
+
+  @Nullable Problem problem(long offset) {
+    return last.offset == offset ? last.problem : null;
+  }
+
+  /** What the next owner must know, while no call is running. */
+  AttemptNote note(long offset) {
+    AttemptNote.Kind kind = isSuspect(offset) ? AttemptNote.Kind.WORKING : AttemptNote.Kind.CLEAN;
+    return new AttemptNote(hasCrashed(offset) ? AttemptNote.Kind.CALLING : kind, used(offset));
+  }
+}

@@ -1,0 +1,69 @@
+package io.raftlog.internal.handles.consume;
+
+import io.raftlog.LogRecord;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides when a record has waited for {@link io.raftlog.ConsumeOptions#withDelay}. Timestamps may
+ * be far in the future, so it also measures on the monotonic clock how long each offset has been in
+ * the log. Owned by the consumer's serial tasks.
+ */
+final class DueTimes {
+  /** How often the end of the log is sampled within one delay, which bounds the samples. */
+  private static final int SAMPLES = 64;
+
+  private record Sample(long endOffset, long nanos) {}
+
+  private final ConsumeCall call;
+  private final long delayNanos;
+  private final ArrayDeque<Sample> samples = new ArrayDeque<>(0);
+
+  /** All records before this offset have been in the log for the whole delay. */
+  private long dueBefore;
+
+  DueTimes(ConsumeCall call) {
+    this.call = call;
+    this.delayNanos = call.options().delay().toNanos();
+  }
+
+  /** To be called regularly while the consumer has a backlog. */
+  void sample() {
+    if (delayNanos == 0) {
+      return;
+    }
+    long endOffset = call.log().endOffset();
+    long now = call.nowNanos();
+    while (!samples.isEmpty() && now - samples.element().nanos >= delayNanos) {
+      dueBefore = samples.remove().endOffset;
+    }
+    if (samples.isEmpty() || now - samples.getLast().nanos >= delayNanos / SAMPLES) {
+      samples.add(new Sample(endOffset, now));
+    }
+  }
+
+  /** Counts the records at the start of a list that are due. */
+  int countDue(List<LogRecord> records) {
+    return delayNanos == 0
+        ? records.size()
+        : (int) records.stream().takeWhile(record -> nanosUntilDue(record) <= 0).count();
+  }
+
+  /** The time until a record is due, by its timestamp or by the samples. */
+  long nanosUntilDue(LogRecord record) {
+    // A timestamp is rounded down, so the record may be up to a millisecond younger.
+    long ageNanos =
+        TimeUnit.MILLISECONDS.toNanos(call.ports().wallMillis() - record.timestamp() - 1);
+    if (record.offset() < dueBefore || ageNanos >= delayNanos) {
+      return 0;
+    }
+    long seenNanos =
+        samples.stream()
+            .filter(sample -> sample.endOffset > record.offset())
+            .mapToLong(sample -> call.nowNanos() - sample.nanos)
+            .findFirst()
+            .orElse(0);
+    return delayNanos - Math.max(ageNanos, seenNanos);
+  }
+}

@@ -1,0 +1,126 @@
+package io.raftlog.internal.handles.consume;
+
+import io.raftlog.DiskSpace;
+import io.raftlog.LogStatus;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether an instance is fit to own slices. The leader assigns slices to an unfit consumer
+ * only if the group has no fit one. Owned by the consumer's serial tasks.
+ */
+final class Fitness {
+  /** Each timed-out call that ignores its interrupt occupies one of the instance's 256 threads. */
+  private static final int MAX_ABANDONED_CALLS = 64;
+
+  private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** A consumer without slices cannot see whether a stall is over, so it stays unfit this long. */
+  private static final long PROBATION_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private final ConsumeCall call;
+  private final List<Delivery> abandoned = new ArrayList<>(0);
+  private OptionalLong laggingSinceNanos = OptionalLong.empty();
+  private OptionalLong unclaimedSinceNanos = OptionalLong.empty();
+  private @Nullable String cause;
+  private @Nullable String lastStall;
+  private long lastStallNanos;
+
+  Fitness(ConsumeCall call) {
+    this.call = call;
+  }
+
+  /** Takes whether the consumer has been assigned slices, and holds none of them. */
+  void check(LogStatus log, Collection<Slice> slices, SliceReads reads, boolean isUnclaimed) {
+    long now = call.nowNanos();
+    abandoned.removeIf(Delivery::isDone);
+    laggingSinceNanos = since(log.leader().isPresent() && !log.caughtUp(), laggingSinceNanos, now);
+    unclaimedSinceNanos = since(isUnclaimed, unclaimedSinceNanos, now);
+    if (hasExhaustedDisk(log)) {
+      cause = "this member's disk is exhausted, so it receives no records; free disk space";
+    } else if (now - laggingSinceNanos.orElse(now) >= MAX_LAG_NANOS) {
+      cause =
+          "the replica that serves this instance has been behind the leader for 5 s; check its disk and network";
+    } else if (!mayCallHandler()) {
+      cause =
+          "%s handler calls have timed out and never returned; restart this instance"
+              .formatted(abandoned.size());
+    } else {
+      cause = findStall(slices, reads, now);
+      if (cause != null) {
+        stalled(cause);
+      }
+    }
+    if (now - lastStallNanos >= PROBATION_NANOS) {
+      lastStall = null;
+    }
+  }
+
+  private static OptionalLong since(boolean holds, OptionalLong sinceNanos, long now) {
+    return holds ? OptionalLong.of(sinceNanos.orElse(now)) : OptionalLong.empty();
+  }
+
+  private static boolean hasExhaustedDisk(LogStatus log) {
+    return log.disk().filter(disk -> disk.level() == DiskSpace.Level.EXHAUSTED).isPresent();
+  }
+
+  private @Nullable String findStall(Collection<Slice> slices, SliceReads reads, long now) {
+    int hung = 0;
+    for (Slice slice : slices) {
+      String stall = Stalls.ofInstance(slice, now);
+      if (stall != null) {
+        return stall;
+      }
+      hung += Stalls.hungBatch(slice, call.options(), now) == null ? 0 : 1;
+    }
+    if (now - unclaimedSinceNanos.orElse(now) >= Stalls.SLOW_NANOS) {
+      return "no assigned slice could be claimed for 10 s; check this instance's log, permissions and callback executor";
+    }
+    return hung >= call.options().threads() && hung < call.options().slices()
+        ? "all handler threads have been busy for a minute; raise withThreads, or set withHandlerTimeout"
+        : reads.stall(now);
+  }
+
+  void timedOut(Delivery delivery) {
+    abandoned.add(delivery);
+    stalled("a handler call exceeded its timeout");
+  }
+
+  private void stalled(String why) {
+    lastStall = why;
+    lastStallNanos = call.nowNanos();
+  }
+
+  boolean mayCallHandler() {
+    return abandoned.size() < MAX_ABANDONED_CALLS;
+  }
+
+  boolean isFit() {
+    return cause == null && lastStall == null;
+  }
+
+  /** Whether a {@link #check} of idle slices would change nothing. */
+  boolean isAtRest(LogStatus log) {
+    return isFit()
+        && log.caughtUp()
+        && laggingSinceNanos.isEmpty()
+        && unclaimedSinceNanos.isEmpty()
+        && !hasExhaustedDisk(log);
+  }
+
+  /** Returns why the consumer is unfit, or null. That blocks nothing once it has no slices. */
+  @Nullable Problem problem(boolean hasSlices) {
+    if (hasSlices) {
+      return cause == null ? null : Problem.of(cause);
+    }
+    return isFit()
+        ? null
+        : Problem.warning(
+            "leaves its slices to other instances: %s"
+                .formatted(cause == null ? lastStall : cause));
+  }
+}

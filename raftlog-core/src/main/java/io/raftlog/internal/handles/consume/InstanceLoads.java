@@ -1,0 +1,27 @@
+package io.raftlog.internal.handles.consume;
+
+import io.raftlog.NodeId;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Counts each instance's slices in all groups that this node assigns, for one round. */
+final class InstanceLoads {
+  private final Map<Long, NodeId> instanceByConsumer;
+  private final Map<NodeId, Integer> slices = new HashMap<>();
+
+  InstanceLoads(Map<Long, NodeId> instanceByConsumer) {
+    this.instanceByConsumer = instanceByConsumer;
+  }
+
+  /** Has no effect for a consumer that has left. */
+  void add(long consumer, int count) {
+    NodeId instance = instanceByConsumer.get(consumer);
+    if (instance != null) {
+      slices.merge(instance, count, Integer::sum);
+    }
+  }
+
+  int of(GroupMember consumer) {
+    return slices.getOrDefault(instanceByConsumer.get(consumer.id()), 0);
+  }
+}

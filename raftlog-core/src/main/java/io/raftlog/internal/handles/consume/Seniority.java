@@ -1,0 +1,45 @@
+package io.raftlog.internal.handles.consume;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a group's slices from going from one short-lived instance to the next. For a while after a
+ * consumer has left, only consumers that joined before it receive slices. Owned by the timer's
+ * thread on the leader.
+ */
+final class Seniority {
+  /** Long enough for the slices of a crashed consumer to catch up on their new owner. */
+  private static final long CAUTION_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** A consumer of this age always counts as established. */
+  private static final long ESTABLISHED_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** When a consumer last left, and when that consumer had joined. */
+  private record Departure(long leftNanos, long joinedNanos) {}
+
+  private Map<Long, Long> joinedNanos = Map.of();
+  private @Nullable Departure last;
+
+  void update(List<GroupMember> live, long nowNanos) {
+    Map<Long, Long> next = new HashMap<>();
+    live.forEach(each -> next.put(each.id(), joinedNanos.getOrDefault(each.id(), nowNanos)));
+    joinedNanos.entrySet().stream()
+        .filter(old -> !next.containsKey(old.getKey()))
+        .mapToLong(old -> nowNanos - old.getValue())
+        .min()
+        .ifPresent(age -> last = new Departure(nowNanos, nowNanos - age));
+    joinedNanos = next;
+  }
+
+  boolean isEstablished(GroupMember consumer, long nowNanos) {
+    long joined = joinedNanos.getOrDefault(consumer.id(), nowNanos);
+    return last == null
+        || nowNanos - last.leftNanos >= CAUTION_NANOS
+        || joined - last.joinedNanos <= 0
+        || nowNanos - joined >= ESTABLISHED_NANOS;
+  }
+}

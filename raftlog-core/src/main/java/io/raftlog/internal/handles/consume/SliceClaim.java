@@ -1,0 +1,192 @@
+package io.raftlog.internal.handles.consume;
+
+import io.raftlog.Batch;
+import io.raftlog.LogRecord;
+import io.raftlog.SubscriptionFencedException;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.replica.log.ControlOutcome;
+import io.raftlog.internal.replica.tables.GroupMarks;
+import io.raftlog.internal.replica.tables.Subscribed;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A consumer's ownership of one slice in the log, and the writes that it permits. Owned by the
+ * consumer's serial tasks, except that a claim in progress sets the volatile fields.
+ */
+final class SliceClaim {
+  /** Where a claimed slice continues, and what its previous owner noted about that record. */
+  record Start(long offset, AttemptNote note) {}
+
+  final SubscriptionId id;
+
+  /** The commit in flight. Commits run beside the slice's state. */
+  Slice.@Nullable Writing commit;
+
+  private final ConsumeCall call;
+  private volatile long generation;
+  private volatile long nonce;
+  private volatile boolean isClosed;
+  private long committed = -1;
+  private @Nullable DeadLetters deadLetters;
+
+  /** For each earlier slice count, the offsets that its slices had reached. */
+  private final Map<Integer, long[]> earlier = new TreeMap<>();
+
+  SliceClaim(ConsumeCall call, SubscriptionId id) {
+    this.call = call;
+    this.id = id;
+  }
+
+  /** Fences the previous owner, and finishes its last dead letter. That owner may be this one. */
+  CompletableFuture<Start> take() {
+    Optional.ofNullable(deadLetters).ifPresent(DeadLetters::close);
+    DeadLetters letters =
+        call.options().deadLetters().map(target -> new DeadLetters(call, id, target)).orElse(null);
+    deadLetters = letters;
+    if (letters == null) {
+      return claim();
+    }
+    return letters
+        .takeOver()
+        .thenCompose(done -> claim())
+        .thenCompose(
+            start ->
+                letters
+                    .settle(start.offset, this::commit)
+                    .thenApply(
+                        offset ->
+                            offset == start.offset ? start : new Start(offset, AttemptNote.NONE)))
+        .whenComplete(
+            (start, thrown) -> {
+              if (isClosed) {
+                letters.close();
+              }
+            });
+  }
+
+  private CompletableFuture<Start> claim() {
+    Subscribed known = call.log().positions().get(id);
+    if (known == null || (generation != 0 && known.generation() != generation)) {
+      return CompletableFuture.failedFuture(fenced());
+    }
+    AttemptNote found = AttemptNote.decode(known.nonce(), known.position());
+    boolean beginsWork =
+        found.kind() == AttemptNote.Kind.CLEAN && known.position() < call.log().endOffset();
+    AttemptNote note =
+        beginsWork ? new AttemptNote(AttemptNote.Kind.WORKING, found.attempts()) : found;
+    return claim(known.generation(), known.position(), note)
+        .thenApply(offset -> new Start(offset, AttemptNote.decode(known.nonce(), offset)));
+  }
+
+  private CompletableFuture<Long> claim(long replaces, long offset, AttemptNote note) {
+    long encoded = note.encode(offset, call.ports().nonce());
+    return append(new ControlRun.Claim(id, replaces, encoded, 0))
+        .thenApply(
+            outcome -> {
+              generation = outcome.inForce();
+              nonce = encoded;
+              return outcome.next();
+            });
+  }
+
+  /** To be called when {@link #take} has succeeded. */
+  void taken(long offset) {
+    committed = offset;
+    for (GroupMarks.Progress old : call.log().positions().marks().progressOf(call.group())) {
+      if (old.offset() > offset) {
+        earlier.computeIfAbsent(old.count(), count -> new long[old.count()])[old.index()] =
+            old.offset();
+      }
+    }
+  }
+
+  boolean isHeld() {
+    return committed >= 0;
+  }
+
+  /** Whether a record was handled before the slice count changed. */
+  boolean wasHandledEarlier(LogRecord record) {
+    if (earlier.isEmpty()) {
+      return false;
+    }
+    for (long[] offsets : earlier.values()) {
+      if (record.offset() < offsets[Batch.sliceOf(record, offsets.length)]) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether this instance knows of a later claim, a seek or a removal. Any thread. */
+  boolean isReplaced() {
+    Subscribed known = call.log().positions().get(id);
+    return known == null || known.generation() != generation;
+  }
+
+  CompletableFuture<?> commit(long offset) {
+    return append(new ControlRun.Position(id, generation, offset));
+  }
+
+  void committed(long offset) {
+    committed = Math.max(committed, offset);
+  }
+
+  boolean hasCommitted(long offset) {
+    return offset <= committed;
+  }
+
+  boolean hasNoted(long offset, AttemptNote note) {
+    return AttemptNote.decode(nonce, offset).equals(note);
+  }
+
+  /** Commits an offset, and stores a note about the record there. */
+  CompletableFuture<?> note(long offset, AttemptNote note) {
+    // A note changes the generation, which would fence a commit in flight.
+    CompletableFuture<?> before =
+        commit == null ? CompletableFuture.completedFuture(null) : commit.then();
+    CompletableFuture<?> reached =
+        hasCommitted(offset) ? before : CompletableFuture.allOf(before, commit(offset));
+    return hasNoted(offset, note)
+        ? reached
+        : reached.thenCompose(done -> claim(generation, offset, note));
+  }
+
+  CompletableFuture<Void> sendToDeadLetters(LogRecord record, Throwable cause) {
+    return Objects.requireNonNull(deadLetters).move(record, cause, this::commit);
+  }
+
+  private CompletableFuture<ControlOutcome> append(ControlRun run) {
+    if (isClosed) {
+      return CompletableFuture.failedFuture(fenced());
+    }
+    return call.log()
+        .append(run)
+        .thenApply(
+            outcome -> {
+              if (!outcome.isDone()) {
+                throw fenced();
+              }
+              return outcome;
+            });
+  }
+
+  private SubscriptionFencedException fenced() {
+    return new SubscriptionFencedException(call.group().toString());
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
+  /** Starts no further write. The next claim finds out what the writes in flight have done. */
+  void close() {
+    isClosed = true;
+    Optional.ofNullable(deadLetters).ifPresent(DeadLetters::close);
+  }
+}

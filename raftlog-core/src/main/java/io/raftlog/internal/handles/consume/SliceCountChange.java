@@ -1,0 +1,88 @@
+package io.raftlog.internal.handles.consume;
+
+import io.raftlog.TooManySubscriptionsException;
+import io.raftlog.internal.support.Backoff;
+import io.raftlog.internal.support.Futures;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes a group's slice count, on the consumer to which slice 0 is assigned. Owned by the
+ * consumer's serial tasks.
+ *
+ * <ol>
+ *   <li>Claim all old slices. This fences their owners, and finishes their dead letters.
+ *   <li>Release them, and append the seek that replaces them.
+ *   <li>If that fails, for example because a member runs an older version, handle the old slices'
+ *       records for a while, and start again.
+ * </ol>
+ */
+final class SliceCountChange {
+  private static final Backoff BACKOFF = Backoff.ofMillis(50, 4_000);
+
+  private final ConsumeCall call;
+  private final Executor serial;
+  private final Consumer<Throwable> onRejection;
+  private boolean hasClaimedOld;
+  private int tries;
+  private long nextTryNanos;
+  private @Nullable Problem problem;
+
+  SliceCountChange(ConsumeCall call, Executor serial, Consumer<Throwable> onRejection) {
+    this.call = call;
+    this.serial = serial;
+    this.onRejection = onRejection;
+    this.nextTryNanos = call.nowNanos();
+  }
+
+  /** Whether the old slices must be released for the next try. */
+  boolean isDue() {
+    return call.nowNanos() - nextTryNanos >= 0;
+  }
+
+  /**
+   * Takes the next step. The consumer must hold no slice, and claim none until the future
+   * completes.
+   */
+  CompletableFuture<?> step(Runnable claimOld) {
+    hasClaimedOld = !hasClaimedOld;
+    if (hasClaimedOld) {
+      claimOld.run();
+      return CompletableFuture.completedFuture(null);
+    }
+    return new Seeks(call.log(), call.ports())
+        .tryDivide(call.group(), call.options().slices(), call.options().start())
+        .whenCompleteAsync(
+            (isDone, thrown) -> ended(thrown == null ? null : Futures.cause(thrown)), serial);
+  }
+
+  /** The backoff is randomized, because the seeks of all groups of a log compete. */
+  private void ended(@Nullable Throwable cause) {
+    long nanos = cause == null ? BACKOFF.delayNanos(tries++) : BACKOFF.maxNanos();
+    nextTryNanos = call.nowNanos() + nanos / 2 + call.ports().nonce() % nanos;
+    problem =
+        cause == null
+            ? null
+            : Problem.warning(
+                "handles all records alone, because it cannot change the slice count yet: %s"
+                    .formatted(cause.getMessage()));
+    if (cause instanceof TooManySubscriptionsException) {
+      onRejection.accept(cause);
+    }
+  }
+
+  /**
+   * Starts again at step 1, because a claim failed or the change is no longer this consumer's job.
+   */
+  void reset() {
+    hasClaimedOld = false;
+    tries = 0;
+    problem = null;
+  }
+
+  @Nullable Problem problem() {
+    return problem;
+  }
+}

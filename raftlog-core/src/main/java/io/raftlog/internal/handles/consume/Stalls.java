@@ -1,0 +1,65 @@
+package io.raftlog.internal.handles.consume;
+
+import io.raftlog.ConsumeOptions;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Derives from a slice's state why it is not advancing. */
+final class Stalls {
+  /** A handler call that takes longer is reported, unless the consumer has a handler timeout. */
+  static final long HUNG_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** A read, a write or a wait for a thread that takes longer is reported. */
+  static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private Stalls() {}
+
+  /** Returns what holds up a slice's next record, or null. */
+  static @Nullable Problem ofRecord(Slice slice, ConsumeOptions options, long nowNanos) {
+    SliceBatch hung = hungBatch(slice, options, nowNanos);
+    if (hung != null) {
+      String text =
+          "the handler has not returned for a minute. A thread dump shows why; set withHandlerTimeout (handlerTimeout in Spring) to retry such calls";
+      // Any record of a batch may be the cause, so the status must not suggest one to skip.
+      return hung.size() == 1
+          ? Problem.at(hung.firstOffset(), text)
+          : Problem.of(
+              "batch of offsets %s to %s: %s"
+                  .formatted(hung.firstOffset(), hung.lastOffset(), text));
+    }
+    if (slice.isWriting(Slice.Write.DEAD_LETTER) && isSlow(slice.state, nowNanos)) {
+      return Problem.of(
+          "the dead letter for offset %s has not been acknowledged for 10 s; check the leader and the disks of log %s"
+              .formatted(slice.position, options.deadLetters().orElseThrow()));
+    }
+    return slice.isRetired ? null : slice.attempts.problem(slice.position);
+  }
+
+  static @Nullable SliceBatch hungBatch(Slice slice, ConsumeOptions options, long nowNanos) {
+    Delivery.Running call =
+        slice.state instanceof Slice.Delivering state ? state.delivery().running() : null;
+    return call != null
+            && nowNanos - call.sinceNanos() >= HUNG_NANOS
+            && options.handlerTimeout().isEmpty()
+        ? call.batch()
+        : null;
+  }
+
+  /**
+   * Returns why this instance fails to serve a slice that another instance might serve, or null.
+   */
+  static @Nullable String ofInstance(Slice slice, long nowNanos) {
+    if (slice.state instanceof Slice.Delivering state
+        && !state.delivery().hasThread()
+        && nowNanos - state.delivery().queuedNanos >= SLOW_NANOS) {
+      return "no handler thread has been free for 10 s; a thread dump shows which subscribers occupy them";
+    }
+    return isSlow(slice.state, nowNanos) || isSlow(slice.claim.commit, nowNanos)
+        ? "a claim, commit or dead letter has not been acknowledged for 10 s; check this instance's network, disk and callback executor"
+        : null;
+  }
+
+  private static boolean isSlow(Slice.@Nullable State state, long nowNanos) {
+    return state instanceof Slice.Writing write && nowNanos - write.sinceNanos() >= SLOW_NANOS;
+  }
+}

@@ -1,0 +1,117 @@
+package io.raftlog.internal.handles.consume;
+
+import io.raftlog.ConsumerStatus;
+import io.raftlog.internal.support.RateLimit;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Builds and logs a consumer's status. Owned by its serial tasks; any thread may read the status.
+ */
+final class StatusReporter {
+  private static final Logger LOG = LoggerFactory.getLogger(StatusReporter.class);
+
+  private record Snapshot(
+      ConsumerStatus.State state, List<Integer> slices, @Nullable Problem problem) {}
+
+  private final ConsumeCall call;
+  private final SliceWork work;
+  private final RateLimit warnings = RateLimit.forWarnings();
+  private volatile Snapshot last = new Snapshot(ConsumerStatus.State.STANDBY, List.of(), null);
+
+  StatusReporter(ConsumeCall call, SliceWork work) {
+    this.call = call;
+    this.work = work;
+  }
+
+  ConsumerStatus current() {
+    Snapshot now = last;
+    return new ConsumerStatus(
+        call.group().toString(),
+        call.ports().self(),
+        now.state,
+        now.slices,
+        work.handled.sum(),
+        work.retries.failures.get(),
+        work.retries.deadLetters.get(),
+        now.problem == null ? OptionalLong.empty() : now.problem.offset(),
+        now.problem == null ? "" : now.problem.text());
+  }
+
+  /** Reports the most urgent problem, of a slice or of the whole consumer. */
+  void update(Collection<Slice> slices, long leaseEndNanos, @Nullable Problem... ofConsumer) {
+    long now = call.nowNanos();
+    Problem worst = null;
+    List<Integer> owned = new ArrayList<>();
+    for (Slice slice : slices) {
+      worst = worse(worst, Stalls.ofRecord(slice, call.options(), now));
+      if (slice.claim.isHeld()) {
+        owned.add(slice.index);
+      }
+    }
+    for (Problem problem : ofConsumer) {
+      worst = worse(worst, problem);
+    }
+    if (worst == null && now - leaseEndNanos >= Stalls.SLOW_NANOS) {
+      worst =
+          Problem.warning(
+              "has not heard from the log's leader for 10 s; check that this instance can reach a majority of the members");
+    }
+    if (!owned.equals(last.slices)
+        && slices.stream().allMatch(slice -> slice.claim.isHeld() && !slice.isRetired)) {
+      LOG.info(
+          "{} owns {} of {} slices: {}",
+          call.label(),
+          owned.size(),
+          call.options().slices(),
+          owned);
+    }
+    ConsumerStatus.State usual =
+        owned.isEmpty() ? ConsumerStatus.State.STANDBY : ConsumerStatus.State.ACTIVE;
+    last =
+        new Snapshot(
+            worst != null && worst.isBlocking() ? ConsumerStatus.State.BLOCKED : usual,
+            owned,
+            worst);
+    // A retry that ends with a dead letter logs each attempt itself.
+    if (worst != null && (worst.isBlocking() || worst.offset().isEmpty()) && warnings.isDue(now)) {
+      LOG.warn(
+          "{} state={}{}: {}",
+          call.label(),
+          last.state,
+          worst.offset().isPresent() ? " offset=" + worst.offset().getAsLong() : "",
+          worst.text());
+    }
+  }
+
+  private static @Nullable Problem worse(@Nullable Problem first, @Nullable Problem second) {
+    return first == null || (second != null && Problem.URGENCY.compare(second, first) < 0)
+        ? second
+        : first;
+  }
+
+  void stopped(@Nullable Throwable failure) {
+    last =
+        new Snapshot(
+            ConsumerStatus.State.STOPPED,
+            List.of(),
+            failure == null ? null : Problem.of(failure.toString()));
+  }
+
+  boolean isStopped() {
+    return last.state == ConsumerStatus.State.STOPPED;
+  }
+
+  boolean hasProblem() {
+    return last.problem != null;
+  }
+
+  boolean ownsSlices() {
+    return !last.slices.isEmpty();
+  }
+}

@@ -1,0 +1,122 @@
+package io.raftlog.internal.replica.tables;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BiPredicate;
+
+/**
+ * What a {@link PositionTable} stores about a consumer group besides its slices. Each mark is an
+ * internal subscription that holds back no trim, so checkpoints and clients carry it like any
+ * other. Changed by the loop thread; any thread may read.
+ *
+ * <ul>
+ *   <li>{@code mark:GROUP:paused} exists while the group is paused.
+ *   <li>{@code mark:GROUP:COUNT:INDEX} describes a slice of an earlier slice count. Its generation
+ *       field holds the offset that the slice had reached.
+ * </ul>
+ *
+ * <p>GROUP is a name-based UUID, because a group's name may fill the whole id or contain slashes.
+ */
+public final class GroupMarks {
+  private static final String PREFIX = ProducerId.internal("mark:").toString();
+  private static final int PARTS_OF_PROGRESS = 4;
+
+  /** Slice {@code index} of {@code count} has handled its records before {@code offset}. */
+  public record Progress(int count, int index, long offset) {}
+
+  private final Map<SubscriptionId, Subscribed> table;
+
+  GroupMarks(Map<SubscriptionId, Subscribed> table) {
+    this.table = table;
+  }
+
+  /** The id under which a group's pause is stored. */
+  public static SubscriptionId pauseOf(SubscriptionId group) {
+    return id(group, "paused");
+  }
+
+  private static SubscriptionId id(SubscriptionId group, String suffix) {
+    return new SubscriptionId(
+        ProducerId.internal("mark:" + keyOf(group.toString()) + ":" + suffix));
+  }
+
+  private static String keyOf(String group) {
+    return UUID.nameUUIDFromBytes(group.getBytes(UTF_8)).toString();
+  }
+
+  public boolean isPaused(SubscriptionId group) {
+    return table.containsKey(pauseOf(group));
+  }
+
+  void setPaused(SubscriptionId group, boolean isPaused) {
+    table.compute(pauseOf(group), (id, old) -> isPaused ? mark(1) : null);
+  }
+
+  private static Subscribed mark(long value) {
+    return new Subscribed(value, 0, Long.MAX_VALUE);
+  }
+
+  /** Counts the marks of all groups. */
+  public int count() {
+    return (int) table.keySet().stream().filter(GroupMarks::isMark).count();
+  }
+
+  private static boolean isMark(SubscriptionId id) {
+    return id.name().isInternal() && id.toString().startsWith(PREFIX);
+  }
+
+  /** Returns how far a group's earlier slices had come, in no order. */
+  public List<Progress> progressOf(SubscriptionId group) {
+    String wanted = keyOf(group.toString());
+    return List.copyOf(find((key, progress) -> key.equals(wanted)).values());
+  }
+
+  void addProgress(SubscriptionId slice, long offset) {
+    table.merge(
+        id(slice.group(), slice.sliceCount() + ":" + slice.sliceIndex()),
+        mark(offset),
+        (old, added) -> old.generation() > offset ? old : added);
+  }
+
+  void dropProgress(SubscriptionId group) {
+    String wanted = keyOf(group.toString());
+    find((key, progress) -> key.equals(wanted)).keySet().forEach(table::remove);
+  }
+
+  /** Drops the progress of all earlier slices, for a backup that lowers committed offsets. */
+  public void dropProgress() {
+    find((key, progress) -> true).keySet().forEach(table::remove);
+  }
+
+  /** Finds the marks that all current slices have passed, given each group's lowest offset. */
+  Set<SubscriptionId> obsolete(Map<String, Long> lowestByGroup) {
+    Map<String, Long> lowest = new HashMap<>();
+    lowestByGroup.forEach((group, offset) -> lowest.merge(keyOf(group), offset, Math::min));
+    return find((key, progress) -> progress.offset() <= lowest.getOrDefault(key, Long.MAX_VALUE))
+        .keySet();
+  }
+
+  private Map<SubscriptionId, Progress> find(BiPredicate<String, Progress> test) {
+    Map<SubscriptionId, Progress> found = new HashMap<>();
+    table.forEach(
+        (id, mark) -> {
+          String[] parts = isMark(id) ? id.toString().split(":", -1) : new String[0];
+          if (parts.length == PARTS_OF_PROGRESS) {
+            Progress progress =
+                new Progress(
+                    Integer.parseInt(parts[2]), Integer.parseInt(parts[3]), mark.generation());
+            if (test.test(parts[1], progress)) {
+              found.put(id, progress);
+            }
+          }
+        });
+    return found;
+  }
+}

@@ -1,0 +1,20 @@
+package io.raftlog.internal.support;
+
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/** Assigns records to slices. Stored offsets depend on the result, so it never changes. */
+public final class Slicing {
+  private Slicing() {}
+
+  public static int sliceOf(@Nullable ByteBuffer key, long offset, int slices) {
+    if (key == null) {
+      return (int) (offset % slices);
+    }
+    CRC32C crc = new CRC32C();
+    crc.update(key);
+    // A CRC is linear: without mixing, the keys "a" to "z" reach only 2 of 4 slices.
+    return (int) (((crc.getValue() * 0x9E3779B97F4A7C15L) >>> 32) % slices);
+  }
+}
