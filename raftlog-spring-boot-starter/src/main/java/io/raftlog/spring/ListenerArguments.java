@@ -34,6 +34,7 @@ final class ListenerArguments {
 
   private final List<Reader> readers = new ArrayList<>();
   private final boolean isBatch;
+  private final TypeRules rules;
   private int payloadIndex = -1;
 
   /** Throws {@link IllegalArgumentException} for parameters that no record can fill. */
@@ -45,6 +46,7 @@ final class ListenerArguments {
       PayloadConverter converter,
       TypeRules rules) {
     this.isBatch = isBatch;
+    this.rules = rules;
     int payloads = 0;
     boolean getsRecord =
         Stream.of(method.getGenericParameterTypes())
@@ -71,6 +73,17 @@ final class ListenerArguments {
     Assert.isTrue(
         !readers.isEmpty() && payloads <= 1,
         "it must take a payload, a LogRecord, or both; other parameters need @RaftLogKey or @RaftLogHeader");
+  }
+
+  TypeRules rules() {
+    return rules;
+  }
+
+  /** Returns the reader of the payload parameter, if the method has one. */
+  Optional<PayloadReader> payload() {
+    return payloadIndex < 0
+        ? Optional.empty()
+        : Optional.of((PayloadReader) readers.get(payloadIndex));
   }
 
   /** Finds a record's key or one of its headers. */

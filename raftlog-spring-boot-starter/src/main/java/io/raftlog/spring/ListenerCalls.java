@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 final class ListenerCalls {
   private static final Logger LOG = LoggerFactory.getLogger(ListenerCalls.class);
 
-  private final ListenerMethod listener;
+  private final ListenerRoutes listener;
   private final Observations observations;
 
   private final @Nullable ClassLoader classLoader;
@@ -27,10 +27,14 @@ final class ListenerCalls {
   private volatile @Nullable UnconvertibleException lastUnconvertible;
 
   ListenerCalls(
-      ListenerMethod listener, Observations observations, @Nullable ClassLoader classLoader) {
+      ListenerRoutes listener, Observations observations, @Nullable ClassLoader classLoader) {
     this.listener = listener;
     this.observations = observations;
     this.classLoader = classLoader;
+  }
+
+  String name() {
+    return listener.name();
   }
 
   void handle(List<LogRecord> records) throws Exception {
@@ -40,9 +44,11 @@ final class ListenerCalls {
     callers.put(thread, true);
     try {
       List<PayloadReader.Skipped> unknown = new ArrayList<>();
-      Object[] arguments = listener.arguments().of(records, unknown);
-      if (arguments != null) {
-        observations.call(listener, records, arguments);
+      for (ListenerRoutes.Run run : listener.split(records, unknown)) {
+        Object[] arguments = run.method().arguments().of(run.records(), unknown);
+        if (arguments != null) {
+          observations.call(run.method(), run.records(), arguments);
+        }
       }
       unknown.forEach(this::skip); // Only now, because a failed batch is redelivered.
       handled.addAndGet((long) records.size() - unknown.size());
@@ -65,7 +71,8 @@ final class ListenerCalls {
       warnings.add(
           listener.name(),
           count ->
-              LOG.warn("log={} listener={} {}", listener.log(), listener.name(), skipProblem()));
+              LOG.warn(
+                  "log={} listener={} {}", listener.first().log(), listener.name(), skipProblem()));
     }
   }
 

@@ -83,7 +83,7 @@ final class ListenerLoop implements Runnable {
     this.listener = listener;
     this.calls = calls;
     this.retries = retries;
-    label = "node=" + node.id() + " log=" + listener.log() + " listener=" + listener.name();
+    label = "node=" + node.id() + " log=" + listener.log() + " listener=" + calls.name();
     attachment =
         new ListenerAttachment(
             listener,
@@ -109,7 +109,7 @@ final class ListenerLoop implements Runnable {
   ListenerStatus status() {
     Activity now = currentActivity();
     return new ListenerStatus(
-        listener.name(),
+        calls.name(),
         listener.log(),
         listener.subscription(),
         now.state(),
@@ -231,10 +231,7 @@ final class ListenerLoop implements Runnable {
     try {
       for (long polls = 0; missingLogProblem().isPresent(); polls++) {
         if (polls % POLLS_PER_WARNING == (node instanceof RaftLogClient ? POLLS_TO_CONNECT : 0)) {
-          missingLogProblem()
-              .ifPresent(
-                  problem ->
-                      LOG.warn("{} {}; the available logs are {}", label, problem, node.logs()));
+          missingLogProblem().ifPresent(this::warnOfMissingLog);
         }
         pause(POLL);
       }
@@ -268,6 +265,14 @@ final class ListenerLoop implements Runnable {
         .filter(id -> !id.isEmpty() && node.findLog(id).isEmpty())
         .findFirst()
         .map(id -> "waits for log \"%s\"%s".formatted(id, whyMissing()));
+  }
+
+  private void warnOfMissingLog(String problem) {
+    if (node instanceof RaftLogClient client && client.member().isEmpty()) {
+      LOG.warn("{} {}", label, problem); // A disconnected client cannot tell which logs exist.
+    } else {
+      LOG.warn("{} {}; the available logs are {}", label, problem, node.logs());
+    }
   }
 
   private String whyMissing() {

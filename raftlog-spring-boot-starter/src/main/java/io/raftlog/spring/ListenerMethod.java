@@ -130,6 +130,15 @@ record ListenerMethod(
     return !subscription.isEmpty();
   }
 
+  boolean sharesSubscriptionWith(ListenerMethod other) {
+    return isDurable() && log.equals(other.log) && subscription.equals(other.subscription);
+  }
+
+  /** Whether the method's attributes come from its class. */
+  boolean isHandler() {
+    return AnnotatedElementUtils.hasAnnotation(method, RaftLogHandler.class);
+  }
+
   boolean startsAtEnd() {
     return annotation.start() == RaftLogListener.Start.LATEST;
   }

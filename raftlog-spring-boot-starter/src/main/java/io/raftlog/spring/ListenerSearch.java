@@ -1,11 +1,13 @@
 package io.raftlog.spring;
 
 import java.io.IOException;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -81,8 +83,27 @@ final class ListenerSearch {
 
   /** Any thread. */
   Map<Method, RaftLogListener> listenersIn(String beanName, Class<?> type) {
-    MethodIntrospector.MetadataLookup<RaftLogListener> lookup =
-        method -> AnnotatedElementUtils.findMergedAnnotation(method, RaftLogListener.class);
+    RaftLogListener shared =
+        AnnotatedElementUtils.findMergedAnnotation(type, RaftLogListener.class);
+    Map<Method, RaftLogListener> methods =
+        new HashMap<>(methodsWith(RaftLogListener.class, beanName, type));
+    Set<Method> handlers = methodsWith(RaftLogHandler.class, beanName, type).keySet();
+    if (handlers.isEmpty() != (shared == null)) {
+      throw StartFailure.ofListener(
+          beanName,
+          "@RaftLogListener on the class and @RaftLogHandler on its methods must be used together",
+          null);
+    }
+    if (shared != null) {
+      handlers.forEach(method -> methods.putIfAbsent(method, shared));
+    }
+    return methods;
+  }
+
+  private <A extends Annotation> Map<Method, A> methodsWith(
+      Class<A> annotation, String beanName, Class<?> type) {
+    MethodIntrospector.MetadataLookup<A> lookup =
+        method -> AnnotatedElementUtils.findMergedAnnotation(method, annotation);
     try {
       return MethodIntrospector.selectMethods(type, lookup);
     } catch (IllegalStateException | LinkageError e) {
@@ -106,7 +127,8 @@ final class ListenerSearch {
   }
 
   private static boolean declaresListener(AnnotationMetadata type) {
-    return type.hasAnnotatedMethods(RaftLogListener.class.getName());
+    return type.hasAnnotatedMethods(RaftLogListener.class.getName())
+        || type.isAnnotated(RaftLogListener.class.getName());
   }
 
   /** Before a lazy bean exists, Spring knows only the return type of its {@code @Bean} method. */

@@ -4,7 +4,8 @@ package io.raftlog.spring;
  * The status of a {@link RaftLogListener} in this process. The counts begin when the process
  * starts.
  *
- * @param name the listener's name, as {@code bean.method}
+ * @param name the listener's name, as {@code bean.method}, or {@code bean.first+second} if it has
+ *     several methods
  * @param log the id of the log
  * @param subscription the name of the consumer group; empty if the listener has none
  * @param state what the listener is doing

@@ -141,6 +141,19 @@ final class PayloadReader implements ListenerArguments.Reader {
         : readKnown(record, name, known);
   }
 
+  /** Returns the type names that select this parameter among the methods of one listener. */
+  List<String> typeNames() {
+    return Stream.concat(
+            acceptedNames().stream(),
+            concreteClasses(raw).flatMap(each -> TypeNames.of(each).stream()))
+        .distinct()
+        .toList();
+  }
+
+  boolean isSupertypeOf(Class<?> other) {
+    return raw.isAssignableFrom(other);
+  }
+
   private Collection<String> acceptedNames() {
     return subclasses.isEmpty() ? names : subclasses.keySet();
   }
@@ -241,7 +254,7 @@ final class PayloadReader implements ListenerArguments.Reader {
     return reported.size() < MAX_REPORTED_NAMES && reported.add(cut(name));
   }
 
-  private static String cut(String name) {
+  static String cut(String name) {
     return name.substring(0, Math.min(name.length(), MAX_NAME_CHARS)).replace('\n', ' ');
   }
 }

@@ -10,6 +10,7 @@ import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
@@ -45,6 +46,25 @@ final class Payloads {
               .formatted(value.getClass().getName(), e.getMessage()),
           e);
     }
+  }
+
+  /** Accepts only types with a stable encoding, because equal keys must reach the same slice. */
+  static byte[] writeKey(Object key) {
+    if (key instanceof byte[] bytes) {
+      return bytes;
+    }
+    if (key instanceof ByteBuffer buffer) {
+      return copy(buffer);
+    }
+    if (key instanceof Enum<?> constant) {
+      return constant.name().getBytes(UTF_8);
+    }
+    Assert.isTrue(
+        key instanceof CharSequence || key instanceof Number || key instanceof UUID,
+        () ->
+            "cannot use %s as a key; pass a String, number, UUID, enum constant, byte[] or ByteBuffer"
+                .formatted(key.getClass().getName()));
+    return key.toString().getBytes(UTF_8);
   }
 
   /**

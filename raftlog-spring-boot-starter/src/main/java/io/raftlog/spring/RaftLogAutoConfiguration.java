@@ -9,6 +9,8 @@ import io.raftlog.admin.AdminServer;
 import io.raftlog.spring.internal.InstanceHealth;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -43,6 +45,8 @@ import org.springframework.util.ClassUtils;
 @EnableConfigurationProperties({RaftLogProperties.class, AddedProperties.class})
 @Import(LogBeans.class)
 public final class RaftLogAutoConfiguration {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftLogAutoConfiguration.class);
+
   RaftLogAutoConfiguration() {}
 
   @Bean
@@ -224,13 +228,13 @@ public final class RaftLogAutoConfiguration {
   @ConditionalOnMissingBean
   @ConditionalOnProperty(name = "raftlog.admin.enabled", havingValue = "true")
   @Conditional(Conditions.Admin.class)
-  AdminServer raftLogAdminServer(
+  @Nullable AdminServer raftLogAdminServer(
       RaftLogs logs, RaftLogProperties properties, BundleCertificates bundles) {
     if (!(logs instanceof RaftLogNode node)) {
-      throw new StartFailure(
-          "this instance is a client, and only members have an admin endpoint",
-          "Set raftlog.admin.enabled=true only on members, for instance by RAFTLOG_ADMIN_ENABLED.",
-          null);
+      LOG.info(
+          "client={} ignores raftlog.admin.enabled=true, because only members have an admin endpoint",
+          logs.id());
+      return null;
     }
     return StartFailure.ofProperties(
         () -> NodeBuilders.admin(node, properties.admin(), bundles).start());

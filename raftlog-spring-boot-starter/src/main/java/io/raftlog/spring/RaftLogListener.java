@@ -22,11 +22,15 @@ import java.lang.annotation.Target;
  * RaftLogHeader}. It returns {@code void}, or a {@link java.util.concurrent.CompletionStage} that
  * the starter waits for. If the method fails, the record is redelivered.
  *
+ * <p>For one listener with a method for each record type, annotate the class, and mark the methods
+ * with {@link RaftLogHandler}. Methods of one bean that have the same log and subscription also
+ * form one listener; their other attributes must then be equal.
+ *
  * <p>String attributes may contain <code>${placeholders}</code> and <code>#{expressions}</code>.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
+@Target({ElementType.METHOD, ElementType.TYPE, ElementType.ANNOTATION_TYPE})
 public @interface RaftLogListener {
   /**
    * {@return the id of the log to consume} If the log does not exist yet, the listener waits for
@@ -105,9 +109,10 @@ public @interface RaftLogListener {
   enum UnknownTypes {
     /**
      * Uses {@code raftlog.listener.unknown-types}. If that is not set, a class with {@link
-     * RaftLogType} ignores the record, and a sealed type fails. Any other class receives the record
-     * if the JSON has more than half of the class's fields. Otherwise the record goes to the
-     * dead-letter log, or is skipped with a warning if there is no such log.
+     * RaftLogType} ignores the record, and a sealed type or a listener with a method for each type
+     * fails. Any other class receives the record if the JSON has more than half of the class's
+     * fields. Otherwise the record goes to the dead-letter log, or is skipped with a warning if
+     * there is no such log.
      */
     DEFAULT,
     /**
@@ -119,7 +124,8 @@ public @interface RaftLogListener {
     SKIP,
     /**
      * Converts the payload to the parameter's class, even if fields are missing. A class with
-     * {@link RaftLogType} still ignores the record, and a sealed type still fails.
+     * {@link RaftLogType} still ignores the record, and a sealed type or a listener with a method
+     * for each type still fails.
      */
     CONVERT
   }

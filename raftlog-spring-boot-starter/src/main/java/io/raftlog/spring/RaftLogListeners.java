@@ -7,6 +7,7 @@ import io.raftlog.RaftLogs;
 import io.raftlog.spi.LogObserver;
 import io.raftlog.spring.RaftLogListener.UnknownTypes;
 import java.lang.reflect.Method;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -90,7 +91,7 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
    */
   public Map<String, Long> skipped() {
     Map<String, Long> counts = new LinkedHashMap<>();
-    loops.forEach(loop -> counts.merge(loop.listener().name(), loop.calls().skipped(), Long::sum));
+    loops.forEach(loop -> counts.merge(loop.calls().name(), loop.calls().skipped(), Long::sum));
     return counts;
   }
 
@@ -99,7 +100,7 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
     lock.lock();
     try {
       onListener = onListener.andThen(action);
-      loops.forEach(loop -> action.accept(loop.listener().name()));
+      loops.forEach(loop -> action.accept(loop.calls().name()));
     } finally {
       lock.unlock();
     }
@@ -119,10 +120,7 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
     List<String> names = List.of(beans.getBeanNamesForType(Object.class));
     names.forEach(search::createIfItMayListen);
     for (String name : names) {
-      search
-          .listenersOf(name)
-          .forEach(
-              (method, annotation) -> add(name, () -> beans.getBean(name), method, annotation));
+      addBean(name, () -> beans.getBean(name), search.listenersOf(name));
     }
     // For lazy beans that the search has missed. Added last, so it gets the proxy of a bean that
     // has one.
@@ -133,50 +131,75 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
             if (!beans.containsSingleton(name)
                 && beans.containsBeanDefinition(name)
                 && beans.getMergedBeanDefinition(name).isSingleton()) {
-              search
-                  .listenersIn(name, AopProxyUtils.ultimateTargetClass(bean))
-                  .forEach((method, annotation) -> add(name, () -> bean, method, annotation));
+              addBean(
+                  name,
+                  () -> bean,
+                  search.listenersIn(name, AopProxyUtils.ultimateTargetClass(bean)));
             }
             return bean;
           }
         });
   }
 
-  private void add(
-      String beanName, Supplier<Object> bean, Method method, RaftLogListener annotation) {
+  private void addBean(
+      String beanName, Supplier<Object> bean, Map<Method, RaftLogListener> annotated) {
+    if (annotated.isEmpty()) {
+      return;
+    }
     lock.lock();
     try {
-      Assert.isTrue(beans.isSingleton(beanName), "its bean must be a singleton");
-      ListenerMethod listener =
-          ListenerMethod.of(
-              beanName,
-              bean.get(),
-              method,
-              annotation,
-              this::resolve,
-              converter,
-              unknownTypes,
-              typesByLog);
-      for (ListenerStatus other : statuses()) {
-        boolean same =
-            other.log().equals(listener.log())
-                && other.subscription().equals(listener.subscription());
-        Assert.isTrue(
-            !same || !listener.isDurable(),
-            other.name() + " has the same subscription; give each listener on a log its own name");
-      }
-      ListenerCalls calls = new ListenerCalls(listener, observations, beans.getBeanClassLoader());
-      ListenerLoop loop = new ListenerLoop(node, listener, calls, properties.listener());
-      loops.add(loop);
-      onListener.accept(listener.name());
-      if (running) {
-        run(List.of(loop));
-      }
-    } catch (IllegalArgumentException | IllegalStateException | BeanExpressionException e) {
-      throw StartFailure.ofListener(
-          beanName + "." + method.getName(), String.valueOf(e.getMessage()), e);
+      List<ListenerMethod> methods =
+          annotated.entrySet().stream()
+              .map(each -> inspect(beanName, bean, each.getKey(), each.getValue()))
+              .sorted(Comparator.comparing(ListenerMethod::name))
+              .toList();
+      checked(beanName, () -> ListenerRoutes.of(beanName, methods)).forEach(this::add);
     } finally {
       lock.unlock();
+    }
+  }
+
+  private ListenerMethod inspect(
+      String beanName, Supplier<Object> bean, Method method, RaftLogListener annotation) {
+    return checked(
+        beanName + "." + method.getName(),
+        () -> {
+          Assert.isTrue(beans.isSingleton(beanName), "its bean must be a singleton");
+          ListenerMethod listener =
+              ListenerMethod.of(
+                  beanName,
+                  bean.get(),
+                  method,
+                  annotation,
+                  this::resolve,
+                  converter,
+                  unknownTypes,
+                  typesByLog);
+          for (ListenerLoop other : loops) {
+            Assert.isTrue(
+                !listener.sharesSubscriptionWith(other.listener()),
+                "%s has the same subscription; give each bean its own subscription, or move the methods into one bean"
+                    .formatted(other.calls().name()));
+          }
+          return listener;
+        });
+  }
+
+  private static <T> T checked(String listenerName, Supplier<T> step) {
+    try {
+      return step.get();
+    } catch (IllegalArgumentException | IllegalStateException | BeanExpressionException e) {
+      throw StartFailure.ofListener(listenerName, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private void add(ListenerRoutes listener) {
+    ListenerCalls calls = new ListenerCalls(listener, observations, beans.getBeanClassLoader());
+    ListenerLoop loop = new ListenerLoop(node, listener.first(), calls, properties.listener());
+    loops.add(loop);
+    onListener.accept(listener.name());
+    if (running) {
+      run(List.of(loop));
     }
   }
 
@@ -247,8 +270,7 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
   }
 
   private void startThread(ListenerLoop loop) {
-    Thread thread =
-        new Thread(loop, "raftlog-" + node.id() + "-listener-" + loop.listener().name());
+    Thread thread = new Thread(loop, "raftlog-" + node.id() + "-listener-" + loop.calls().name());
     thread.setDaemon(true);
     threads.put(loop, thread);
     thread.start();

@@ -128,9 +128,34 @@ public final class RaftLogTemplate implements AutoCloseable {
     return appendAll(logId, Collections.singletonList(value), timeout);
   }
 
+  /**
+   * Appends one record with a key, like {@link #append(String, Object)}. Listeners receive records
+   * with the same key in order, and can read the key with {@link RaftLogKey}.
+   *
+   * @param logId the id of the log
+   * @param key a {@code byte[]} or {@code ByteBuffer}; a string, number, {@code UUID} or enum
+   *     constant, which is stored as UTF-8 text; or null to set no key
+   * @param value the value, which is converted as by {@link #typedMessage}
+   * @return a future that completes with the record's offset when a majority has stored it
+   * @throws IllegalArgumentException if the key or the value cannot be converted
+   */
+  public CompletableFuture<AppendResult> appendWithKey(
+      String logId, @Nullable Object key, Object value) {
+    return send(logId, key, Collections.singletonList(value), null);
+  }
+
+  /**
+   * Appends one record with a key, like {@link #appendWithKey(String, Object, Object)}, but with
+   * the timeout of {@link #append(String, Object, Duration)}.
+   */
+  public CompletableFuture<AppendResult> appendWithKey(
+      String logId, @Nullable Object key, Object value, Duration timeout) {
+    return send(logId, key, Collections.singletonList(value), requirePositive(timeout));
+  }
+
   /** Appends one record for each value, atomically; see {@link #append(String, Object)}. */
   public CompletableFuture<AppendResult> appendAll(String logId, List<?> values) {
-    return send(logId, values, null);
+    return send(logId, null, values, null);
   }
 
   /**
@@ -138,20 +163,28 @@ public final class RaftLogTemplate implements AutoCloseable {
    * Object, Duration)}.
    */
   public CompletableFuture<AppendResult> appendAll(String logId, List<?> values, Duration timeout) {
+    return send(logId, null, values, requirePositive(timeout));
+  }
+
+  private static Duration requirePositive(Duration timeout) {
     if (timeout.isNegative() || timeout.isZero()) {
       throw new IllegalArgumentException("timeout must be positive, but was " + timeout);
     }
-    return send(logId, values, timeout);
+    return timeout;
   }
 
   private CompletableFuture<AppendResult> send(
-      String logId, List<?> values, @Nullable Duration timeout) {
+      String logId, @Nullable Object key, List<?> values, @Nullable Duration timeout) {
     if (values.isEmpty()) {
       throw new IllegalArgumentException("values must not be empty");
     }
     Objects.requireNonNull(logId, "logId must not be null");
     try {
-      List<Message> messages = values.stream().map(this::typedMessage).toList();
+      List<Message> messages =
+          values.stream()
+              .map(this::typedMessage)
+              .map(message -> key == null ? message : message.withKey(Payloads.writeKey(key)))
+              .toList();
       RaftLog log = node.log(logId);
       beforeAppend.accept(log);
       LazyProducer producer = producerOf(log);

@@ -35,7 +35,7 @@ final class StartFailure extends IllegalStateException {
     }
   }
 
-  static StartFailure ofListener(String name, String reason, Throwable cause) {
+  static StartFailure ofListener(String name, String reason, @Nullable Throwable cause) {
     return new StartFailure(
         "@RaftLogListener " + name + ": " + reason, "Correct the listener.", cause);
   }

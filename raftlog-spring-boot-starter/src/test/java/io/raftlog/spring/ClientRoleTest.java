@@ -382,7 +382,6 @@ class ClientRoleTest {
     "client.token=${UNSET}, placeholder in raftlog.client.token",
     "client.tls-bundle=a client.without-tls=true, set only one of",
     "RAFTLOG_CLIENT_CLOSE_TIMEOUT=-1s, closeTimeout must not be negative",
-    "admin.enabled=true, only members have an admin endpoint",
     "in-memory=true, needs exactly one of raftlog.serve.rules-file",
     "in-memory=true serve.token=short, at least 16 characters",
     "in-memory=true serve.token=0123456789abcdef serve.rules-file=rules, needs exactly one"

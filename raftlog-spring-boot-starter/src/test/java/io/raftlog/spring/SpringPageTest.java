@@ -58,6 +58,7 @@ class SpringPageTest {
                 context.register(service);
               },
               "NODE=",
+              "admin.enabled=true", // A client ignores the members' settings.
               "cluster=in-memory",
               "servers=" + member.getBean(ClientEndpoint.class).address(),
               "client.token=" + token)) {

@@ -1,0 +1,20 @@
+package io.raftlog.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Marks the method for one record type in a class that is annotated with {@link RaftLogListener}.
+ * The methods form one listener, so records of different types stay in order.
+ *
+ * <p>A record goes to the method whose payload class its {@linkplain RaftLogType type header}
+ * names. One method may take no payload class, but for example a {@link io.raftlog.LogRecord} or a
+ * {@code String}. That default method receives all other records.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
+public @interface RaftLogHandler {}
