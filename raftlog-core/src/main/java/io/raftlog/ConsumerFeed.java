@@ -5,7 +5,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A running consumer, returned by {@link RaftLog#consume}. Thread-safe. An exception from the
  * handler does not stop it. After {@link #close}, the consumer finishes its current handler calls,
- * commits, and hands its slices over to other instances.
+ * commits, and hands its slices over to other instances. It waits at most 30 seconds for a handler
+ * call.
  */
 public interface ConsumerFeed extends Feed {
   /** {@return the consumer's current status} */

@@ -16,8 +16,8 @@ import java.util.OptionalLong;
  * @param deadLetters the number of records that were sent to the dead-letter log
  * @param blockedOffset the offset of a record that holds up a slice, for {@link RaftLog#skip};
  *     empty if no single record is known to be the cause
- * @param problem why the consumer is blocked or retrying, or else empty. It names only the class of
- *     a handler's exception, because the message may contain a payload
+ * @param problem why the consumer is blocked, retrying or without slices, or else empty. It names
+ *     only the class of a handler's exception, because the message may contain a payload
  */
 public record ConsumerStatus(
     String name,

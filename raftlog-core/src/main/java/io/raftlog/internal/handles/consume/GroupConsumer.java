@@ -50,7 +50,6 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
   private static final long SKIP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final long CLAIM_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-  private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
 
   private final ConsumeCall call;
   private final long id;
@@ -88,7 +87,7 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
   private final GroupCreation creation;
 
   /** The last attempt to create the subscription or to change its slice count. */
-  private CompletableFuture<?> creating = DONE;
+  private CompletableFuture<?> creating = CompletableFuture.completedFuture(null);
 
   /** Holds this instance's appends until the subscription exists. */
   private final AppendGate gate;
@@ -317,12 +316,10 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
         || !hasDeadLetterLog()) {
       return false;
     }
-    for (Slice slice : slices.values()) {
-      if (!slice.isAtRest(logStatus.endOffset()) || isOld(slice)) {
-        return false;
-      }
-    }
-    return granted().equals(presence.held()) && granted().cardinality() == slices.size();
+    return slices.values().stream()
+            .allMatch(slice -> slice.isAtRest(logStatus.endOffset()) && !isOld(slice))
+        && granted().equals(presence.held())
+        && granted().cardinality() == slices.size();
   }
 
   private void look(LogStatus logStatus) {
@@ -407,7 +404,7 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
 
   private void retireIfLost(Slice slice, BitSet granted) {
     boolean isFenced = slice.isFenced();
-    if (isFenced && isTrimmed(slice)) {
+    if (isFenced && slice.claim.isTrimmed()) {
       nextClaimNanos = call.nowNanos() + SKIP_NANOS;
     }
     if (isFenced
@@ -429,11 +426,6 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
 
   private boolean hasLease() {
     return call.nowNanos() - leaseEndNanos < 0;
-  }
-
-  private boolean isTrimmed(Slice slice) {
-    long committed = call.log().positions().positionOf(slice.claim.id);
-    return committed >= 0 && committed < call.log().startOffset();
   }
 
   private BitSet granted() {

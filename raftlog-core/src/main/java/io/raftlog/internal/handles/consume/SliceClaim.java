@@ -106,6 +106,12 @@ final class SliceClaim {
     }
   }
 
+  /** Whether the record at the committed offset has been trimmed. */
+  boolean isTrimmed() {
+    long offset = call.log().positions().positionOf(id);
+    return offset >= 0 && offset < call.log().startOffset();
+  }
+
   boolean isHeld() {
     return committed >= 0;
   }

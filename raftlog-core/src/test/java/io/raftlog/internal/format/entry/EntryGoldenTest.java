@@ -124,4 +124,19 @@ class EntryGoldenTest {
   private static String file(EntryKind kind) {
     return "entry/" + kind.name().toLowerCase(Locale.ROOT);
   }
+
+  @Test
+  void shouldWriteAndReadTheGoldenBytesOfPausesAndReslicing() {
+    SubscriptionId group = SubscriptionId.of("mails");
+    List<ControlRun> seeks =
+        List.of(
+            new ControlRun.Seek(1, 2, group, ControlRun.Seek.Mode.PAUSE, 0, 0),
+            new ControlRun.Seek(3, 4, group, ControlRun.Seek.Mode.RESUME, 0, 0),
+            new ControlRun.Seek(5, 6, group, ControlRun.Seek.Mode.RESLICE, 7, 0));
+
+    GoldenBytes.assertGolden(
+        "entry/records_group_marks", SampleEntries.controlRuns(seeks), WHEN_CHANGED);
+    RunCursor run = new RunCursor(ByteBuffer.wrap(GoldenBytes.read("entry/records_group_marks")));
+    assertThat(seeks).allMatch(seek -> run.nextRun() && run.control().equals(seek));
+  }
 }

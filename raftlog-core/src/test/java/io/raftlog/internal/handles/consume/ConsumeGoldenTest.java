@@ -75,4 +75,34 @@ class ConsumeGoldenTest {
     assertThat(group.slice(3, 16).name()).isEqualTo(ProducerId.internal("16/3/a/b"));
     assertThat(group.slice(3, 16).group()).isEqualTo(group);
   }
+
+  @Test
+  void shouldReportUnfitnessAfterTheFieldsThatEarlierVersionsRead() {
+    NodeId from = new NodeId("n1");
+    byte[] golden = GoldenBytes.read("note/consumers");
+    ConsumerHeartbeat fit = ConsumerHeartbeat.decode(from, ByteBuffer.wrap(golden));
+    ConsumerHeartbeat.Entry entry = fit.consumers().get(0);
+    ConsumerHeartbeat unfit =
+        new ConsumerHeartbeat(
+            1,
+            2,
+            fit.echo(),
+            List.of(new ConsumerHeartbeat.Entry(entry.presence().unfit(), entry.status(), 0)),
+            fit.grants());
+
+    assertThat(unfit.encode().array())
+        .startsWith(golden)
+        .endsWith(0, 2, 'n', '1', 0, 0, 0, 0, 0, 0, 0, 0, 0);
+    assertThat(ConsumerHeartbeat.decode(from, unfit.encode())).isEqualTo(unfit);
+  }
+
+  @Test
+  void shouldKeepTheBitsOfAnAttemptNote() {
+    AttemptNote note = new AttemptNote(AttemptNote.Kind.CALLING, 5);
+    long nonce = (0x9E3779L << 39) | (3L << 37) | (5L << 30) | 77;
+
+    assertThat(note.encode(0, (1L << 40) | 77)).isEqualTo(nonce);
+    assertThat(AttemptNote.decode(nonce, 0)).isEqualTo(note);
+    assertThat(AttemptNote.decode(nonce, 1)).isEqualTo(AttemptNote.NONE);
+  }
 }

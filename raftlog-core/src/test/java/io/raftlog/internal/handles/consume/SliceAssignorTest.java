@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.BitSet;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -53,5 +54,25 @@ class SliceAssignorTest {
     GroupMember leaving = new GroupMember(2, "log", "g", 4, 1, false, consumer(2, 4, 3).held());
     assertThat(grants(true, consumer(1, 2), leaving)).isEqualTo("{} {}");
     assertThat(grants(true, consumer(1, 2))).isEqualTo("{0, 1}");
+  }
+
+  @Test
+  void shouldLeaveSlicesWithAnUnfitConsumerOnlyIfNoneIsFit() {
+    assertThat(grants(true, consumer(1, 1, 0).unfit())).isEqualTo("{0}");
+    assertThat(grants(true, consumer(1, 1, 0).unfit(), consumer(2, 1))).isEqualTo("{} {}");
+    assertThat(grants(true, consumer(1, 1).unfit(), consumer(2, 1))).isEqualTo("{} {0}");
+  }
+
+  @Test
+  void shouldGiveACrashedConsumersSlicesToAnOlderConsumerFirst() {
+    grants(true, consumer(1, 2, 0, 1));
+    nowNanos++;
+    grants(true, consumer(1, 2, 0, 1), consumer(2, 2));
+    nowNanos++;
+
+    assertThat(grants(true, consumer(1, 2, 0), consumer(3, 2))).isEqualTo("{0, 1} {}");
+    assertThat(grants(true, consumer(1, 2, 0, 1), consumer(3, 2))).isEqualTo("{0, 1} {}");
+    nowNanos += TimeUnit.SECONDS.toNanos(5);
+    assertThat(grants(true, consumer(1, 2, 0, 1), consumer(3, 2))).isEqualTo("{0} {}");
   }
 }

@@ -1,0 +1,217 @@
+package io.raftlog;
+
+import static io.raftlog.ElasticCluster.soon;
+import static io.raftlog.TestCluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.ConsumerStatus.State;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A consumer group waits, hands over and pauses without losing a record. */
+class GroupProgressContractTest {
+  private static final ConsumeOptions QUICK =
+      ConsumeOptions.DEFAULT
+          .withBackoff(Duration.ofMillis(1), Duration.ofMillis(20))
+          .withLease(Duration.ofMinutes(1));
+
+  private final ElasticCluster cluster = new ElasticCluster();
+  private final Queue<Long> handled = new ConcurrentLinkedQueue<>();
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private RaftLog logWith(int records) {
+    cluster.form("a");
+    RaftLog log = cluster.log("a");
+    get(log.append("p", 0, Collections.nCopies(records, new byte[2_000])));
+    return log;
+  }
+
+  private void handle(LogRecord record) {
+    handled.add(record.offset());
+  }
+
+  @Test
+  void shouldWaitOutAnOutageWithoutSplittingTheBatchOrUsingAnAttempt() {
+    RaftLog log = logWith(5);
+    RaftLog dead = cluster.create("a", "dead");
+    AtomicBoolean isDown = new AtomicBoolean(true);
+    Queue<Integer> sizes = new ConcurrentLinkedQueue<>();
+    ConsumerFeed feed =
+        log.consumeBatches(
+            "g",
+            QUICK.withDeadLetters("dead").withAttempts(1),
+            batch -> {
+              sizes.add(batch.size());
+              if (isDown.get()) {
+                throw new IOException(new RetryLaterException("no database", Duration.ZERO));
+              }
+            });
+    soon(() -> sizes.size() >= 3);
+
+    assertThat(feed.status())
+        .returns(State.BLOCKED, ConsumerStatus::state)
+        .returns(OptionalLong.empty(), ConsumerStatus::blockedOffset)
+        .returns("retry later at offset 0: no database", ConsumerStatus::problem);
+    isDown.set(false);
+    soon(() -> feed.status().handled() == 5 && feed.status().state() == State.ACTIVE);
+    assertThat(sizes).containsOnly(5);
+    assertThat(dead.status().endOffset()).isZero();
+  }
+
+  @Test
+  void shouldDeliverNoRecordBeforeItsDelay() {
+    RaftLog log = logWith(2);
+    Queue<Long> ages = new ConcurrentLinkedQueue<>();
+
+    log.consume(
+        "g",
+        QUICK.withDelay(Duration.ofMillis(500)),
+        record -> ages.add(System.currentTimeMillis() - record.timestamp()));
+    get(log.append("p", 2, new byte[1]));
+
+    soon(() -> ages.size() == 3);
+    assertThat(ages).allMatch(age -> age >= 500);
+  }
+
+  @Test
+  void shouldNameTheSliceOfABatch() {
+    Queue<String> seen = new ConcurrentLinkedQueue<>();
+
+    logWith(6)
+        .consumeBatches(
+            "g",
+            QUICK.withSlices(2).withMaxBatch(2),
+            records -> {
+              Batch batch = Batch.of(records);
+              seen.add("%s/%s from %s".formatted(batch.slice(), batch.slices(), batch.from()));
+            });
+
+    soon(() -> seen.size() == 4);
+    assertThat(seen)
+        .containsExactlyInAnyOrder("0/2 from 0", "0/2 from 3", "1/2 from 0", "1/2 from 4");
+  }
+
+  @Test
+  void shouldStayPausedAcrossARestartUntilResumed() {
+    RaftLog log = logWith(2);
+    ConsumerFeed feed = log.consume("g", QUICK.withSlices(2), this::handle);
+    soon(() -> handled.size() == 2);
+
+    get(log.pause("g"));
+    soon(() -> feed.status().state() == State.STANDBY);
+    get(log.append("p", 2, new byte[1]));
+    cluster.stop("a");
+    cluster.start("a");
+    RaftLog restarted = cluster.log("a");
+    get(restarted.consume("g", QUICK.withSlices(2), this::handle).subscribed());
+
+    assertThat(restarted.groups()).containsExactly(GroupStatus.of("g", true, List.of(2L, 2L)));
+    get(restarted.resume("g"));
+    soon(() -> handled.size() >= 3);
+    assertThat(handled).containsExactlyInAnyOrder(0L, 1L, 2L);
+  }
+
+  @Test
+  void shouldInterruptAHungHandlerAndHandItsSliceOver() {
+    RaftLog log = logWith(2);
+    AtomicBoolean wasInterrupted = new AtomicBoolean();
+    ConsumerFeed hung =
+        log.consume(
+            "g",
+            QUICK.withHandlerTimeout(Duration.ofMillis(200)),
+            record -> {
+              try {
+                new CountDownLatch(1).await();
+              } finally {
+                wasInterrupted.set(true);
+              }
+            });
+    soon(wasInterrupted::get);
+
+    log.consume("g", QUICK, this::handle);
+
+    soon(() -> handled.size() == 2);
+    assertThat(hung.status().state()).isEqualTo(State.STANDBY);
+    assertThat(hung.status().problem()).contains("timeout");
+  }
+
+  @Test
+  void shouldBlockWithoutNewAttemptsWhenTheDeadLetterIsTooLarge() {
+    RaftLog log = logWith(2);
+    RaftLog dead =
+        get(cluster.node("a").createLog("dead", TestCluster.fast().maxPayloadBytes(1_000).build()));
+    ConsumerFeed feed =
+        log.consume(
+            "g",
+            QUICK.withDeadLetters("dead").withAttempts(2),
+            record -> {
+              if (record.offset() == 0) {
+                throw new IOException();
+              }
+            });
+    soon(() -> feed.status().problem().contains("cannot write the dead letter"));
+    assertThat(feed.status())
+        .returns(State.BLOCKED, ConsumerStatus::state)
+        .returns(OptionalLong.of(0), ConsumerStatus::blockedOffset);
+
+    get(log.skip("g", 0));
+
+    soon(() -> feed.status().handled() == 1 && dead.subscriptions().isEmpty());
+    assertThat(feed.status().failures()).isEqualTo(2);
+  }
+
+  @Test
+  void shouldPassTheAttemptsOnToTheNextOwner() {
+    RaftLog log = logWith(1);
+    cluster.create("a", "dead");
+    ConsumeOptions options = QUICK.withDeadLetters("dead").withAttempts(3);
+    ConsumeHandler<LogRecord> failing =
+        record -> {
+          throw new IOException();
+        };
+    try (ConsumerFeed first =
+        log.consume("g", options.withBackoff(Duration.ofHours(1), Duration.ofHours(1)), failing)) {
+      soon(() -> first.status().failures() == 1);
+    }
+
+    ConsumerFeed second = log.consume("g", options, failing);
+
+    soon(() -> second.status().deadLetters() == 1);
+    assertThat(second.status().failures()).isEqualTo(2);
+  }
+
+  @Test
+  void shouldSpreadGroupsWithOneSliceOverTheInstances() {
+    cluster.form("a", "b");
+    List<ConsumerFeed> first =
+        IntStream.range(0, 12)
+            .mapToObj(i -> cluster.log("a").consume("g" + i, QUICK, this::handle))
+            .toList();
+    soon(() -> active(first) == 12);
+
+    List<ConsumerFeed> second =
+        IntStream.range(0, 12)
+            .mapToObj(i -> cluster.log("b").consume("g" + i, QUICK, this::handle))
+            .toList();
+
+    soon(() -> active(first) >= 5 && active(second) >= 5);
+  }
+
+  private static long active(List<ConsumerFeed> feeds) {
+    return feeds.stream().filter(feed -> feed.status().state() == State.ACTIVE).count();
+  }
+}
