@@ -1,7 +1,7 @@
 # promtool test rules alerts-test.yaml
 rule_files: [alerts.yaml]
 tests:
-  - name: a rolling update raises no alert
+  - name: a rolling update or a paused group raises no alert
     interval: 1m
     input_series:
       - {series: 'raftlog_leader_known{log="a"}', values: '1+0x5 0 1+0x24'}
@@ -26,6 +26,10 @@ tests:
       - {series: 'raftlog_subscription_dead_letters{subscription="s"}', values: '0+0x30'}
       - {series: 'raftlog_template_failures_total{member="n1"}', values: '0+0x30'}
       - {series: 'raftlog_listener_skipped_total{listener="l"}', values: '0+0x30'}
+      - {series: 'raftlog_subscription_paused{subscription="paused"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_lag{subscription="paused"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_position{subscription="paused"}', values: '1+0x30'}
+      - {series: 'raftlog_subscription_blocked{subscription="paused"}', values: '1+0x30'}
     promql_expr_test:
       - expr: count(count by (alertname) (last_over_time(ALERTS{alertstate="firing"}[30m])))
         eval_time: 30m
@@ -55,6 +59,7 @@ tests:
       - {series: 'raftlog_subscription_dead_letters{subscription="s"}', values: '0+1x30'}
       - {series: 'raftlog_template_failures_total{member="n1"}', values: '0+1x30'}
       - {series: 'raftlog_listener_skipped_total{listener="l"}', values: '0+1x30'}
+      - {series: 'raftlog_subscription_paused{subscription="s"}', values: '0+0x30'}
     promql_expr_test:
       - expr: count(count by (alertname) (last_over_time(ALERTS{alertstate="firing"}[30m])))
         eval_time: 30m

@@ -103,14 +103,14 @@ groups:
           summary: Follower {{ $labels.peer }} does not catch up with {{ $labels.log }}
           description: Check its disk and its network.
       - alert: RaftLogSubscriptionStuck
-        expr: min by (job, log, subscription) (raftlog_subscription_lag{subscription!~"replay(-end)?/.+/.+"}) > 0 and max by (job, log, subscription) (changes(raftlog_subscription_position[5m])) == 0
+        expr: min by (job, log, subscription) (raftlog_subscription_lag{subscription!~"replay(-end)?/.+/.+"}) > 0 and max by (job, log, subscription) (changes(raftlog_subscription_position[5m])) == 0 unless max by (job, log, subscription) (raftlog_subscription_paused) == 1
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: Subscription {{ $labels.subscription }} of {{ $labels.log }} does not advance
           description: Start or repair its consumer. Use `raftlog subscriptions remove` only if the consumer group is retired, because its unhandled records may then be trimmed.
       - alert: RaftLogConsumerBlocked
-        expr: max by (job, log, subscription) (raftlog_subscription_blocked) == 1
+        expr: max by (job, log, subscription) (raftlog_subscription_blocked) == 1 unless max by (job, log, subscription) (raftlog_subscription_paused) == 1
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -2,9 +2,9 @@ package io.raftlog.admin;
 
 import io.raftlog.Backlog;
 import io.raftlog.DeadLetter;
+import io.raftlog.GroupStatus;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
-import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.GroupsView;
 import java.io.IOException;
 import java.time.Duration;
@@ -41,7 +41,7 @@ final class Groups {
           known -> view.deadLetters().addAll(deadLetters(node, log, known)),
           () -> view.unmeasured().add(log.id()));
       Map<String, Duration> times = backlog.map(Backlog::lagTimes).orElse(Map.of());
-      log.subscriptions().stream()
+      log.groups().stream()
           .filter(group -> !DeadLetter.isReplayBookmark(group.name()))
           .forEach(group -> view.groups().add(group(log, group, times.get(group.name()))));
     }
@@ -80,8 +80,14 @@ final class Groups {
     return all;
   }
 
-  private static GroupsView.Group group(
-      RaftLog log, SubscriptionStatus group, @Nullable Duration lag) {
-    return new GroupsView.Group(log.id(), group.name(), lag == null ? null : lag.toMillis());
+  private static GroupsView.Group group(RaftLog log, GroupStatus group, @Nullable Duration lag) {
+    long end = log.status().endOffset();
+
+    List<GroupsView.Slice> slices = new ArrayList<>();
+    for (long offset : group.committedOffsets()) {
+      slices.add(new GroupsView.Slice(slices.size(), offset, Math.max(0, end - offset)));
+    }
+    return new GroupsView.Group(
+        log.id(), group.name(), group.isPaused(), lag == null ? null : lag.toMillis(), slices);
   }
 }

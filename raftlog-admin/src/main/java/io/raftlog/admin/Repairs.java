@@ -86,6 +86,17 @@ final class Repairs {
     return done(log, call, request);
   }
 
+  static NodeView.Done pauseOrResume(RaftLog log, AdminRequest request) throws IOException {
+    String name = request.required("name");
+    CompletableFuture<?> call =
+        switch (request.required("action")) {
+          case "pause" -> log.pause(name);
+          case "resume" -> log.resume(name);
+          default -> throw new IllegalArgumentException("action must be pause or resume");
+        };
+    return done(log, call, request);
+  }
+
   private static CompletableFuture<Void> remove(RaftLog log, String name) {
     Protocol.removalRefusal(name, log.consumers().stream().map(NodeView.Consumer::of).toList())
         .ifPresent(

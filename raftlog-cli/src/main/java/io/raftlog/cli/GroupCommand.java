@@ -2,6 +2,7 @@ package io.raftlog.cli;
 
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.NodeView;
+import java.io.IOException;
 import picocli.CommandLine.Parameters;
 
 /** A subcommand that changes one subscription, also known as a consumer group. */
@@ -32,8 +33,19 @@ abstract class GroupCommand extends Subcommand {
                         .formatted(log, name)));
   }
 
+  /** Pauses or resumes the group, according to the name of this subcommand. */
+  final void changePause(Terminal terminal) throws IOException {
+    Cluster cluster = connection.open(terminal);
+    var unused = subscription(Place.current(cluster, log)); // rejects a mistyped name
+    post(cluster, query("groups"), terminal);
+  }
+
   final Endpoint.Query query() {
-    return Endpoint.Query.of("subscriptions")
+    return query("subscriptions");
+  }
+
+  private Endpoint.Query query(String route) {
+    return Endpoint.Query.of(route)
         .with("action", commandName())
         .with("log", log)
         .with("name", name);

@@ -30,7 +30,7 @@ final class GroupReport {
       try {
         return new GroupReport(node.get(Endpoint.Query.of("groups"), GroupsView.class), List.of());
       } catch (Failure e) {
-        gaps = List.of("cannot check for dead letters: " + e.getMessage());
+        gaps = List.of("cannot check for dead letters or paused groups: " + e.getMessage());
       }
     }
     return new GroupReport(new GroupsView(List.of(), List.of(), List.of()), gaps);
@@ -79,7 +79,9 @@ final class GroupReport {
         idleWarning(group, replicas).ifPresent(warnings::add);
       }
     }
-    warnings.addAll(Blockages.warnings(nodes, (log, name) -> false));
+    warnings.addAll(
+        Blockages.warnings(
+            nodes, (log, name) -> group(log, name).filter(GroupsView.Group::paused).isPresent()));
     if (!view.unmeasured().isEmpty()) {
       warnings.add(
           "the node could not read the backlog of %s in time, including %s, so this report may be incomplete; repeat the command"
@@ -118,7 +120,15 @@ final class GroupReport {
             .max()
             .orElse(0);
     String subject = "subscription %s of log %s".formatted(group.name(), group.log());
-
+    if (group.paused()) {
+      return Optional.of(
+          "%s is paused, and lags by %s. To continue, run `raftlog subscriptions resume %s %s`"
+              .formatted(
+                  subject,
+                  Values.count(lag, "record"),
+                  Values.word(group.log()),
+                  Values.word(group.name())));
+    }
     boolean hasConsumer =
         replicas.stream()
             .flatMap(log -> Blockages.consumers(log).stream())

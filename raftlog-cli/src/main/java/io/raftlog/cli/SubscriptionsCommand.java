@@ -15,14 +15,17 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
     name = "subscriptions",
     description =
-        "List, move or remove subscriptions (consumer groups), or replay their dead letters.",
+        "List, pause, move or remove subscriptions (consumer groups), or replay their dead letters.",
     subcommands = {
       SubscriptionsCommand.Show.class,
+      SubscriptionsCommand.Pause.class,
+      SubscriptionsCommand.Resume.class,
       SubscriptionsCommand.Skip.class,
       SubscriptionsCommand.Seek.class,
       SubscriptionsCommand.Remove.class,
@@ -37,8 +40,10 @@ final class SubscriptionsCommand {
       long position,
       long lag,
       List<NodeView.Consumer> consumers,
+      @Nullable Boolean paused,
       @Nullable Long lagMillis,
-      @Nullable Long deadLetters) {}
+      @Nullable Long deadLetters,
+      List<GroupsView.Slice> slices) {}
 
   @Command(name = "list", description = "List committed offsets, lag and consumers (default).")
   static final class Show extends Subcommand {
@@ -48,6 +53,9 @@ final class SubscriptionsCommand {
         paramLabel = "LOG",
         description = "Show only this log. Default: all logs.")
     @Nullable String onlyLog;
+
+    @Option(names = "--slices", description = "Also show the offset, lag and owner of each slice.")
+    boolean showSlices;
 
     @Override
     Exit run(Terminal terminal) throws IOException {
@@ -67,8 +75,10 @@ final class SubscriptionsCommand {
                   each.position(),
                   each.lag(),
                   consumers(log, each.name()),
+                  group.map(GroupsView.Group::paused).orElse(null),
                   group.map(GroupsView.Group::lagMillis).orElse(null),
-                  groups.deadLetters(log.log(), each.name())));
+                  groups.deadLetters(log.log(), each.name()),
+                  group.map(GroupsView.Group::slices).orElse(List.of())));
         }
       }
       all.forEach(terminal::data);
@@ -86,7 +96,9 @@ final class SubscriptionsCommand {
                           owners(each.consumers()),
                           groups.lagTime(each.log(), each.name())))
               .toList());
-
+      if (showSlices) {
+        printSlices(all, terminal);
+      }
       ReplayCommand.printBookmarks(view.logs(), terminal);
       Blockages.of(List.of(view)).forEach(problem -> terminal.text("PROBLEM: " + problem));
       groups.warnings(List.of(view)).forEach(warning -> terminal.text("WARNING: " + warning));
@@ -95,6 +107,32 @@ final class SubscriptionsCommand {
             "%s runs an older version of raftlog, which does not report consumers"
                 .formatted(view.node()));
       }
+      return Exit.OK;
+    }
+  }
+
+  @Command(
+      name = "pause",
+      description = "Stop delivering records to a consumer group, on all its instances.")
+  static final class Pause extends GroupCommand {
+    @Override
+    Exit run(Terminal terminal) throws IOException {
+      changePause(terminal);
+      terminal.text(
+          "Paused %s. Its consumers finish their current work, then stand by."
+              .formatted(subject()));
+      return Exit.OK;
+    }
+  }
+
+  @Command(
+      name = "resume",
+      description = "Continue a paused consumer group at its committed offsets.")
+  static final class Resume extends GroupCommand {
+    @Override
+    Exit run(Terminal terminal) throws IOException {
+      changePause(terminal);
+      terminal.text("Resumed %s.".formatted(subject()));
       return Exit.OK;
     }
   }
@@ -244,6 +282,25 @@ final class SubscriptionsCommand {
           : "this deletes %s with its committed offset %s. The retention may then trim the %s that it has not handled. A consumer that returns starts as a new group"
               .formatted(subject(), status.position(), Values.count(status.lag(), "record"));
     }
+  }
+
+  private static void printSlices(List<Listed> groups, Terminal terminal) {
+    List<List<?>> rows = new ArrayList<>();
+    for (Listed group : groups) {
+      for (GroupsView.Slice slice : group.slices()) {
+        String owner =
+            group.consumers().stream()
+                .filter(each -> each.slices().contains(slice.slice()))
+                .map(NodeView.Consumer::node)
+                .findFirst()
+                .orElse(null);
+        rows.add(
+            Arrays.asList(
+                group.log(), group.name(), slice.slice(), slice.position(), slice.lag(), owner));
+      }
+    }
+    terminal.text("");
+    terminal.table("LOG SUBSCRIPTION SLICE POSITION LAG OWNER", rows);
   }
 
   private static List<NodeView.Consumer> consumers(NodeView.Log log, String name) {

@@ -438,8 +438,22 @@ class RepairCommandsTest {
   }
 
   @Test
-  void shouldWarnOfLagWithoutAConsumer() {
+  void shouldWarnOfAPausedGroupAndOfLagWithoutAConsumer() {
+    ConsumerFeed feed = consume(ConsumeOptions.DEFAULT.withSlices(2));
+    until(() -> feed.status().slices().size() == 2);
+    shell.fails(Exit.FAILED, "subscriptions pause orders typo");
+    shell.ok("subscriptions pause orders mails");
+    until(() -> feed.status().state() == ConsumerStatus.State.STANDBY);
     shell.ok("append orders a b c");
+    assertThat(shell.ok("status")).containsOnlyOnce("WARNING").contains("is paused");
+    assertThat(shell.ok("subscriptions --slices"))
+        .containsPattern("mails +1 +0 +3")
+        .containsPattern("standby +[0-9]+s");
+
+    shell.ok("subscriptions resume orders mails");
+
+    awaitAllAt(3);
+    assertThat(shell.ok("status")).contains("Healthy");
     log.subscription("retired").join().close();
     assertThat(shell.ok("status")).contains("lags by 3 records and has no consumer");
   }

@@ -2,21 +2,25 @@ package io.raftlog.micrometer;
 
 import io.micrometer.core.instrument.Tags;
 import io.raftlog.Backlog;
+import io.raftlog.DeadLetter;
+import io.raftlog.GroupStatus;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes the backlog of one log's consumer groups. One thread at a time. */
+/** Publishes the pauses, slices and backlog of one log's consumer groups. One thread at a time. */
 final class GroupMeters {
   private static final String GROUP = "subscription";
 
   private final RaftLogs node;
   private final RaftLog log;
-
+  private final KeyedGauges<String> paused;
+  private final KeyedGauges<Tags> sliceLags;
   private final KeyedGauges<String> lagTimes;
   private final KeyedGauges<Tags> deadLetters;
 
@@ -26,6 +30,12 @@ final class GroupMeters {
   GroupMeters(RaftLogs node, RaftLog log, MeterGroup meters) {
     this.node = node;
     this.log = log;
+    paused =
+        KeyedGauges.byTag(
+            meters, "raftlog.subscription.paused", "1 if the consumer group is paused", GROUP);
+    sliceLags =
+        KeyedGauges.byTags(
+            meters, "raftlog.subscription.slice.lag", "Offsets after the slice's committed offset");
     lagTimes =
         new KeyedGauges<>(
             name -> meters.another(GROUP, name),
@@ -41,8 +51,8 @@ final class GroupMeters {
             "Dead letters that have not been replayed, skipped or trimmed");
   }
 
-  void refresh() {
-
+  void refresh(boolean isCurrent) {
+    showGroups(isCurrent ? log.groups() : List.of());
     if (node instanceof RaftLogNode member && (measurement == null || measurement.isDone())) {
       if (measurement == null || measurement.isCompletedExceptionally()) {
         lagTimes.show(Map.of()); // A failed read must not end an alert for dead letters.
@@ -51,6 +61,26 @@ final class GroupMeters {
       }
       measurement = CompletableFuture.completedFuture(log.id()).thenCompose(member::backlog);
     }
+  }
+
+  private void showGroups(List<GroupStatus> groups) {
+    long end = log.status().endOffset();
+    Map<String, Long> flags = new HashMap<>();
+    Map<Tags, Long> lags = new HashMap<>();
+    for (GroupStatus group : groups) {
+      flags.put(group.name(), group.isPaused() ? 1L : 0L);
+      List<Long> offsets = group.committedOffsets();
+      if (offsets.size() > 1) {
+        for (int slice = 0; slice < offsets.size(); slice++) {
+          lags.put(
+              Tags.of(GROUP, group.name(), "slice", Integer.toString(slice)),
+              Math.max(0, end - offsets.get(slice)));
+        }
+      }
+    }
+    flags.keySet().removeIf(DeadLetter::isReplayBookmark);
+    paused.show(flags);
+    sliceLags.show(lags);
   }
 
   private void showBacklog(RaftLogNode member, Backlog backlog) {
@@ -71,7 +101,7 @@ final class GroupMeters {
   }
 
   void remove() {
-
+    showGroups(List.of());
     lagTimes.show(Map.of());
     deadLetters.show(Map.of());
   }

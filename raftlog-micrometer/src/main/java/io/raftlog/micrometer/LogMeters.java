@@ -240,7 +240,7 @@ final class LogMeters implements LogObserver {
             .toList();
     show(status.peers(), isCurrent(status) ? subscriptions : List.of(), log.consumers());
     machine.refresh();
-    groups.refresh();
+    groups.refresh(isCurrent(status));
   }
 
   private void show(

@@ -339,10 +339,10 @@ class RaftLogMetricsTest {
   }
 
   @Test
-  void shouldShowDeadLettersAndLagAsATime() throws Exception {
+  void shouldShowDeadLettersPausesAndLagBySliceAndTime() throws Exception {
     RaftLogNode node = observed(1);
     RaftLog log = failTwoRecords(node);
-
+    log.pause("mails").get();
     log.append("p", 2, new byte[1]).get();
 
     await()
@@ -350,7 +350,8 @@ class RaftLogMetricsTest {
         .untilAsserted(
             () -> {
               assertThat(gauge("raftlog.subscription.dead.letters", "log", "jobs")).isEqualTo(2);
-
+              assertThat(gauge("raftlog.subscription.paused", "log", "jobs")).isEqualTo(1);
+              assertThat(gauge("raftlog.subscription.slice.lag", "slice", "1")).isEqualTo(1);
               assertThat(gauge("raftlog.subscription.lag.time", "log", "jobs"))
                   .isBetween(0.001, 60.0);
             });

@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
 public record GroupsView(
     List<Group> groups, List<DeadLetters> deadLetters, List<String> unmeasured) {
   /** A consumer group. Its lag as a time is null if the log is unmeasured. */
-  public record Group(String log, String name, @Nullable Long lagMillis) {}
+  public record Group(
+      String log, String name, boolean paused, @Nullable Long lagMillis, List<Slice> slices) {}
+
+  /** A slice's committed offset, and its distance from the end of the log. */
+  public record Slice(int slice, long position, long lag) {}
 
   /** The pending records of one group in one dead-letter log, all before {@code endOffset}. */
   public record DeadLetters(
