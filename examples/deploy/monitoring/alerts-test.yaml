@@ -26,6 +26,7 @@ tests:
       - {series: 'raftlog_subscription_dead_letters{subscription="s"}', values: '0+0x30'}
       - {series: 'raftlog_template_failures_total{member="n1"}', values: '0+0x30'}
       - {series: 'raftlog_listener_skipped_total{listener="l"}', values: '0+0x30'}
+      - {series: 'raftlog_listener_retrying{listener="l"}', values: '0+0x9 1 1 0+0x18'}
       - {series: 'raftlog_subscription_paused{subscription="paused"}', values: '1+0x30'}
       - {series: 'raftlog_subscription_lag{subscription="paused"}', values: '1+0x30'}
       - {series: 'raftlog_subscription_position{subscription="paused"}', values: '1+0x30'}
@@ -59,8 +60,9 @@ tests:
       - {series: 'raftlog_subscription_dead_letters{subscription="s"}', values: '0+1x30'}
       - {series: 'raftlog_template_failures_total{member="n1"}', values: '0+1x30'}
       - {series: 'raftlog_listener_skipped_total{listener="l"}', values: '0+1x30'}
+      - {series: 'raftlog_listener_retrying{listener="l"}', values: '1+0x30'}
       - {series: 'raftlog_subscription_paused{subscription="s"}', values: '0+0x30'}
     promql_expr_test:
       - expr: count(count by (alertname) (last_over_time(ALERTS{alertstate="firing"}[30m])))
         eval_time: 30m
-        exp_samples: [{labels: '{}', value: 20}]
+        exp_samples: [{labels: '{}', value: 21}]

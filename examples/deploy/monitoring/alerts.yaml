@@ -129,6 +129,13 @@ groups:
         annotations:
           summary: Appends of the RaftLogTemplate on {{ $labels.member }} have failed
           description: The records may be missing from the log. The application's log output names the cause.
+      - alert: RaftLogListenerRetrying
+        expr: max by (job, listener) (raftlog_listener_retrying) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Listener {{ $labels.listener }} keeps retrying, or is waiting for a missing log
+          description: The application's log output and /actuator/raftlog name the cause.
       - alert: RaftLogListenerSkipping
         expr: sum by (job, listener) (increase(raftlog_listener_skipped_total[15m])) > 0
         labels: {severity: warning}

@@ -330,7 +330,10 @@ class RaftLogMetricsTest {
             .results()
             .map(name -> name.group() + "{")
             // The Spring starter registers these meters.
-            .filter(name -> !name.matches("raftlog_(template_failures|listener_skipped)_total."))
+            .filter(
+                name ->
+                    !name.matches(
+                        "raftlog_(template_failures_total|listener_skipped_total|listener_retrying)."))
             .toList();
 
     await().untilAsserted(() -> assertThat(registry.scrape()).contains(used));

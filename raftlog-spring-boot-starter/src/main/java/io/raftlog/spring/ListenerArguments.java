@@ -2,6 +2,7 @@ package io.raftlog.spring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftlog.Batch;
 import io.raftlog.LogRecord;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -36,6 +37,7 @@ final class ListenerArguments {
   private final boolean isBatch;
   private final TypeRules rules;
   private int payloadIndex = -1;
+  private int batchIndex = -1;
 
   /** Throws {@link IllegalArgumentException} for parameters that no record can fill. */
   ListenerArguments(
@@ -51,10 +53,18 @@ final class ListenerArguments {
     boolean getsRecord =
         Stream.of(method.getGenericParameterTypes())
             .map(type -> GenericTypeResolver.resolveType(type, beanType))
+            .filter(type -> !type.equals(Batch.class))
             .anyMatch(type -> (isBatch ? elementOf(type) : type).equals(LogRecord.class));
     for (MethodParameter parameter : new AnnotatedMethod(method).getMethodParameters()) {
       Type declared =
           GenericTypeResolver.resolveType(parameter.getGenericParameterType(), beanType);
+      if (declared.equals(Batch.class)) {
+        Assert.isTrue(isBatch, "a Batch parameter needs batch = true");
+        Assert.isTrue(batchIndex < 0, "it must take at most one Batch");
+        batchIndex = readers.size();
+        readers.add(record -> record);
+        continue;
+      }
       Type type = isBatch ? elementOf(declared) : declared;
       RaftLogHeader header = parameter.getParameterAnnotation(RaftLogHeader.class);
       if (header != null) {
@@ -73,6 +83,10 @@ final class ListenerArguments {
     Assert.isTrue(
         !readers.isEmpty() && payloads <= 1,
         "it must take a payload, a LogRecord, or both; other parameters need @RaftLogKey or @RaftLogHeader");
+  }
+
+  boolean takesBatch() {
+    return batchIndex >= 0;
   }
 
   TypeRules rules() {
@@ -145,7 +159,9 @@ final class ListenerArguments {
       return null;
     }
     return isBatch
-        ? IntStream.range(0, readers.size()).mapToObj(index -> column(rows, index)).toArray()
+        ? IntStream.range(0, readers.size())
+            .mapToObj(index -> index == batchIndex ? Batch.of(records) : column(rows, index))
+            .toArray()
         : rows.get(0).toArray();
   }
 

@@ -53,7 +53,9 @@ final class ListenerCalls {
       unknown.forEach(this::skip); // Only now, because a failed batch is redelivered.
       handled.addAndGet((long) records.size() - unknown.size());
     } catch (Exception | Error e) {
-      failures.incrementAndGet();
+      if (ListenerMethod.findRetryLater(e).isEmpty()) {
+        failures.incrementAndGet();
+      }
       if (e instanceof UnconvertibleException unconvertible) {
         lastUnconvertible = unconvertible;
       }

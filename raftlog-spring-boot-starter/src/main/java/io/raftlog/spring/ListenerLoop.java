@@ -13,10 +13,12 @@ import io.raftlog.RaftLogException;
 import io.raftlog.RaftLogs;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
+import io.raftlog.RetryLaterException;
 import io.raftlog.spring.ListenerStatus.State;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +64,7 @@ final class ListenerLoop implements Runnable {
   private final ListenerCalls calls;
   private final RaftLogProperties.Listener retries;
   private final String label;
+  private final RecurringWarnings postponements = new RecurringWarnings();
   private final Semaphore changes = new Semaphore(0);
   private volatile Activity activity = new Activity(State.STOPPED, "");
   private final ListenerAttachment attachment;
@@ -119,6 +122,13 @@ final class ListenerLoop implements Runnable {
         now.problem().isEmpty() ? calls.skipProblem() : now.problem());
   }
 
+  boolean isPaused() {
+    ListenerAttachment.Attached attached = attachment.current();
+    return attached != null
+        && attached.log().groups().stream()
+            .anyMatch(group -> group.isPaused() && group.name().equals(listener.subscription()));
+  }
+
   private Activity currentActivity() {
     Activity own = activity;
     if (own.state() == State.STOPPED) {
@@ -132,7 +142,12 @@ final class ListenerLoop implements Runnable {
 
   private Activity activityOf(ConsumerStatus consumer) {
     return switch (consumer.state()) {
-      case STANDBY, STOPPED -> new Activity(State.STANDBY, "");
+      case STANDBY ->
+          new Activity(
+              State.STANDBY, isPaused() ? "the consumer group is paused" : consumer.problem());
+      case STOPPED ->
+          new Activity(
+              consumer.problem().isEmpty() ? State.STANDBY : State.RETRYING, consumer.problem());
       case ACTIVE, BLOCKED ->
           new Activity(
               consumer.problem().isEmpty() ? State.ACTIVE : State.RETRYING,
@@ -200,6 +215,7 @@ final class ListenerLoop implements Runnable {
     attachment.close();
     awaitConsumerEnd();
     calls.flushWarnings();
+    postponements.flush();
     enter(State.STOPPED);
   }
 
@@ -349,17 +365,12 @@ final class ListenerLoop implements Runnable {
   private void deliver(List<LogRecord> batch) throws Stopped {
     long at = batch.get(0).offset();
     for (long attempt = 1; ; attempt++) {
-      checkRunning();
-      try {
-        calls.handle(batch);
+      Throwable failure = attempt(batch);
+      if (failure == null) {
         break;
-      } catch (Exception | Error e) {
-        checkRunning(); // The shutdown may have caused the failure.
-        activity = new Activity(State.RETRYING, calls.problemAt(at, e.getClass().getName()));
-        LOG.warn("{} offset={} attempt {} failed", label, at, attempt, e);
-      } finally {
-        Thread.interrupted(); // A flag that the method has left would fail its next call.
       }
+      activity = new Activity(State.RETRYING, calls.problemAt(at, failure.getClass().getName()));
+      LOG.warn("{} offset={} attempt {} failed", label, at, attempt, failure);
       pause(retries.backoffAfter(attempt));
       if (batch.size() > 1) {
         deliver(batch, 1);
@@ -368,6 +379,33 @@ final class ListenerLoop implements Runnable {
     }
     offset = batch.get(batch.size() - 1).offset() + 1;
     enter(State.ACTIVE);
+  }
+
+  /** Returns the failure of one attempt, which continues while the method asks to retry later. */
+  private @Nullable Throwable attempt(List<LogRecord> batch) throws Stopped {
+    while (true) {
+      checkRunning();
+      try {
+        calls.handle(batch);
+        return null;
+      } catch (Exception | Error e) {
+        checkRunning(); // The shutdown may have caused the failure.
+        Optional<RetryLaterException> later = ListenerMethod.findRetryLater(e);
+        if (later.isEmpty()) {
+          return e;
+        }
+        postpone(batch.get(0).offset(), later.get());
+      } finally {
+        Thread.interrupted(); // A flag that the method has left would fail its next call.
+      }
+    }
+  }
+
+  private void postpone(long at, RetryLaterException later) throws Stopped {
+    String problem = "retry later at offset %s: %s".formatted(at, later.getMessage());
+    activity = new Activity(State.RETRYING, problem);
+    postponements.add(label, count -> LOG.warn("{} {}", label, problem));
+    pause(Collections.max(List.of(POLL, ListenerMethod.atMostADay(later.delay()))));
   }
 
   private void enter(State state) {

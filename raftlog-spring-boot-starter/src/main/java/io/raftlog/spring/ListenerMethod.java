@@ -3,6 +3,7 @@ package io.raftlog.spring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.ConsumeOptions;
+import io.raftlog.RetryLaterException;
 import io.raftlog.StartAt;
 import io.raftlog.spring.RaftLogListener.UnknownTypes;
 import java.lang.reflect.InvocationTargetException;
@@ -12,12 +13,15 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.Assert;
@@ -33,7 +37,8 @@ record ListenerMethod(
     String log,
     String subscription,
     String deadLetterLog,
-    int concurrency) {
+    int concurrency,
+    ConsumeOptions timing) {
 
   private static final int MAX_SHARED_NAME_BYTES = 240;
 
@@ -74,7 +79,32 @@ record ListenerMethod(
         log,
         names.apply(annotation.subscription()),
         deadLetterLog,
-        parseConcurrency(names.apply(annotation.concurrency())));
+        parseConcurrency(names.apply(annotation.concurrency())),
+        parseTiming(annotation, names));
+  }
+
+  /** Returns the default options with the listener's delay and handler timeout. */
+  private static ConsumeOptions parseTiming(
+      RaftLogListener annotation, UnaryOperator<String> names) {
+    ConsumeOptions delayed =
+        ConsumeOptions.DEFAULT.withDelay(
+            parseDuration("delay", names.apply(annotation.delay())).orElse(Duration.ZERO));
+    return parseDuration("handlerTimeout", names.apply(annotation.handlerTimeout()))
+        .map(delayed::withHandlerTimeout)
+        .orElse(delayed);
+  }
+
+  private static Optional<Duration> parseDuration(String attribute, String text) {
+    try {
+      return text.isBlank()
+          ? Optional.empty()
+          : Optional.of(DurationStyle.detectAndParse(text.strip()));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "%s must be a duration such as 30s, 15m or PT1H30M, but was %s"
+              .formatted(attribute, text),
+          e);
+    }
   }
 
   private static int parseConcurrency(String text) {
@@ -102,6 +132,11 @@ record ListenerMethod(
     Names.checkLog("log", log);
     if (!annotation.subscription().isEmpty()) {
       Names.check("subscription", subscription);
+    }
+    if (subscription.isEmpty()) {
+      Assert.isTrue(timing.delay().isZero(), "delay needs a subscription");
+      Assert.isTrue(timing.handlerTimeout().isEmpty(), "handlerTimeout needs a subscription");
+      Assert.isTrue(!arguments.takesBatch(), "a Batch parameter needs a subscription");
     }
     if (concurrency > 1) {
       Assert.isTrue(!subscription.isEmpty(), "concurrency needs a subscription");
@@ -153,7 +188,7 @@ record ListenerMethod(
 
   ConsumeOptions options(RaftLogProperties.Listener retries) {
     ConsumeOptions options =
-        ConsumeOptions.DEFAULT
+        timing
             .withStart(startsAtEnd() ? StartAt.latest() : StartAt.earliest())
             .withSlices(concurrency)
             .withThreads(concurrency)
@@ -173,19 +208,22 @@ record ListenerMethod(
   }
 
   private static boolean matches(Throwable failure, Class<?>[] classes) {
-    Throwable cause = failure;
-    for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
-      for (Class<?> type : classes) {
-        if (type.isInstance(cause)) {
-          return true;
-        }
-      }
-      cause = cause.getCause();
-    }
-    return false;
+    return causesOf(failure)
+        .anyMatch(cause -> Stream.of(classes).anyMatch(type -> type.isInstance(cause)));
   }
 
-  private static Duration atMostADay(Duration pause) {
+  static Optional<RetryLaterException> findRetryLater(Throwable failure) {
+    return causesOf(failure)
+        .filter(RetryLaterException.class::isInstance)
+        .map(RetryLaterException.class::cast)
+        .findFirst();
+  }
+
+  private static Stream<Throwable> causesOf(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES);
+  }
+
+  static Duration atMostADay(Duration pause) {
     return Collections.min(List.of(pause, Duration.ofDays(1)));
   }
 

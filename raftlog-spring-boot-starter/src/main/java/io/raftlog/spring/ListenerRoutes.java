@@ -52,6 +52,10 @@ final class ListenerRoutes {
     ListenerMethod untyped = null;
     for (ListenerMethod method : methods) {
       checkSameAttributes(methods.get(0), method);
+      Assert.isTrue(
+          !routesByType() || !method.arguments().takesBatch(),
+          "%s cannot take a Batch, because a method for one type receives only part of a batch; use a single @RaftLogListener method with a sealed type"
+              .formatted(method.name()));
       List<String> types =
           method.arguments().payload().map(PayloadReader::typeNames).orElse(List.of());
       for (String type : types) {
@@ -85,6 +89,10 @@ final class ListenerRoutes {
     }
   }
 
+  private boolean routesByType() {
+    return methods.size() > 1 || first().isHandler();
+  }
+
   String name() {
     return name;
   }
@@ -97,7 +105,7 @@ final class ListenerRoutes {
   /** Splits records among the methods, in order. Adds skipped records to {@code skipped}. */
   List<Run> split(List<LogRecord> records, List<PayloadReader.Skipped> skipped)
       throws UnconvertibleException {
-    if (methods.size() == 1 && !first().isHandler()) {
+    if (!routesByType()) {
       return List.of(new Run(first(), records));
     }
     List<Run> runs = new ArrayList<>();

@@ -14,8 +14,8 @@ package io.raftlog.spring;
  *     RaftLogListeners#skipped} counts skipped records of unknown types separately
  * @param failures the number of failed delivery attempts
  * @param deadLetters the number of records sent to the dead-letter log
- * @param problem why the listener is retrying, or which records it has skipped without being
- *     configured to; otherwise empty
+ * @param problem why the listener is retrying or cannot receive records, or which records it has
+ *     skipped without being configured to; otherwise empty
  */
 public record ListenerStatus(
     String name,
@@ -29,7 +29,8 @@ public record ListenerStatus(
   /** What a listener does. */
   public enum State {
     /**
-     * The listener is idle, because other instances receive the records or the log has no leader.
+     * The listener is idle, because other instances receive the records, its consumer group is
+     * paused, or the log has no leader.
      */
     STANDBY,
     /** The listener is processing records, or waiting for the next record. */

@@ -20,7 +20,8 @@ import java.lang.annotation.Target;
  * <p>The method takes the payload, converted by the {@link PayloadConverter}, or the {@link
  * io.raftlog.LogRecord}, or both. Further parameters need {@link RaftLogKey} or {@link
  * RaftLogHeader}. It returns {@code void}, or a {@link java.util.concurrent.CompletionStage} that
- * the starter waits for. If the method fails, the record is redelivered.
+ * the starter waits for. If the method fails, the record is redelivered. During an outage, throw
+ * {@link io.raftlog.RetryLaterException}, which waits without using a delivery attempt.
  *
  * <p>For one listener with a method for each record type, annotate the class, and mark the methods
  * with {@link RaftLogHandler}. Methods of one bean that have the same log and subscription also
@@ -72,6 +73,9 @@ public @interface RaftLogListener {
    * with one element per record. The listener never waits for a batch to fill. If a batch fails,
    * its records are redelivered one by one, so that only a bad record blocks or goes to the
    * dead-letter log.
+   *
+   * <p>With a {@link #subscription}, a parameter of type {@link io.raftlog.Batch} receives the
+   * slice and all records of the batch, including records of types that the listener ignores.
    */
   boolean batch() default false;
 
@@ -100,6 +104,23 @@ public @interface RaftLogListener {
    * raftlog.listener.unknown-types}}
    */
   UnknownTypes unknownTypes() default UnknownTypes.DEFAULT;
+
+  /**
+   * The minimum age of a record before it is delivered, such as {@code 15m} or {@code PT15M}; empty
+   * for no delay. A number without a unit means milliseconds. Requires a {@link #subscription}.
+   *
+   * @see io.raftlog.ConsumeOptions#withDelay
+   */
+  String delay() default "";
+
+  /**
+   * The time limit of one call, such as {@code 30s}; empty for no limit. A call that exceeds the
+   * limit is interrupted, and counts as a failed attempt. The limit includes the wait for a
+   * returned {@code CompletionStage}, which is not cancelled. Requires a {@link #subscription}.
+   *
+   * @see io.raftlog.ConsumeOptions#withHandlerTimeout
+   */
+  String handlerTimeout() default "";
 
   /**
    * What a listener does with a record of an unknown type. A type is unknown if the record's

@@ -7,6 +7,7 @@ import io.raftlog.RaftLogs;
 import io.raftlog.spi.LogObserver;
 import io.raftlog.spring.RaftLogListener.UnknownTypes;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -93,6 +95,53 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
     Map<String, Long> counts = new LinkedHashMap<>();
     loops.forEach(loop -> counts.merge(loop.calls().name(), loop.calls().skipped(), Long::sum));
     return counts;
+  }
+
+  /**
+   * Pauses a listener's consumer group on all instances, like {@link RaftLog#pause}. The pause is
+   * stored in the log, so it survives restarts.
+   *
+   * @param name a {@linkplain ListenerStatus#name listener name}, or a subscription name, which
+   *     selects this application's listeners with that subscription on all logs
+   * @return a future that completes when the pause is durable; calls may still be running
+   * @throws IllegalArgumentException if no listener with a subscription has that name, or if this
+   *     member does not have the listener's log
+   */
+  public CompletableFuture<Void> pause(String name) {
+    return changeGroups(name, RaftLog::pause);
+  }
+
+  /**
+   * Resumes a listener's consumer group on all instances, like {@link RaftLog#resume}.
+   *
+   * @param name a listener name or a subscription name, as for {@link #pause}
+   * @return a future that completes when the change is durable
+   * @throws IllegalArgumentException in the same cases as {@link #pause}
+   */
+  public CompletableFuture<Void> resume(String name) {
+    return changeGroups(name, RaftLog::resume);
+  }
+
+  /** {@return the names of the listeners whose consumer group this instance knows to be paused} */
+  public List<String> paused() {
+    return loops.stream().filter(ListenerLoop::isPaused).map(loop -> loop.calls().name()).toList();
+  }
+
+  private CompletableFuture<Void> changeGroups(
+      String name, BiFunction<RaftLog, String, CompletableFuture<Void>> change) {
+    List<ListenerStatus> durable =
+        statuses().stream().filter(each -> !each.subscription().isEmpty()).toList();
+    CompletableFuture<?>[] changes =
+        durable.stream()
+            .filter(each -> name.equals(each.name()) || name.equals(each.subscription()))
+            .map(each -> change.apply(node.log(each.log()), each.subscription()))
+            .toArray(CompletableFuture<?>[]::new);
+    Assert.isTrue(
+        changes.length > 0,
+        () ->
+            "cannot pause or resume \"%s\"; pass a subscription name, or one of the listeners that have a subscription: %s"
+                .formatted(name, durable.stream().map(ListenerStatus::name).toList()));
+    return CompletableFuture.allOf(changes);
   }
 
   /** Passes the name of each current and future listener to an action. */
@@ -211,7 +260,10 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
         expressions == null
             ? resolved
             : expressions.evaluate(resolved, new BeanExpressionContext(beans, null));
-    if (value instanceof CharSequence || value instanceof Number || value instanceof Enum) {
+    if (value instanceof CharSequence
+        || value instanceof Number
+        || value instanceof Enum
+        || value instanceof Duration) {
       return value.toString();
     }
     throw new IllegalArgumentException(

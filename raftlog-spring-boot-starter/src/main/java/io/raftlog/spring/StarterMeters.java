@@ -1,6 +1,7 @@
 package io.raftlog.spring;
 
 import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftlog.RaftLogs;
 import io.raftlog.micrometer.RaftLogMetrics;
@@ -9,7 +10,7 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 
 /**
- * Publishes the counters of templates and listeners. Loaded only if Micrometer is present.
+ * Publishes the metrics of templates and listeners. Loaded only if Micrometer is present.
  * Thread-safe.
  */
 final class StarterMeters implements SmartInitializingSingleton {
@@ -34,6 +35,13 @@ final class StarterMeters implements SmartInitializingSingleton {
     beans.getBeanProvider(MeterRegistry.class).ifUnique(this::register);
   }
 
+  private static boolean isRetrying(RaftLogListeners listeners, String name) {
+    return listeners.statuses().stream()
+        .anyMatch(
+            status ->
+                status.name().equals(name) && status.state() == ListenerStatus.State.RETRYING);
+  }
+
   private void register(MeterRegistry registry) {
     String member = node.id().value();
     FunctionCounter.builder(
@@ -43,6 +51,14 @@ final class StarterMeters implements SmartInitializingSingleton {
         .description("Appends of the RaftLogTemplate that failed")
         .tag("member", member)
         .register(registry);
+    listeners.forEachListener(
+        name ->
+            Gauge.builder(
+                    "raftlog.listener.retrying", listeners, all -> isRetrying(all, name) ? 1 : 0)
+                .description(
+                    "Whether a listener is retrying, restarting or waiting for a missing log")
+                .tags("member", member, "listener", name)
+                .register(registry));
     listeners.forEachListener(
         name ->
             FunctionCounter.builder(

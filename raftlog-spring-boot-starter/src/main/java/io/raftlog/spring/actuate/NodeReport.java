@@ -1,5 +1,6 @@
 package io.raftlog.spring.actuate;
 
+import io.raftlog.GroupStatus;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
 import io.raftlog.PeerStatus;
@@ -91,6 +92,7 @@ final class NodeReport {
     }
     report.put("logs", logs);
     report.put("listeners", listeners.statuses());
+    report.put("pausedListeners", listeners.paused());
     report.put("skippedRecords", listeners.skipped());
     return report;
   }
@@ -158,6 +160,9 @@ final class NodeReport {
       report.put("peers", status.peers().stream().map(NodeReport::describePeer).toList());
     }
     report.put("subscriptions", log.subscriptions());
+    report.put(
+        "pausedSubscriptions",
+        log.groups().stream().filter(GroupStatus::isPaused).map(GroupStatus::name).toList());
     return report;
   }
 
