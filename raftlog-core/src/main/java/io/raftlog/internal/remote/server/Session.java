@@ -225,8 +225,10 @@ final class Session implements ClientChannel.Receiver, ClientSession {
       List.copyOf(attachments.values()).forEach(attachment -> attachment.onPing(heardNanos));
       Set<String> logIds = endpoint.logIds();
       if (logIds != sentLogIds) {
-        sentLogIds = logIds;
-        pong.setLogs(visible(endpoint.host.logIds()));
+        // Remember what was sent: a log may be created and deleted between two sweeps.
+        Set<String> current = endpoint.host.logIds();
+        sentLogIds = current.equals(logIds) ? logIds : current;
+        pong.setLogs(visible(current));
       }
     }
     send(pong);
