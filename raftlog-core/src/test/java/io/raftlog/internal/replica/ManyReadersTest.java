@@ -149,6 +149,27 @@ class ManyReadersTest {
   }
 
   @Test
+  void shouldServeSmallRecordsWhenStalledReadersHaveFilledTheReserveToo() {
+    var unused = blockedReaders();
+    List<Reader> stalled =
+        IntStream.range(30, 40)
+            .mapToObj(i -> reader(RECORDS + i, new ReadLease(Kind.PROMPT)))
+            .toList();
+    assertThat(served(stalled)).isLessThan(10);
+
+    assertThat(reader(RECORDS + LARGE_RECORDS, new ReadLease(Kind.PROMPT)).result()).isCompleted();
+    List<Reader> small =
+        Stream.generate(() -> reader(RECORDS + LARGE_RECORDS)).limit(2_000).toList();
+
+    assertThat(served(small)).isBetween(100, 1_999);
+    assertThat(memory.reads().heldBytes()).isLessThanOrEqualTo(BUDGET_BYTES);
+    for (Reader reader : small) {
+      assertThat(reader.result()).isCompleted();
+      reader.lease().release();
+    }
+  }
+
+  @Test
   void shouldServeCallersBesideBlockedReadersAndRefuseThemBeyondTheirOwnShare() {
     var unused = blockedReaders();
 

@@ -70,6 +70,12 @@ final class RemoteReads {
               || records.isEmpty()
               || link.readBudget.tryHold(lease, ReadBudget.Cost.of(bytes))) {
             result.complete(found);
+          } else if (records.size() > 1) {
+            // Fewer records may fit into the pool for small results, so only one record ever waits.
+            long fitting = records.size() * link.readBudget.copyBytes(lease) / bytes;
+            ReadOptions fewer =
+                options.withMaxRecords((int) Math.max(1, Math.min(fitting, records.size() / 2)));
+            link.complete(() -> read(offset, fewer, lease, result));
           } else {
             link.readBudget.await(
                 lease, bytes, () -> link.complete(() -> read(offset, options, lease, result)));

@@ -15,18 +15,20 @@ import org.jspecify.annotations.Nullable;
  * records that subscribers have not finished with. Any thread, under a lock.
  *
  * <p>A record is a view of its entry, and keeps the whole entry in memory. Such results may take
- * half of the budget. Beyond that, results are short. They go into one of three pools:
+ * half of the budget. Beyond that, results are short. They go into one of four pools:
  *
  * <ul>
  *   <li>The common pool is for all readers.
  *   <li>When that is full, the reserve is for prompt subscribers and for small results. So
  *       subscribers that block or are slow with large records do not stop these.
+ *   <li>Small results also have a pool of their own, because prompt subscribers can stall and fill
+ *       the reserve with large records.
  *   <li>Callers of {@code read} have a pool beside the budget instead, so that no subscriber stops
  *       them.
  * </ul>
  *
- * <p>A pool takes a result of any size until it is full. The first two leave a sixteenth of the
- * budget each for their last result. A subscriber that finds no room waits for its turn.
+ * <p>A pool accepts results until it is full. The common pool and the reserve leave a sixteenth of
+ * the budget each for their last result. A subscriber that finds no room waits for its turn.
  */
 public final class ReadBudget {
   /** A result of copies gets this part of the free bytes, so that some are left for the next. */
@@ -44,7 +46,7 @@ public final class ReadBudget {
       return new Cost(List.of(), ownBytes);
     }
 
-    long bytes() {
+    public long bytes() {
       return ownBytes + shared.stream().mapToLong(Shared::bytes).sum();
     }
   }
@@ -102,12 +104,14 @@ public final class ReadBudget {
   private final ReentrantLock lock = new ReentrantLock();
   private final Pool common;
   private final Pool reserve;
+  private final Pool small;
   private final Pool ofCallers;
 
   public ReadBudget(long capacityBytes) {
     this.capacityBytes = capacityBytes;
     this.common = new Pool(Math.max(1, capacityBytes / 16 * 11));
-    this.reserve = new Pool(capacityBytes / 16 * 3);
+    this.reserve = new Pool(capacityBytes / 16 * 2);
+    this.small = new Pool(capacityBytes / 16 - capacityBytes / SMALL_PARTS);
     this.ofCallers = new Pool(capacityBytes);
   }
 
@@ -132,7 +136,9 @@ public final class ReadBudget {
     lock.lock();
     try {
       long inReserve = lease.kind() == ReadLease.Kind.PROMPT ? reserve.freeBytes() : 0;
-      return lease.hold != null ? 0 : Math.max(common.freeBytes(), inReserve) / COPY_PARTS;
+      long anySize = Math.max(common.freeBytes(), inReserve) / COPY_PARTS;
+      long smallSize = Math.min(capacityBytes / SMALL_PARTS, small.freeBytes() / COPY_PARTS);
+      return lease.hold != null ? 0 : Math.max(anySize, smallSize);
     } finally {
       lock.unlock();
     }
@@ -145,19 +151,25 @@ public final class ReadBudget {
     return changing(
         () -> {
           Hold setAside = lease.hold;
-          if (setAside != null) {
+          List<Pool> pools = poolsFor(lease, cost.bytes());
+          if (setAside != null && pools.contains(setAside.pool())) {
             return hold(lease, setAside.pool(), cost);
           }
-          Pool pool = common.takes(cost) ? common : secondPool(lease, cost.bytes());
-          return hold(lease, pool.takes(cost) ? pool : null, cost);
+          giveBack(lease); // the result may be larger than the one that the lease has waited for
+          return hold(
+              lease,
+              pools.stream().filter(pool -> pool.takes(cost)).findFirst().orElse(null),
+              cost);
         });
   }
 
-  private Pool secondPool(ReadLease lease, long bytes) {
+  /** Returns the pools that may hold a result, in order of preference. */
+  private List<Pool> poolsFor(ReadLease lease, long bytes) {
+    boolean isSmall = bytes <= capacityBytes / SMALL_PARTS;
     return switch (lease.kind()) {
-      case CALLER -> ofCallers;
-      case PROMPT -> reserve;
-      case SLOW -> bytes <= capacityBytes / SMALL_PARTS ? reserve : common;
+      case CALLER -> List.of(common, ofCallers);
+      case PROMPT -> isSmall ? List.of(common, small, reserve) : List.of(common, reserve);
+      case SLOW -> isSmall ? List.of(common, small, reserve) : List.of(common);
     };
   }
 
@@ -188,8 +200,7 @@ public final class ReadBudget {
                 return false;
               }
               lease.waiter = waiter;
-              common.waiters.add(waiter);
-              secondPool(lease, bytes).waiters.add(waiter);
+              poolsFor(lease, bytes).forEach(pool -> pool.waiters.add(waiter));
               return true;
             });
     if (isQueued) {
@@ -226,6 +237,7 @@ public final class ReadBudget {
     try {
       boolean result = change.getAsBoolean();
       setAside(common, resumed);
+      setAside(small, resumed);
       setAside(reserve, resumed);
       return result;
     } finally {
@@ -243,8 +255,7 @@ public final class ReadBudget {
   }
 
   private Runnable dequeue(Waiter waiter) {
-    common.waiters.remove(waiter);
-    reserve.waiters.remove(waiter);
+    poolsFor(waiter.lease(), waiter.bytes()).forEach(pool -> pool.waiters.remove(waiter));
     waiter.lease().waiter = null;
     return waiter.resume();
   }
@@ -256,7 +267,7 @@ public final class ReadBudget {
   public long heldBytes() {
     lock.lock();
     try {
-      return common.heldBytes + reserve.heldBytes + ofCallers.heldBytes;
+      return common.heldBytes + reserve.heldBytes + small.heldBytes + ofCallers.heldBytes;
     } finally {
       lock.unlock();
     }

@@ -60,8 +60,9 @@ final class BudgetedResults {
         count == 1
             && first.inflatedLength() >= MIN_SHARED_BYTES
             && 8 * bytes >= 7L * first.inflatedLength();
-    if (!budget.tryHold(lease, isView ? costOfViews(List.of(first), 1) : Cost.of(bytes))) {
-      throw new NoRoomException(lease, bytes);
+    Cost cost = isView ? costOfViews(List.of(first), 1) : Cost.of(bytes);
+    if (!budget.tryHold(lease, cost)) {
+      throw new NoRoomException(lease, isView ? cost.bytes() : bytes(records.get(0)));
     }
     return new ReadResult(
         records.stream().limit(count).map(record -> isView ? record : copy(record)).toList(),
