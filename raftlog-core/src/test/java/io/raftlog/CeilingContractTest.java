@@ -98,7 +98,7 @@ class CeilingContractTest {
       cluster.form("a", "b", "c");
       get(cluster.node("a").createLog("plain", impatient));
       List.of("c", "b", "a").forEach(cluster::stop);
-      List.of("a", "b").forEach(cluster::start);
+      List.of("a", "b").forEach(cluster::startWithoutLevels);
       cluster.awaitReady();
       RaftLog plain = cluster.node("a").log("plain");
 
@@ -116,7 +116,7 @@ class CeilingContractTest {
       assertThat(cluster.create("c", "capped").retention()).isEqualTo(CAPPED);
 
       List.of("c", "b", "a").forEach(cluster::stop);
-      List.of("a", "b").forEach(cluster::start);
+      List.of("a", "b").forEach(cluster::startWithoutLevels);
       assertThat(get(cluster.node("b").createLog("capped", capped)).retention()).isEqualTo(CAPPED);
     }
   }

@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import io.raftlog.internal.replica.log.StoredLevels;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.StorageException;
 import io.raftlog.spi.StorageListener;
@@ -151,6 +152,15 @@ public final class ChaosLog {
 
   synchronized void flipCheckpoint(int bit) {
     checkpoint = flipped(checkpoint, bit);
+  }
+
+  synchronized ByteBuffer durableHardState() {
+    return hardState;
+  }
+
+  /** Rewrites the hard state as an older build would. */
+  synchronized void dropStoredLevel() {
+    hardState = hardState == null ? null : StoredLevels.without(hardState);
   }
 
   synchronized int hardStateBits() {

@@ -206,8 +206,8 @@ class CommitResultsContractTest {
   private Subscription restartWithoutN3() {
     cluster.members().forEach(cluster::kill);
     cluster.network.heal();
-    cluster.start("n1");
-    cluster.start("n2");
+    cluster.startWithoutLevels("n1");
+    cluster.startWithoutLevels("n2");
     return claim("n1");
   }
 }

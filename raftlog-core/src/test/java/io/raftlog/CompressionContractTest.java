@@ -115,7 +115,10 @@ class CompressionContractTest {
   void shouldNotCompressWhileTheVersionOfAMemberIsUnknown() {
     try (TestCluster cluster = TestCluster.started(3)) {
       get(cluster.log("n1").append("first", 0, bytes("x")));
+      cluster.awaitLevel();
       cluster.running().forEach(cluster::stop);
+      cluster.stored("n1").dropStoredLevel();
+      cluster.stored("n2").dropStoredLevel();
       cluster.start("n1");
       cluster.start("n2");
       String leader = cluster.awaitLeader();

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftlog.internal.format.message.Envelope;
 import io.raftlog.internal.format.wire.Addressed;
 import io.raftlog.internal.format.wire.WireCodec;
+import io.raftlog.internal.replica.log.StoredLevels;
 import io.raftlog.internal.replica.port.FeatureLevels;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.Transport;
@@ -34,6 +35,48 @@ class OlderMemberTest {
   @Test
   void shouldSayThatAMemberCannotTakeASeek() {
     assertProblem(log -> get(log.seek("mails", StartAt.latest())), "entries (feature level 7)");
+  }
+
+  @Test
+  void shouldUseTheReachedLevelInOldAndNewLogsAfterARestartWithOneMemberDown() {
+    try (TestCluster cluster = TestCluster.started(3, TestCluster.CALM)) {
+      awaitStoredLevel(cluster, cluster.members(), FeatureLevels.OWN);
+      for (String id : cluster.members()) {
+        get(cluster.log(id).append(id, 0, new byte[1]));
+      }
+      cluster.members().forEach(cluster::kill);
+      cluster.network.heal();
+      cluster.members().subList(0, 2).forEach(cluster::start);
+      String leader = cluster.awaitLeader();
+
+      get(cluster.log(leader).subscription("mails"));
+      get(cluster.log(leader).seek("mails", StartAt.latest()));
+      RaftLog created = get(cluster.node(leader).createLog("created", TestCluster.CALM));
+      get(created.subscription("mails"));
+      get(created.seek("mails", StartAt.latest()));
+    }
+  }
+
+  @Test
+  void shouldLowerTheStoredLevelOfAnIdleLogWhenAMemberIsDowngraded() {
+    try (TestCluster cluster = TestCluster.of(3, TestCluster.CALM)) {
+      cluster.members().forEach(id -> start(cluster, id));
+      awaitStoredLevel(cluster, cluster.members(), FeatureLevels.OWN);
+
+      older = cluster.other(cluster.awaitLeader());
+
+      awaitStoredLevel(cluster, cluster.others(older), FeatureLevels.MEMBERS);
+    }
+  }
+
+  private static void awaitStoredLevel(TestCluster cluster, List<String> ids, int level) {
+    await()
+        .atMost(SOON)
+        .until(
+            () ->
+                ids.stream()
+                    .allMatch(
+                        id -> StoredLevels.of(cluster.stored(id).durableHardState()) == level));
   }
 
   private void assertProblem(Consumer<RaftLog> write, String cause) {

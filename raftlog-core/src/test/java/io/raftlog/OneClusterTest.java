@@ -210,8 +210,8 @@ class OneClusterTest {
   void shouldReplaceALostNodeWhoseVersionTheOthersHaveForgotten() {
     cluster.form("a", "b", "c");
     List.of("a", "b", "c").forEach(cluster::stop);
-    cluster.start("a");
-    cluster.start("b");
+    cluster.startWithoutLevels("a");
+    cluster.startWithoutLevels("b");
     cluster.startEmpty("d", "a", "b");
     soon(cluster.node("a")::isReady);
     String follower = cluster.log("a").status().role() == LogStatus.Role.LEADER ? "b" : "a";
@@ -225,7 +225,7 @@ class OneClusterTest {
   void shouldRemoveTwoLostNodesWhoseVersionsTheOthersHaveForgotten() {
     cluster.form("a", "b", "c", "d", "e");
     List.of("a", "b", "c", "d", "e").forEach(cluster::stop);
-    List.of("a", "b", "c").forEach(cluster::start);
+    List.of("a", "b", "c").forEach(cluster::startWithoutLevels);
 
     get(cluster.members("a").remove("d"));
     get(cluster.members("a").remove("e"));

@@ -94,7 +94,7 @@ class OpenProducerContractTest {
   private void restartAllBut(String away) {
     List<String> others = cluster.others(away);
     others.forEach(cluster::stop);
-    others.forEach(cluster::start);
+    others.forEach(cluster::startWithoutLevels);
     leader = cluster.awaitLeader();
   }
 

@@ -75,7 +75,7 @@ class ScopedRequestIdsTest {
 
   private Replicated<?> restartWithoutOneMember(TestCluster cluster) {
     cluster.members().forEach(cluster::stop);
-    List.of("n1", "n2").forEach(cluster::start);
+    List.of("n1", "n2").forEach(cluster::startWithoutLevels);
     return serve(cluster);
   }
 

@@ -83,8 +83,11 @@ class StateRebuildTest {
       cluster.form("a", "b", "c");
       get(cluster.node("a").replicated(TestCluster.LOG, () -> new Ledger(event -> {})).snapshot());
       List.of("a", "b", "c").forEach(cluster::stop);
-      cluster.start("b");
-      var machine = cluster.start("a").replicated(TestCluster.LOG, () -> new Ledger(event -> {}));
+      cluster.startWithoutLevels("b");
+      var machine =
+          cluster
+              .startWithoutLevels("a")
+              .replicated(TestCluster.LOG, () -> new Ledger(event -> {}));
 
       assertThat(get(machine.rebuildFrom(0))).isEqualTo(machine.status().snapshotOffset());
     }

@@ -260,6 +260,7 @@ final class LocalLogs implements LogHost {
             timer,
             room.anotherLine(),
             consumers);
+    replica.members().inheritLevels(this::replicas);
     prepare.accept(replica);
     loop.add(slot, replica);
     if (settings.isOfUser()) {

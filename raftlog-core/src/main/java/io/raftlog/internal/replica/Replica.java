@@ -125,6 +125,8 @@ public final class Replica {
     FollowerLags lags = new FollowerLags(core, tail, applier, damaged);
     this.members = new ReplicaMembers(core, tail, applier, loop);
     FeatureLevels levels = members.levels;
+    levels.assume(List.of(recovery.reachedLevel()));
+    journal.resume(recovery, levels::reached);
     accumulator.guardResults(levels, applier.tables());
     this.disks = new DiskGuard(config, core, storage, tail, accumulator, log);
     this.replicator = new Replicator(config, codec, ports, loop, core, lags, levels, disks);
@@ -350,6 +352,7 @@ public final class Replica {
     }
     log.tellWithheld(core.standing(), nowNanos);
     members.refresh();
+    journal.writeLevelIfChanged(ports.storage());
     status.refresh(nowNanos);
   }
 

@@ -11,6 +11,8 @@ import io.raftlog.internal.replica.port.FeatureLevels;
 import io.raftlog.internal.replica.port.LoopTasks;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +83,19 @@ public final class ReplicaMembers {
   /** The peers that are not known to have a feature level. */
   public List<NodeId> peersBelow(int level) {
     return levels.below(level);
+  }
+
+  /**
+   * Lets a new log start with the feature levels that the node's other logs know, because a member
+   * may be down. Must be called before the replica's first round, which evaluates the supplier.
+   */
+  public void inheritLevels(Supplier<Stream<Replica>> replicas) {
+    if (!core.hardState().isFormed()) {
+      loop.execute(
+          () ->
+              levels.assume(
+                  replicas.get().map(other -> other.members().levels.reached()).toList()));
+    }
   }
 
   /** See {@link RaftCore#plan}. */

@@ -3,6 +3,7 @@ package io.raftlog.internal.replica.log;
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.state.HardState;
 import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.replica.port.ReachedLevel;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -12,8 +13,9 @@ import java.util.zip.CRC32C;
 /**
  * Encodes the hard state for the storage, together with the commit index at the time of the write.
  * Format version 1, big-endian: u32 CRC32C of what follows, u8 version, u64 term, u64 commit index,
- * two u64 formation, u8 length of votedFor (0 for none), votedFor; and if there are any, u8 number
- * of time steps, u64 each. A reader ignores bytes after the fields that it knows.
+ * two u64 formation, u8 length of votedFor (0 for none), votedFor; u8 number of time steps, u64
+ * each; a {@link ReachedLevel}. Empty fields after votedFor are omitted from the end. A reader
+ * ignores bytes after the fields that it knows.
  */
 final class HardStateCodec {
   private static final byte VERSION = 1;
@@ -24,8 +26,13 @@ final class HardStateCodec {
    * @param hardState term, vote and formation
    * @param commitIndex all entries up to it are committed, and durable on this node
    * @param timeSteps where timestamps go back, at least up to the checkpoint
+   * @param reached the feature level that all peers have reached
    */
-  record Stored(HardState hardState, long commitIndex, TimeSteps timeSteps) {}
+  record Stored(HardState hardState, long commitIndex, TimeSteps timeSteps, ReachedLevel reached) {
+    Stored(HardState hardState, long commitIndex, TimeSteps timeSteps) {
+      this(hardState, commitIndex, timeSteps, ReachedLevel.NONE);
+    }
+  }
 
   private HardStateCodec() {}
 
@@ -35,14 +42,20 @@ final class HardStateCodec {
     byte[] vote =
         votedFor == null ? new byte[0] : votedFor.value().getBytes(StandardCharsets.US_ASCII);
     TimeSteps steps = stored.timeSteps();
-    int stepsBytes = steps.offsets().isEmpty() ? 0 : steps.encodedBytes();
-    ByteBuffer to = ByteBuffer.allocate(4 + 1 + 8 + 8 + 16 + 1 + vote.length + stepsBytes);
+    int levelBytes =
+        stored.reached().equals(ReachedLevel.NONE) ? 0 : stored.reached().encodedBytes();
+    int stepsBytes = steps.offsets().isEmpty() && levelBytes == 0 ? 0 : steps.encodedBytes();
+    ByteBuffer to =
+        ByteBuffer.allocate(4 + 1 + 8 + 8 + 16 + 1 + vote.length + stepsBytes + levelBytes);
     to.putInt(0).put(VERSION).putLong(state.term()).putLong(stored.commitIndex());
     to.putLong(state.formation().getMostSignificantBits());
     to.putLong(state.formation().getLeastSignificantBits());
     to.put((byte) vote.length).put(vote);
     if (stepsBytes > 0) {
       steps.encode(to);
+    }
+    if (levelBytes > 0) {
+      stored.reached().encode(to);
     }
     to.flip();
     return to.putInt(0, crc(to));
@@ -67,8 +80,9 @@ final class HardStateCodec {
       NodeId votedFor =
           vote.length == 0 ? null : new NodeId(new String(vote, StandardCharsets.US_ASCII));
       TimeSteps steps = from.hasRemaining() ? TimeSteps.decode(from) : TimeSteps.NONE;
+      ReachedLevel reached = from.hasRemaining() ? ReachedLevel.decode(from) : ReachedLevel.NONE;
       HardState state = new HardState(term, votedFor, formation);
-      return new Stored(state, commitIndex, steps);
+      return new Stored(state, commitIndex, steps, reached);
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       throw new MalformedEntryException("not a hard state: " + e);
     }

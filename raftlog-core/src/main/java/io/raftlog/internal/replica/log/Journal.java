@@ -5,6 +5,7 @@ import io.raftlog.internal.core.ForgottenEntriesException;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.state.HardState;
 import io.raftlog.internal.replica.port.Probe;
+import io.raftlog.internal.replica.port.ReachedLevel;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.StorageException;
 import io.raftlog.spi.StorageListener;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class Journal implements StorageListener {
   /**
    * A write that is not yet known to be durable: its id for the storage, its id for the core (0 for
-   * a checkpoint), and when it began.
+   * a checkpoint or a feature level), and when it began.
    */
   private record InFlight(long storageWriteId, long coreWriteId, long sinceNanos) {}
 
@@ -49,9 +51,25 @@ public final class Journal implements StorageListener {
   private long nowNanos;
   private long writingNanos;
   private volatile @Nullable Probe probe;
+  private Supplier<ReachedLevel> reachedLevel = () -> ReachedLevel.NONE;
+
+  /** The hard state that was last written or recovered. */
+  private HardStateCodec.Stored lastState =
+      new HardStateCodec.Stored(HardState.EMPTY, 0, TimeSteps.NONE);
 
   public Journal(Runnable wakeUp) {
     this.wakeUp = wakeUp;
+  }
+
+  /** Continues from the recovered hard state, and adds the given level to each later write. */
+  public void resume(Recovery recovery, Supplier<ReachedLevel> level) {
+    reachedLevel = level;
+    lastState =
+        new HardStateCodec.Stored(
+            recovery.core().hardState(),
+            recovery.core().commitIndex(),
+            recovery.timeSteps(),
+            recovery.reachedLevel());
   }
 
   @Override
@@ -124,8 +142,7 @@ public final class Journal implements StorageListener {
     storage.write(
         new StorageWrite(
             lastWriteId,
-            HardStateCodec.encode(
-                new HardStateCodec.Stored(write.hardState(), commitIndex, timeSteps)),
+            nextState(write.hardState(), commitIndex, timeSteps),
             write.truncateFrom(),
             entries,
             null,
@@ -143,12 +160,10 @@ public final class Journal implements StorageListener {
     inFlight.add(new InFlight(lastWriteId, 0, nowNanos));
 
     lastCheckpointBytes = tables.remaining();
-    HardStateCodec.Stored state =
-        new HardStateCodec.Stored(core.hardState(), core.commitIndex(), timeSteps);
     storage.write(
         new StorageWrite(
             lastWriteId,
-            HardStateCodec.encode(state),
+            nextState(core.hardState(), core.commitIndex(), timeSteps),
             0,
             List.of(),
             tables,
@@ -165,9 +180,24 @@ public final class Journal implements StorageListener {
     long base = applier.marks().base().index();
     lastWriteId++;
     inFlight.add(new InFlight(lastWriteId, coreWriteId, nowNanos));
-    ByteBuffer state =
-        HardStateCodec.encode(new HardStateCodec.Stored(hardState, base, applier.timeSteps()));
+    ByteBuffer state = nextState(hardState, base, applier.timeSteps());
     storage.write(new StorageWrite(lastWriteId, state, base + 1, List.of(), snapshot, base + 1));
+  }
+
+  /** Stores a changed feature level that no other write has included, as happens in an idle log. */
+  public void writeLevelIfChanged(LogStorage storage) {
+    if (lastState.hardState().isFormed() && !lastState.reached().equals(reachedLevel.get())) {
+      lastWriteId++;
+      inFlight.add(new InFlight(lastWriteId, 0, nowNanos));
+      ByteBuffer state =
+          nextState(lastState.hardState(), lastState.commitIndex(), lastState.timeSteps());
+      storage.write(new StorageWrite(lastWriteId, state, 0, List.of(), null, 0));
+    }
+  }
+
+  private ByteBuffer nextState(HardState hardState, long commitIndex, TimeSteps timeSteps) {
+    lastState = new HardStateCodec.Stored(hardState, commitIndex, timeSteps, reachedLevel.get());
+    return HardStateCodec.encode(lastState);
   }
 
   /**

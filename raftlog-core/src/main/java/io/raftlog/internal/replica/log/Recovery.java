@@ -8,6 +8,7 @@ import io.raftlog.internal.core.state.MembersDifferException;
 import io.raftlog.internal.core.state.Recovered;
 import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.format.entry.Membership;
+import io.raftlog.internal.replica.port.ReachedLevel;
 import io.raftlog.internal.replica.port.ReplicaConfig;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.StorageException;
@@ -35,6 +36,7 @@ public record Recovery(
     List<LogEntry> committed,
     List<LogEntry> uncommitted,
     TimeSteps timeSteps,
+    ReachedLevel reachedLevel,
     @Nullable Restoring restoring) {
   private static final int READ_BYTES = 4 << 20;
 
@@ -164,9 +166,16 @@ public record Recovery(
     if (isRestoring) {
       Restoring restoring = new Restoring(checkpoint, lastPlace(base, stored.lastIndex(), storage));
       return new Recovery(
-          core, Checkpoint.empty(), List.of(), List.of(), hard.timeSteps(), restoring);
+          core,
+          Checkpoint.empty(),
+          List.of(),
+          List.of(),
+          hard.timeSteps(),
+          hard.reached(),
+          restoring);
     }
-    return new Recovery(core, checkpoint, committed, uncommitted, hard.timeSteps(), null);
+    return new Recovery(
+        core, checkpoint, committed, uncommitted, hard.timeSteps(), hard.reached(), null);
   }
 
   /** Where terms begin, from the base on. A storage that ignores trims has entries before it. */

@@ -15,7 +15,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * may ask.
  *
  * <p>Each message has its sender's level. Append requests have the lowest level of all members
- * instead, so that the next leader knows it even if a member is down by then.
+ * instead, so that the next leader knows it even if a member is down by then. Each replica also
+ * stores that level as a {@link ReachedLevel}, so that it survives a restart.
  */
 public final class FeatureLevels {
   /** The level that every version has; assumed of a member that has not been heard. */
@@ -64,6 +65,7 @@ public final class FeatureLevels {
   private int lowest = OWN;
 
   private boolean areEqual = true;
+  private volatile ReachedLevel reached = ReachedLevel.NONE;
 
   /** The level that a member needs to apply a seek. */
   public static int of(ControlRun.Seek seek) {
@@ -79,6 +81,26 @@ public final class FeatureLevels {
     peers.forEach(peer -> levels.putIfAbsent(peer, BASIC));
     levels.keySet().retainAll(peers);
     summarize();
+  }
+
+  /**
+   * Assumes the lowest level that the sources list for each peer, until a message reports another
+   * level. Must be called before the first message is received.
+   */
+  public void assume(List<ReachedLevel> sources) {
+    levels.replaceAll(
+        (peer, old) ->
+            sources.stream()
+                .filter(source -> source.covers(peer))
+                .mapToInt(ReachedLevel::level)
+                .min()
+                .orElse(old));
+    summarize();
+  }
+
+  /** Returns the level to remember across a restart. */
+  public ReachedLevel reached() {
+    return reached;
   }
 
   /** Notes the level in a message that is not of an earlier term. */
@@ -97,6 +119,7 @@ public final class FeatureLevels {
   private void summarize() {
     lowest = levels.isEmpty() ? OWN : Collections.min(levels.values());
     areEqual = Collections.frequency(levels.values(), lowest) == levels.size();
+    reached = ReachedLevel.of(Math.min(OWN, lowest), levels.keySet());
   }
 
   /** The lowest level of all members, this node included. Loop thread. */
