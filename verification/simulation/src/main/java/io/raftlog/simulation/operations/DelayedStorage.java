@@ -1,5 +1,6 @@
 package io.raftlog.simulation.operations;
 
+import io.raftlog.DiskSpace;
 import io.raftlog.NodeId;
 import io.raftlog.internal.cluster.catalog.StoredCatalog;
 import io.raftlog.simulation.cluster.SeededRandom;
@@ -26,21 +27,23 @@ final class DelayedStorage implements NodeStorage {
   private final World world;
   private final SeededRandom random;
   private final NodeStorage durable;
+  private final Server server;
   private final UUID incarnation;
   private final LongConsumer block;
   private final ArrayDeque<Runnable> unsynced = new ArrayDeque<>();
 
-  DelayedStorage(World world, NodeStorage durable, UUID incarnation, LongConsumer block) {
+  DelayedStorage(World world, Server server, LongConsumer block) {
     this.world = world;
     this.random = world.newRandom();
-    this.durable = durable;
-    this.incarnation = incarnation;
+    this.server = server;
+    this.durable = server.disk();
+    this.incarnation = server.incarnation();
     this.block = block;
   }
 
   private long syncNanos() {
     Settings.DiskSettings disk = world.settings.disk();
-    return disk.syncNanos() + random.exponential(disk.jitterNanos());
+    return disk.syncNanos() + server.extraSyncNanos + random.exponential(disk.jitterNanos());
   }
 
   @Override
@@ -79,6 +82,11 @@ final class DelayedStorage implements NodeStorage {
       @Override
       public long indexOf(long offset) {
         return log.indexOf(offset);
+      }
+
+      @Override
+      public Optional<DiskSpace> space() {
+        return server.space;
       }
     };
   }

@@ -49,7 +49,11 @@ final class DelayedTransport implements Transport {
 
   @Override
   public void send(NodeId to, Frame frame) {
-    later(to, () -> instant.send(to, frame));
+    if (!site.starved.contains(to)
+        || frame.priority() != Frame.Priority.BULK
+        || frame.bodyBytes() == 0) {
+      later(to, () -> instant.send(to, frame));
+    }
   }
 
   @Override

@@ -33,6 +33,7 @@ final class NodeProcess implements SimulatedProcess {
   private static final String CLUSTER = "simulated";
   private static final long CONSUMER_CLOSE_NANOS = 3 * Site.SECOND;
 
+  final Server server;
   final Member self;
   final long startNanos;
   final boolean leadsOnlyIfItMust;
@@ -62,6 +63,7 @@ final class NodeProcess implements SimulatedProcess {
   /** Starts a process with the server's present configuration. */
   NodeProcess(World world, Site site, Server server, int count) {
     this.world = world;
+    this.server = server;
     this.session = server.id + "#" + count;
     this.self = new Member(server.id, server.incarnation());
     this.startNanos = world.now();
@@ -69,7 +71,7 @@ final class NodeProcess implements SimulatedProcess {
     this.clock = new SimulatedClock(world.queue, world.newRandom().nextLong(), 0);
     this.threads = new SimulatedThreads(world, this, () -> false);
     this.transport = new DelayedTransport(world, site, server.id);
-    this.storage = new DelayedStorage(world, server.disk(), self.incarnation(), this::block);
+    this.storage = new DelayedStorage(world, server, this::block);
     this.logs = new ProcessLogs(world, this);
     this.consumerPorts = new ProcessConsumers(world, site, this);
     this.consumers = new Consumers(consumerPorts);

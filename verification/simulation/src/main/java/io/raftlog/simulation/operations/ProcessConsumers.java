@@ -16,6 +16,7 @@ import io.raftlog.simulation.cluster.World;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +96,7 @@ final class ProcessConsumers implements ConsumerPorts, DeliveryThreads, TaskTime
   public void execute(Runnable task) {
     executeLater(
         () -> {
-          if (!site.isHealed && random.chance(SLOW_SHARE)) {
+          if (site.handlersMayBlock || (!site.isHealed && random.chance(SLOW_SHARE))) {
             Coroutine delivery = new Coroutine(() -> world.watch(task));
             open.add(delivery);
             resume(delivery);
@@ -137,11 +138,16 @@ final class ProcessConsumers implements ConsumerPorts, DeliveryThreads, TaskTime
 
   /** Lets time pass in a handler, if its delivery has a thread. */
   void maybeSleep(long nanos) {
-    Coroutine delivery = running;
-    if (delivery != null && !site.isHealed) {
-      executeLater(() -> resume(delivery), nanos);
-      delivery.suspend();
+    if (running != null && !site.isHealed) {
+      sleep(nanos);
     }
+  }
+
+  /** Blocks the calling handler, which requires {@link Site#handlersMayBlock}. */
+  void sleep(long nanos) {
+    Coroutine delivery = Objects.requireNonNull(running);
+    executeLater(() -> resume(delivery), nanos);
+    delivery.suspend();
   }
 
   @Override

@@ -36,6 +36,7 @@ import io.raftlog.simulation.cluster.Settings;
 import io.raftlog.simulation.cluster.SimulatedThreads;
 import io.raftlog.simulation.cluster.World;
 import io.raftlog.spi.LogStorage;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,16 +72,37 @@ final class ProcessLogs implements LogHost {
   private @Nullable ReplicatedMachine<?> catalog;
   private boolean isClosed;
 
+  /** The tasks that wait for the stuck callback executor; null while it works. */
+  private @Nullable List<Runnable> stuckCallbacks;
+
   ProcessLogs(World world, NodeProcess process) {
     this.world = world;
     this.process = process;
     this.random = world.newRandom();
     this.loop = new SimulatedThreads(world, process, () -> false);
     this.machineThreads = new SimulatedThreads(world, process, () -> false);
-    this.callbacks = Callbacks.onOneThread(loop::callBackLater);
+    this.callbacks = Callbacks.onOneThread(this::callBack);
     this.scheduler =
         new Scheduler(
             process.self.node(), process.transport::send, process::nowNanos, loop::wakeUp);
+  }
+
+  private void callBack(Runnable task) {
+    if (stuckCallbacks == null) {
+      loop.callBackLater(task);
+    } else {
+      stuckCallbacks.add(task);
+    }
+  }
+
+  /** Stops the callback executor, and returns the action that lets it continue. */
+  Runnable blockCallbacks() {
+    List<Runnable> waiting = new ArrayList<>();
+    stuckCallbacks = waiting;
+    return () -> {
+      stuckCallbacks = null;
+      waiting.forEach(loop::callBackLater);
+    };
   }
 
   void startLoop() {

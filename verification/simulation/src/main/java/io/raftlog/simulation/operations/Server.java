@@ -1,5 +1,6 @@
 package io.raftlog.simulation.operations;
 
+import io.raftlog.DiskSpace;
 import io.raftlog.NodeId;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.simulation.cluster.SeededRandom;
@@ -31,6 +32,12 @@ final class Server {
   final SortedSet<String> logs = new TreeSet<>();
 
   Role role = Role.UNUSED;
+
+  /** The free space that the disk reports. Writes succeed regardless. */
+  Optional<DiskSpace> space = Optional.empty();
+
+  /** The time that is added to each sync of the disk. */
+  long extraSyncNanos;
 
   private final World world;
   private final Site site;

@@ -9,8 +9,10 @@ import io.raftlog.simulation.cluster.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -31,6 +33,11 @@ final class Site {
 
   private static final int SERVERS = 7;
 
+  /** A log that accepts only payloads of up to {@link #SMALL_PAYLOAD_BYTES}. */
+  static final String SMALL_LOG = "small";
+
+  static final int SMALL_PAYLOAD_BYTES = 1_024;
+
   final MemoryNetwork network = new MemoryNetwork();
   final List<Server> servers = new ArrayList<>();
 
@@ -39,6 +46,12 @@ final class Site {
 
   /** Whether the faults have ended. */
   boolean isHealed;
+
+  /** Whether every delivery gets a real thread, so that its handler can block. */
+  boolean handlersMayBlock;
+
+  /** The servers that receive heartbeats, but no entries. */
+  final Set<NodeId> starved = new HashSet<>();
 
   /** A server with 160 to 300 ms of round trip to all others. */
   private final NodeId far;
@@ -55,6 +68,9 @@ final class Site {
   }
 
   static LogOptions optionsOf(String logId) {
+    if (logId.equals(SMALL_LOG)) {
+      return LogOptions.builder().maxPayloadBytes(SMALL_PAYLOAD_BYTES).build();
+    }
     return logId.startsWith(QUEUE)
         ? LogOptions.builder()
             .appendTimeout(OPTIONS.appendTimeout())
