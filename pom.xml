@@ -341,7 +341,7 @@
         <program.flags>
           "-Dseeds=${seeds}" "-Dstart=${start}" "-Dseconds=${seconds}" "-Dseed=${seed}" "-Dtrace=${trace}"
           "-Dthreads=${threads}" "-Delections=${elections}" "-Dforgetting=${forgetting}" "-Dmachines=${machines}"
-          "-Doperations=${operations}" "-Dqueues=${queues}" "-Drestoring=${restoring}"
+          "-Doperations=${operations}" "-Dprogress=${progress}" "-Dqueues=${queues}" "-Drestoring=${restoring}"
         </program.flags>
         <seeds/>
         <start/>
@@ -353,6 +353,7 @@
         <forgetting/>
         <machines/>
         <operations/>
+        <progress/>
         <queues/>
         <restoring/>
       </properties>

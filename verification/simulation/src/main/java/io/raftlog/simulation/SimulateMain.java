@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  * each event. For both: {@code seconds}, the virtual time of each run (default 60); {@code
  * forgetting}, which runs {@link ForgettingTrial}; {@code restoring}, which runs {@link
  * RestoredDiskTrial}; {@code machines}, which runs {@link MachineTrial}; {@code operations}, which
- * runs {@link OperationsTrial}; {@code queues}, which runs {@link QueueTrial}. Without these, many
- * seeds take turns between {@link Simulation} and {@link OperationsTrial}. With {@code elections},
- * the program only writes the report on elections into docs.
+ * runs {@link OperationsTrial}; {@code queues}, which runs {@link QueueTrial}; {@code progress},
+ * which runs {@link ProgressTrial}. Without these, many seeds take turns between {@link Simulation}
+ * and {@link OperationsTrial}. With {@code elections}, the program only writes the report on
+ * elections into docs.
  */
 public final class SimulateMain {
   private static final int MAX_FAILURES = 10;
@@ -73,6 +74,9 @@ public final class SimulateMain {
     }
     if (System.getProperty("queues") != null) {
       return new QueueTrial(seed, seconds, trace);
+    }
+    if (System.getProperty("progress") != null) {
+      return new ProgressTrial(seed, seconds, trace);
     }
     if (System.getProperty("machines") != null) {
       return new MachineTrial(seed, seconds, trace);

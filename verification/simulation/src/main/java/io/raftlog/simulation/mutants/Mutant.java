@@ -80,6 +80,11 @@ public record Mutant(String name, String bug, boolean slow, String run, List<Edi
     return new Mutant(name, bug, slow, "QueueTrial", edits);
   }
 
+  /** Returns this mutant for {@code ProgressTrial}, which keeps a partial fault in place. */
+  Mutant andChecksProgress() {
+    return new Mutant(name, bug, slow, "ProgressTrial", edits);
+  }
+
   @Override
   public String toString() {
     return name;

@@ -37,7 +37,8 @@ class MutantsTest {
               AgentMutants.ALL,
               ConsumerMutants.ALL,
               CompressionMutants.ALL,
-              QueueMutants.ALL)
+              QueueMutants.ALL,
+              ProgressMutants.ALL)
           .flatMap(List::stream)
           .toList();
 

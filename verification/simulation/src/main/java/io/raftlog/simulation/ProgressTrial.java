@@ -1,0 +1,16 @@
+package io.raftlog.simulation;
+
+import io.raftlog.simulation.operations.ProgressScenarios;
+import java.io.PrintStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that a consumer group makes progress while a partial fault lasts, or reports why it
+ * cannot. Consecutive seeds take turns between the scenarios. Each scenario has its own duration,
+ * so the seconds have no effect.
+ */
+public final class ProgressTrial extends SiteTrial {
+  public ProgressTrial(long seed, long seconds, @Nullable PrintStream trace) {
+    super("progress", (world, ignored) -> ProgressScenarios.run(world, seed), seed, seconds, trace);
+  }
+}

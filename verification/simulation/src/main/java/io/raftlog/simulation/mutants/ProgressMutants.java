@@ -1,0 +1,63 @@
+package io.raftlog.simulation.mutants;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Bugs that stall a consumer group or repeat its work while a partial fault lasts. */
+public final class ProgressMutants {
+  /** All mutants of this kind. */
+  public static final List<Mutant> ALL =
+      Stream.of(
+              Mutant.of(
+                  "an unfit owner keeps its slices",
+                  "a group stalls beside healthy standbys",
+                  "handles/consume/SliceAssignor.java",
+                  "GroupMember::isFit",
+                  "each -> true"),
+              Mutant.of(
+                  "a lagging replica counts as fit",
+                  "slices stay on a member that receives no records",
+                  "handles/consume/Fitness.java",
+                  "log.leader().isPresent() && !log.caughtUp()",
+                  "false"),
+              Mutant.of(
+                  "a handler timeout has no effect",
+                  "a hung handler keeps its slice",
+                  "handles/consume/SliceWork.java",
+                  "nanos >= limit.toNanos()",
+                  "false"),
+              Mutant.of(
+                  "a closed consumer waits for its handler forever",
+                  "a hung handler keeps its slice after close",
+                  "handles/consume/SliceWork.java",
+                  "owner.isCloseOverdue()",
+                  "false"),
+              Mutant.of(
+                  "a failed dead letter releases the slice",
+                  "the next claim delivers the record again, without a limit",
+                  "handles/consume/Retries.java",
+                  "steps.waitFor(slice, nanos, () -> steps.claim(slice, note -> {}));",
+                  "slice.isRetired = true;"),
+              Mutant.of(
+                  "a new owner ignores earlier attempts",
+                  "one record crashes every instance in turn",
+                  "handles/consume/SliceWork.java",
+                  "retries.inherit(slice, note);",
+                  ""),
+              Mutant.of(
+                  "a new slice count waits for the lagging slice",
+                  "one hot key stops all keys",
+                  "handles/consume/GroupConsumer.java",
+                  "countChange.isDue()",
+                  "countChange.isDue() && slice.position >= call.log().endOffset()"),
+              Mutant.of(
+                  "new slices ignore the progress of the old slices",
+                  "a change of the slice count redelivers records",
+                  "handles/consume/SliceClaim.java",
+                  "earlier.isEmpty()",
+                  "true"))
+          .map(Mutant::andChecksProgress)
+          .toList();
+
+  private ProgressMutants() {}
+}

@@ -1,0 +1,442 @@
+package io.raftlog.simulation.operations;
+
+import io.raftlog.Consistency;
+import io.raftlog.DiskSpace;
+import io.raftlog.RaftLog;
+import io.raftlog.RetryLaterException;
+import io.raftlog.simulation.cluster.SeededRandom;
+import io.raftlog.simulation.cluster.World;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * The partial faults under which consumer groups must make progress. Each scenario keeps its fault
+ * in place for longer than a record may wait, so that healing cannot hide a stall.
+ */
+public final class ProgressScenarios {
+  private record Scenario(String name, Consumer<ProgressScenarios> steps) {}
+
+  private static final List<Scenario> ALL =
+      List.of(
+          new Scenario("exhaustedDisk", ProgressScenarios::exhaustedDisk),
+          new Scenario("deadLetterOnFullDisks", ProgressScenarios::deadLetterOnFullDisks),
+          new Scenario("sliceCountChange", ProgressScenarios::sliceCountChange),
+          new Scenario("laggingReplica", ProgressScenarios::laggingReplica),
+          new Scenario("handlerTimeout", ProgressScenarios::handlerTimeout),
+          new Scenario("hungAfterClose", ProgressScenarios::hungAfterClose),
+          new Scenario("deadLetterTooLarge", ProgressScenarios::deadLetterTooLarge),
+          new Scenario("crashingRecord", ProgressScenarios::crashingRecord),
+          new Scenario("stuckCallbacks", ProgressScenarios::stuckCallbacks),
+          new Scenario("slowHandler", ProgressScenarios::slowHandler),
+          new Scenario("hungHandler", ProgressScenarios::hungHandler),
+          new Scenario("hangingRecord", ProgressScenarios::hangingRecord),
+          new Scenario("crashLoop", ProgressScenarios::crashLoop),
+          new Scenario("outage", ProgressScenarios::outage),
+          new Scenario("delay", ProgressScenarios::delay),
+          new Scenario("pause", ProgressScenarios::pause));
+
+  /** This many consecutive seeds run each scenario once. */
+  public static final int COUNT = ALL.size();
+
+  private static final long FOREVER_NANOS = 3_600 * Site.SECOND;
+  private static final Duration HANDLER_TIMEOUT = Duration.ofSeconds(2);
+
+  private final World world;
+  private final Site site;
+  private final Script script;
+  private final SeededRandom random;
+  private final ProgressLoad load;
+  private final ProgressGroup group;
+
+  /** How often the handler has received a record with the special key. */
+  private int specialCalls;
+
+  private ProgressScenarios(World world, String name) {
+    this.world = world;
+    this.site = new Site(world);
+    this.script = new Script(world, site, "progress");
+    this.random = world.newRandom();
+    this.load = new ProgressLoad(world, site, script, name);
+    this.group = load.group;
+    site.isHealed = true; // the scenario's fault is the only one
+  }
+
+  /** Runs the scenario that a seed selects, and throws the first violation. */
+  public static void run(World world, long seed) {
+    Scenario scenario = ALL.get(Math.floorMod(seed - 1, COUNT));
+    ProgressScenarios run = new ProgressScenarios(world, scenario.name);
+    run.script.note(scenario.name, "");
+    run.script.runToEnd(
+        () -> {
+          scenario.steps.accept(run);
+          run.load.finish();
+        });
+  }
+
+  private void exhaustedDisk() {
+    startWithDeadLetters();
+    NodeProcess owner = anyOwner();
+    load.allowFailover(7);
+    owner.server.space = space(DiskSpace.Level.EXHAUSTED);
+    load.runFor(4);
+    group.deadOffset = appendSpecial(otherThan(owner), process -> fail()).offset();
+    load.runFor(14);
+    requireProblem(owner, "disk");
+    owner.server.space = space(DiskSpace.Level.OK);
+  }
+
+  private void laggingReplica() {
+    group.options = group.options.withSlices(4);
+    load.start();
+    NodeProcess follower =
+        any(process -> !log(process).status().leader().equals(Optional.of(process.self.node())));
+    load.allowFailover(10);
+    if (random.chance(0.5)) {
+      script.note("starved", follower.session());
+      site.starved.add(follower.self.node());
+    } else {
+      script.note("slowDisk", follower.session());
+      follower.server.extraSyncNanos = 28 * Site.SECOND;
+    }
+    load.runFor(25);
+    site.starved.clear();
+    follower.server.extraSyncNanos = 0;
+  }
+
+  private void stuckCallbacks() {
+    startWithDeadLetters();
+    NodeProcess owner = anyOwner();
+    // Without its executor, the owner could not complete the futures of its own appends.
+    load.mayAppend = process -> process != owner;
+    load.runFor(2);
+    load.allowFailover(15);
+    Runnable unblock = owner.logs.blockCallbacks();
+    // The longer run includes the owner's next chance to take slices.
+    load.runFor(random.pick(List.of(28, 28, 70)));
+    unblock.run();
+  }
+
+  /** Calls that outlast the lease are no reason to redeliver, or to hold up other slices. */
+  private void slowHandler() {
+    site.handlersMayBlock = true;
+    startWithDeadLetters();
+    long seconds = random.between(4, 15);
+    excuseSpecialSliceAsLag();
+    appendSpecial(anyOwner(), process -> process.consumerPorts.sleep(seconds * Site.SECOND));
+    load.runFor(seconds);
+    requireCallsAtMost(1);
+  }
+
+  /** Every call hangs on one instance. No record is to blame, so none may become a dead letter. */
+  private void handlerTimeout() {
+    site.handlersMayBlock = true;
+    group.options = group.options.withHandlerTimeout(HANDLER_TIMEOUT);
+    startWithDeadLetters();
+    NodeProcess owner = anyOwner();
+    group.boundNanos += 2 * HANDLER_TIMEOUT.toNanos();
+    group.behavior =
+        (process, record) -> {
+          if (process == owner) {
+            hang(process);
+          }
+        };
+    load.runFor(random.pick(List.of(15, 15, 45)));
+  }
+
+  /** One record hangs on every instance. */
+  private void hangingRecord() {
+    site.handlersMayBlock = true;
+    group.options = group.options.withHandlerTimeout(HANDLER_TIMEOUT);
+    startWithDeadLetters();
+    // A failed batch uses no attempt, and each timeout may move the slice.
+    int calls = group.options.attempts() + 1;
+    group.boundNanos += calls * (HANDLER_TIMEOUT.toNanos() + ProgressGroup.PROMPT_NANOS);
+    awaitDeadLetter(ProgressScenarios::hang);
+    requireCallsAtMost(calls);
+  }
+
+  private void hungHandler() {
+    hangOnce(66 * Site.SECOND);
+    group.excuse(
+        this::isInSpecialSlice, 61 * Site.SECOND, () -> group.isBlockedBy("withHandlerTimeout"));
+    script.sleep(65 * Site.SECOND);
+    requireCallsAtMost(1);
+  }
+
+  private void hungAfterClose() {
+    NodeProcess owner = hangOnce(FOREVER_NANOS);
+    group.feed(owner).close();
+    load.runFor(30);
+    group.endExcuse();
+    load.await("the stop", group.feed(owner).stopped());
+  }
+
+  /** Starts the load, blocks one call of the handler, and returns that call's process. */
+  private NodeProcess hangOnce(long nanos) {
+    site.handlersMayBlock = true;
+    load.start();
+    excuseSpecialSliceAsLag();
+    CompletableFuture<NodeProcess> hung = new CompletableFuture<>();
+    appendSpecial(
+        anyOwner(),
+        process -> {
+          if (hung.complete(process)) {
+            site.handlersMayBlock = false;
+            process.consumerPorts.sleep(nanos);
+          }
+        });
+    return load.await("the handler's call", hung);
+  }
+
+  private void crashingRecord() {
+    site.handlersMayBlock = true;
+    startWithDeadLetters();
+    int crashes = group.options.attempts() + 3;
+    load.allowFailover(8L * crashes);
+    awaitDeadLetter(
+        process -> {
+          requireCallsAtMost(crashes);
+          world.queue.after(0, () -> process.server.crash(random.between(0, 2 * Site.SECOND)));
+          hang(process);
+        });
+  }
+
+  private void crashLoop() {
+    startWithDeadLetters();
+    Server server = anyOwner().server;
+    load.allowFailover(8);
+    long periodNanos = random.between(Site.SECOND, 4 * Site.SECOND);
+    for (long end = world.now() + 25 * Site.SECOND; world.now() < end; ) {
+      server.crash(random.nextLong(periodNanos / 2));
+      script.sleep(periodNanos);
+    }
+  }
+
+  private void deadLetterOnFullDisks() {
+    site.handlersMayBlock = true;
+    startWithDeadLetters();
+    excuseSpecialSliceAsLag();
+    group.deadOffset =
+        appendSpecial(
+                anyOwner(),
+                process -> {
+                  if (specialCalls == 1) {
+                    site.members().forEach(server -> server.space = space(DiskSpace.Level.FULL));
+                    process.consumerPorts.sleep(3 * Site.SECOND); // until the members have noticed
+                  }
+                  fail();
+                })
+            .offset();
+    expectUnwritableDeadLetter();
+    site.members().forEach(server -> server.space = space(DiskSpace.Level.OK));
+    group.boundNanos += 5 * Site.SECOND; // the longest backoff of a dead letter
+  }
+
+  private void deadLetterTooLarge() {
+    group.options = group.options.withDeadLetters(Site.SMALL_LOG);
+    load.start();
+    long offset = appendSpecial(anyOwner(), process -> fail()).offset();
+    expectUnwritableDeadLetter();
+    group.require(
+        group.statuses().anyMatch(status -> status.blockedOffset().equals(OptionalLong.of(offset))),
+        "StallsAreReported",
+        () -> "no status names offset " + offset);
+    group.excuseAsLag(job -> true);
+    group.mayRedeliver = true; // a skip fences the owners
+    group.skipped(offset);
+    load.await("the skip", log(anyOwner()).skip(group.name, offset));
+  }
+
+  private void expectUnwritableDeadLetter() {
+    group.excuse(this::isInSpecialSlice, 8 * Site.SECOND, () -> group.isBlockedBy("dead letter"));
+    script.sleep(18 * Site.SECOND);
+    requireCallsAtMost(group.options.attempts() + 1); // a failed batch uses no attempt
+  }
+
+  /** A rolling update raises the slice count while one key has a backlog of a minute. */
+  private void sliceCountChange() {
+    site.handlersMayBlock = true;
+    group.options = group.options.withSlices(4).withMaxBatch(1);
+    startWithDeadLetters();
+    excuseSpecialSliceAsLag();
+    group.boundNanos += ProgressGroup.PROMPT_NANOS;
+    onSpecial(process -> process.consumerPorts.sleep(Site.SECOND));
+    for (int i = 0; i < 60; i++) {
+      var unused = load.append(anyOwner(), ProgressLoad.SPECIAL_KEY, ProgressLoad.PAYLOAD_BYTES);
+    }
+    load.runFor(3);
+    group.options = group.options.withSlices(random.pick(List.of(16, 7)));
+    for (NodeProcess process : site.running()) {
+      script.sleep(random.nextLong(2 * Site.SECOND));
+      group.feed(process).close();
+      load.await("the stop", group.feed(process).stopped());
+      group.consume(process);
+    }
+    excuseSpecialSliceAsLag();
+    load.runFor(14);
+    group.require(
+        group.isBalanced(), "SlicesEvenOut", () -> "the new slices are not evenly assigned");
+    onSpecial(process -> {});
+  }
+
+  private void outage() {
+    startWithDeadLetters();
+    Duration wait = Duration.ofMillis(random.between(500, 3_000));
+    group.behavior =
+        (process, record) -> {
+          throw new RetryLaterException("the database is down", wait);
+        };
+    group.excuseAsLag(job -> true);
+    load.runFor(1);
+    group.excuse(job -> true, 2 * Site.SECOND, () -> group.isBlockedBy("the database is down"));
+    load.runFor(59);
+    group.behavior = (process, record) -> {};
+  }
+
+  private void delay() {
+    Duration delay = Duration.ofMillis(random.between(500, 8_000));
+    group.options = group.options.withDelay(delay);
+    group.boundNanos += delay.toNanos();
+    group.behavior =
+        (process, record) ->
+            group.require(
+                process.wallMillis() >= record.timestamp() + delay.toMillis(),
+                "NoRecordIsEarly",
+                () -> "offset " + record.offset() + " is not due");
+    load.start();
+    load.runFor(4);
+    group.feed(anyOwner()).close();
+    load.runFor(6);
+  }
+
+  /** The pause also applies to an instance that starts during it. */
+  private void pause() {
+    load.start();
+    NodeProcess operator = any(process -> true);
+    group.excuse(
+        job -> true,
+        2 * Site.SECOND,
+        () ->
+            log(operator).groups().stream()
+                .anyMatch(status -> status.name().equals(group.name) && status.isPaused()));
+    load.await("the pause", log(operator).pause(group.name));
+    long end = load.await("the end offset", log(operator).endOffset(Consistency.LINEARIZABLE));
+    group.behavior =
+        (process, record) ->
+            group.require(
+                record.offset() < end,
+                "PausedGroupsHandleNothing",
+                () -> "offset " + record.offset() + " was appended after the pause");
+    load.runFor(3);
+    load.bystander.mayRedeliver = true;
+    load.bystander.boundNanos += ProgressGroup.PROMPT_NANOS;
+    otherThan(operator).server.crash(Site.SECOND);
+    load.runFor(10);
+    group.behavior = (process, record) -> {};
+    group.endExcuse();
+    load.await("the resumption", log(operator).resume(group.name));
+  }
+
+  private void startWithDeadLetters() {
+    group.options = group.options.withDeadLetters(Queues.DEAD_LETTERS);
+    load.start();
+  }
+
+  /** Sets what the handler does with records that have the special key. */
+  private void onSpecial(Consumer<NodeProcess> action) {
+    group.behavior =
+        (process, record) -> {
+          if (ProgressGroup.keyOf(record) == ProgressLoad.SPECIAL_KEY) {
+            specialCalls++;
+            process.trace("special", "offset " + record.offset());
+            action.accept(process);
+          }
+        };
+  }
+
+  /** Appends a record that triggers an action in the handler, and does not fit the small log. */
+  private ProgressGroup.Job appendSpecial(NodeProcess producer, Consumer<NodeProcess> action) {
+    onSpecial(action);
+    return load.await(
+        "the append",
+        load.append(producer, ProgressLoad.SPECIAL_KEY, 2 * Site.SMALL_PAYLOAD_BYTES));
+  }
+
+  /**
+   * Appends a special record, and waits until it is a dead letter or has exceeded the group's
+   * bound.
+   */
+  private void awaitDeadLetter(Consumer<NodeProcess> action) {
+    // The owner might crash before it has seen the acknowledgement.
+    int slice = specialSlice();
+    group.deadOffset =
+        appendSpecial(any(process -> !group.slicesOf(process).contains(slice)), action).offset();
+    while (!group.isFinished(group.deadOffset)) {
+      script.sleep(Site.SECOND);
+    }
+  }
+
+  private int specialSlice() {
+    return new ProgressGroup.Job(0, ProgressLoad.SPECIAL_KEY).slice(group.options.slices());
+  }
+
+  private boolean isInSpecialSlice(ProgressGroup.Job job) {
+    return job.slice(group.options.slices()) == specialSlice();
+  }
+
+  /** Uses the current slice count, even if the options change later. */
+  private void excuseSpecialSliceAsLag() {
+    int count = group.options.slices();
+    int slice = specialSlice();
+    group.excuseAsLag(job -> job.slice(count) == slice);
+  }
+
+  private void requireCallsAtMost(int limit) {
+    group.require(
+        specialCalls <= limit,
+        "AttemptsAreLimited",
+        () -> "a record was delivered %d times, with a limit of %d".formatted(specialCalls, limit));
+  }
+
+  private void requireProblem(NodeProcess process, String cause) {
+    group.require(
+        group.feed(process).status().problem().contains(cause),
+        "StallsAreReported",
+        () -> process.session() + " does not mention its " + cause);
+  }
+
+  private NodeProcess anyOwner() {
+    script.await("SlicesEvenOut", group::toString, group::isBalanced);
+    return any(process -> !group.slicesOf(process).isEmpty());
+  }
+
+  private NodeProcess otherThan(NodeProcess excluded) {
+    return any(process -> process != excluded);
+  }
+
+  private NodeProcess any(Predicate<NodeProcess> which) {
+    return random.pick(site.running().stream().filter(which).toList());
+  }
+
+  private static RaftLog log(NodeProcess process) {
+    return process.log(ProgressLoad.LOG);
+  }
+
+  private static Optional<DiskSpace> space(DiskSpace.Level level) {
+    long totalBytes = 1L << 40;
+    return Optional.of(new DiskSpace(level, level.isFull() ? 0 : totalBytes, totalBytes));
+  }
+
+  private static void hang(NodeProcess process) {
+    process.consumerPorts.sleep(FOREVER_NANOS);
+  }
+
+  private static void fail() {
+    throw new IllegalArgumentException("the record is invalid");
+  }
+}
