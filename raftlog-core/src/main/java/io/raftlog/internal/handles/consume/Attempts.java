@@ -71,6 +71,7 @@ final class Attempts {
               null,
               note.attempts() < MIN_CRASHES ? null : failure(offset, text));
     } else if (note.attempts() > 0) {
+      singlyUntil = offset + 1; // in a batch, its failure would not count
       // This instance may have a corrected handler, so it gets at least one attempt.
       String text = "the record failed %s times on previous owners".formatted(note.attempts());
       last =

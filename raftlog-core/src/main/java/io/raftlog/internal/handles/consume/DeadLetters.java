@@ -194,10 +194,20 @@ public final class DeadLetters {
         .thenCompose(this::claimHold)
         .thenCompose(
             hold ->
-                append(record, failure)
+                appendOrRelease(record, failure, hold)
                     .thenCompose(appended -> source.commit(record.offset() + 1))
                     .thenCompose(committed -> hold.remove())
                     .whenComplete((removed, thrown) -> hold.close()));
+  }
+
+  /** A dead letter that is too large was never sent, so its hold must not block retention. */
+  private CompletableFuture<AppendResult> appendOrRelease(
+      LogRecord record, Throwable failure, Subscription hold) {
+    try {
+      return append(record, failure);
+    } catch (IllegalArgumentException tooLarge) {
+      return hold.remove().thenCompose(removed -> CompletableFuture.failedFuture(tooLarge));
+    }
   }
 
   private CompletableFuture<AppendResult> append(LogRecord record, Throwable failure) {

@@ -369,7 +369,11 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
       return;
     }
     BitSet granted = granted();
-    if (!problem.isEmpty() && hasLease() && isWilling && subscribed.isDone() && holdsAll(granted)) {
+    if (!problem.isEmpty()
+        && hasLease()
+        && subscribed.isDone()
+        && holdsAll(granted)
+        && (isWilling || (!fitness.isFit() && hasDeadLetterLog()))) {
       problem = "";
     }
     if (!granted.get(0)) {

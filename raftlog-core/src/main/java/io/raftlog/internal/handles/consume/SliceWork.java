@@ -215,7 +215,11 @@ final class SliceWork {
     slice.state = Slice.IDLE;
     slice.dropHandled();
     countFailure.run();
-    if (suspects.isRunning(slice) && !slice.isRetired) {
+    // Start a dead letter now: after a timeout the slice moves, and each new owner tries once more.
+    Slice.Chunk rest = slice.chunks.peek();
+    if (rest != null && retries.tryDeadLetter(slice, rest.records().get(0))) {
+      suspects.end(slice);
+    } else if (suspects.isRunning(slice) && !slice.isRetired) {
       Slice.State next = slice.state;
       if (hasAdvanced) {
         slice.attempts.suspectSucceeded();
