@@ -96,12 +96,12 @@ public final class ProgressScenarios {
     NodeProcess follower =
         any(process -> !log(process).status().leader().equals(Optional.of(process.self.node())));
     load.allowFailover(10);
-    if (random.chance(0.5)) {
-      script.note("starved", follower.session());
-      site.starved.add(follower.self.node());
-    } else {
+    if (random.chance(0.25)) {
       script.note("slowDisk", follower.session());
       follower.server.extraSyncNanos = 28 * Site.SECOND;
+    } else {
+      script.note("starved", follower.session());
+      site.starved.add(follower.self.node());
     }
     load.runFor(25);
     site.starved.clear();
@@ -151,11 +151,13 @@ public final class ProgressScenarios {
   /** One record hangs on every instance. */
   private void hangingRecord() {
     site.handlersMayBlock = true;
-    group.options = group.options.withHandlerTimeout(HANDLER_TIMEOUT);
+    // During the longer timeout, the previous owner becomes fit again and causes a rebalance.
+    Duration timeout = random.chance(0.2) ? Duration.ofSeconds(35) : HANDLER_TIMEOUT;
+    group.options = group.options.withHandlerTimeout(timeout);
     startWithDeadLetters();
     // A failed batch uses no attempt, and each timeout may move the slice.
     int calls = group.options.attempts() + 1;
-    group.boundNanos += calls * (HANDLER_TIMEOUT.toNanos() + ProgressGroup.PROMPT_NANOS);
+    group.boundNanos += calls * (timeout.toNanos() + ProgressGroup.PROMPT_NANOS);
     awaitDeadLetter(ProgressScenarios::hang);
     requireCallsAtMost(calls);
   }
