@@ -147,7 +147,7 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
       // A client's log does not exist yet, or its token was rejected. Appends fail for that too.
       gate.failWaiting(cause);
       nextClaimNanos = call.nowNanos() + CLAIM_PAUSE_NANOS;
-      problem = cause.toString();
+      problem = "cannot subscribe: " + cause.getMessage();
     } else {
       failed(cause);
     }

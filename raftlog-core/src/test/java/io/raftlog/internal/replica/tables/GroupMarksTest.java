@@ -51,9 +51,9 @@ class GroupMarksTest {
     PositionTableCodec.encode(table, bytes);
 
     GoldenBytes.assertGolden(
-        "checkpoint/group_marks", bytes.flip(), "A change needs a new feature level.");
+        "stored/group_marks", bytes.flip(), "A change needs a new feature level.");
     PositionTable stored =
-        PositionTableCodec.decode(ByteBuffer.wrap(GoldenBytes.read("checkpoint/group_marks")));
+        PositionTableCodec.decode(ByteBuffer.wrap(GoldenBytes.read("stored/group_marks")));
     assertThat(stored.slicePositions()).isEqualTo(Map.of("a/b/c", List.of(10L, 10L, 10L)));
     assertThat(stored.marks().progressOf(GROUP)).containsExactly(new GroupMarks.Progress(2, 1, 50));
     assertThat(stored.marks().isPaused(GROUP)).isTrue();
