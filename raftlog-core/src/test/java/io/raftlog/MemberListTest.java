@@ -9,7 +9,11 @@ class MemberListTest {
   void shouldTakeMembersFromOneSettingAndNameEachBadEntry() {
     assertThatThrownBy(RaftLogNode.builder("n9").members("n1=a:1, n2 = a:1 ,n3,n4=,")::start)
         .hasMessageContainingAll(
-            "members [n1, n2]", "the same address a:1", "is \"n3\"", "is \"n4=\"", "is \"\"");
+            "members [n1, n2]",
+            "the same address a:1",
+            "but was \"n3\"",
+            "but was \"n4=\"",
+            "but was \"\"");
   }
 
   @Test
