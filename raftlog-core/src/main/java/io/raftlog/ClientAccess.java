@@ -14,8 +14,9 @@ public interface ClientAccess {
   /**
    * Looks up a token. The member calls this method for each new connection and again every 10
    * seconds, and closes a connection whose permissions have changed. Up to four threads call it
-   * concurrently, and it may block. If it throws, a new client tries another member, and a
-   * connected client keeps its permissions.
+   * concurrently, and it may block. Connections that are waiting with the same token share one
+   * call. If it throws, a new client tries another member, and a connected client keeps its
+   * permissions.
    *
    * @param token the token that the client sent
    * @return the permissions of the token's principal; empty to reject the client

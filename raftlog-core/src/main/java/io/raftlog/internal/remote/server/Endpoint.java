@@ -23,8 +23,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +52,7 @@ public final class Endpoint implements ClientEndpoint {
   final Executor thread;
   final Budget diskReads = new Budget(() -> MAX_DISK_READS);
   final Budget unsent;
+  final TokenChecks tokens;
   final AtomicLong queryResultBytes = new AtomicLong();
 
   private final ClientAcceptor acceptor;
@@ -77,7 +76,8 @@ public final class Endpoint implements ClientEndpoint {
     this.acceptor = acceptor;
     this.thread = acceptor;
     this.access = access;
-    this.checks = NodeThreads.accessChecks(host.id(), MAX_CONNECTIONS + MAX_STRANGERS);
+    this.checks = NodeThreads.accessChecks(host.id(), TokenChecks.MAX_RUNNING);
+    this.tokens = new TokenChecks(this::authenticate, acceptor);
     this.logIds = host.logIds();
     long unsentBytes = Math.max(MIN_UNSENT_BYTES, Runtime.getRuntime().maxMemory() / UNSENT_PARTS);
     this.unsent = new Budget(() -> unsentBytes);
@@ -99,25 +99,23 @@ public final class Endpoint implements ClientEndpoint {
     return session;
   }
 
-  /** Asks the application, and passes the result on, on the endpoint's thread. */
-  void authenticate(String token, BiConsumer<Optional<ClientRights>, @Nullable Throwable> then) {
+  /** Calls the application on another thread, and logs a failure. Does not throw. */
+  private CompletableFuture<Optional<ClientRights>> authenticate(String token) {
     CompletableFuture<Optional<ClientRights>> found;
     try {
       found =
           CompletableFuture.supplyAsync(
               () -> Objects.requireNonNull(access.authenticate(token)), checks);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) {
       found = CompletableFuture.failedFuture(e);
     }
-    var unused =
-        found.whenCompleteAsync(
-            (rights, thrown) -> {
-              if (thrown != null && failedChecks.isDue(System.nanoTime())) {
-                LOG.warn("node={} cannot check a client's token", host.id(), Futures.cause(thrown));
-              }
-              then.accept(thrown == null ? rights : Optional.empty(), thrown);
-            },
-            thread);
+    return found.whenCompleteAsync(
+        (rights, thrown) -> {
+          if (thrown != null && failedChecks.isDue(System.nanoTime())) {
+            LOG.warn("node={} cannot check a client's token", host.id(), Futures.cause(thrown));
+          }
+        },
+        thread);
   }
 
   /** Counts a connection that has shown a valid token. Returns false if there are too many. */

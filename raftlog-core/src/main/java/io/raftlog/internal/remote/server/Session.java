@@ -79,6 +79,7 @@ final class Session implements ClientChannel.Receiver, ClientSession {
   private final long openedNanos = System.nanoTime();
   private Stage stage = Stage.NEW;
   private boolean isRechecking;
+  private Runnable cancelCheck = () -> {};
   private long heardNanos = openedNanos;
   private long writtenNanos = openedNanos;
   private int frameLimit = SMALLEST_FRAME_LIMIT;
@@ -177,8 +178,9 @@ final class Session implements ClientChannel.Receiver, ClientSession {
           Fault.Kind.ACCESS_REFUSED,
           "belongs to another cluster; check the cluster's name and the addresses");
     } else {
-      endpoint.authenticate(
-          greeting.getToken(), (rights, thrown) -> guarded(() -> open(rights, thrown)));
+      cancelCheck =
+          endpoint.tokens.check(
+              greeting.getToken(), (rights, thrown) -> guarded(() -> open(rights, thrown)));
     }
   }
 
@@ -350,14 +352,15 @@ final class Session implements ClientChannel.Receiver, ClientSession {
       drop("the client is not reading its responses");
     } else if (!isRechecking && rechecks.isDue(nowNanos)) {
       isRechecking = true;
-      endpoint.authenticate(
-          hello.getToken(),
-          (rights, thrown) -> {
-            isRechecking = false;
-            if (thrown == null && !rights.equals(Optional.of(permissions.rights()))) {
-              drop("the client's permissions have changed");
-            }
-          });
+      cancelCheck =
+          endpoint.tokens.recheck(
+              hello.getToken(),
+              (rights, thrown) -> {
+                isRechecking = false;
+                if (thrown == null && !rights.equals(Optional.of(permissions.rights()))) {
+                  drop("the client's permissions have changed");
+                }
+              });
     }
   }
 
@@ -376,6 +379,7 @@ final class Session implements ClientChannel.Receiver, ClientSession {
 
   private void end() {
     stage = Stage.CLOSED;
+    cancelCheck.run();
     unsent.add(-unsent.taken());
     List.copyOf(attachments.values()).forEach(Attachment::end);
     endpoint.remove(this);

@@ -86,9 +86,9 @@ public final class NodeThreads {
     return pool("raftlog-" + node + "-catch-up", 1, MAX_WAITING_READS);
   }
 
-  /** Asks the application about the tokens of clients, four at a time. */
-  public static ThreadPoolExecutor accessChecks(NodeId node, int maxWaiting) {
-    return pool(mayBlock("raftlog-" + node + "-access"), 4, maxWaiting);
+  /** Asks the application about the tokens of clients. */
+  public static ThreadPoolExecutor accessChecks(NodeId node, int maxRunning) {
+    return pool(mayBlock("raftlog-" + node + "-access"), maxRunning, maxRunning);
   }
 
   /** Saves and loads the snapshots of one state machine. */
