@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /** Three members in memory that serve clients, and their clients. */
 final class ServedCluster implements AutoCloseable {
@@ -32,11 +33,16 @@ final class ServedCluster implements AutoCloseable {
   private final List<RaftLogClient> clients = new ArrayList<>();
 
   ServedCluster(LogOptions options) {
+    this(options, RaftLogNode::builder);
+  }
+
+  ServedCluster(LogOptions options, Function<String, RaftLogNode.Builder> builders) {
     rights.put(TOKEN, ClientRights.of("tests").allowAll("*"));
     for (String id : MEMBERS) {
       nodes.put(
           id,
-          RaftLogNode.builder(id)
+          builders
+              .apply(id)
               .cluster("test")
               .members("n1=a,n2=b,n3=c")
               .transport(network.transport())

@@ -232,7 +232,10 @@ public final class Node {
   public ClientEndpoint serveClients(ClientAcceptor acceptor, ClientAccess access) {
     Endpoint last = endpoint.get();
     Endpoint next =
-        new Endpoint(new NodeHost(config, this, cluster(), logs, threads.timer), acceptor, access);
+        new Endpoint(
+            new NodeHost(config, this, cluster(), logs, threads.timer, threads.callbacks),
+            acceptor,
+            access);
     if ((last != null && !last.isClosed()) || !endpoint.compareAndSet(last, next)) {
       throw new IllegalStateException(
           "node %s already serves clients; close the existing endpoint first".formatted(id()));

@@ -4,13 +4,20 @@ import io.raftlog.NodeId;
 import io.raftlog.internal.cluster.ClusterAgent;
 import io.raftlog.internal.handles.consume.Consumers;
 import io.raftlog.internal.remote.server.Host;
+import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.threads.NodeTimer;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Connects the endpoint for clients to a real node. Any thread. */
-record NodeHost(NodeConfig config, Node node, ClusterAgent cluster, LocalLogs logs, NodeTimer timer)
+record NodeHost(
+    NodeConfig config,
+    Node node,
+    ClusterAgent cluster,
+    LocalLogs logs,
+    NodeTimer timer,
+    Callbacks callbacks)
     implements Host {
   @Override
   public NodeId id() {

@@ -25,6 +25,11 @@ public interface Callbacks extends Executor {
    */
   void executeAll(List<Runnable> tasks);
 
+  /** Returns whether the application's executor has started no waiting task for seconds. */
+  default boolean isStalled() {
+    return false;
+  }
+
   /** Adapts an executor that runs one task at a time, for tests and the simulator. */
   static Callbacks onOneThread(Executor executor) {
     return tasks -> executor.execute(() -> tasks.forEach(Runnable::run));

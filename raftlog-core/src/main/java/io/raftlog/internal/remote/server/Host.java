@@ -7,6 +7,7 @@ import io.raftlog.NodeId;
 import io.raftlog.ReadOptions;
 import io.raftlog.internal.handles.ReplicaBackend;
 import io.raftlog.internal.handles.consume.Consumers;
+import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.threads.NodeTimer;
 import java.util.Optional;
 import java.util.Set;
@@ -63,4 +64,7 @@ public interface Host {
   Consumers consumers();
 
   NodeTimer timer();
+
+  /** Completes the futures of the node's calls, including the calls made for clients. */
+  Callbacks callbacks();
 }

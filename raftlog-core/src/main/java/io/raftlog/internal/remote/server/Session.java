@@ -57,6 +57,9 @@ final class Session implements ClientChannel.Receiver, ClientSession {
   /** Replies up to this size are sent also when the memory for replies is used up. */
   private static final int SMALL_BYTES = 16 << 10;
 
+  private static final String STALLED =
+      "cannot complete calls, because all threads of its callbackExecutor are blocked";
+
   private enum Stage {
     NEW,
     CHECKING,
@@ -195,6 +198,8 @@ final class Session implements ClientChannel.Receiver, ClientSession {
           "does not know the token; check it against the member's access rules");
     } else if (!endpoint.host.isMember()) {
       refuse(Fault.Kind.UNAVAILABLE, "has left its cluster");
+    } else if (endpoint.host.callbacks().isStalled()) {
+      refuse(Fault.Kind.UNAVAILABLE, STALLED);
     } else if (!endpoint.tryAdmit(this)) {
       refuse(
           Fault.Kind.UNAVAILABLE,
@@ -345,6 +350,9 @@ final class Session implements ClientChannel.Receiver, ClientSession {
       if (nowNanos - openedNanos >= HELLO_NANOS) {
         drop("the handshake did not complete within 5 s");
       }
+    } else if (endpoint.host.callbacks().isStalled()) {
+      // This thread still answers pings, so the client would otherwise wait indefinitely.
+      refuse(Fault.Kind.UNAVAILABLE, STALLED);
     } else if (nowNanos - heardNanos >= DEAD_NANOS) {
       drop("the client has sent nothing for 30 s");
     } else if (unsent.taken() > SMALL_BYTES

@@ -24,12 +24,20 @@ import org.slf4j.LoggerFactory;
 public final class SharedCallbacks implements Callbacks {
   private static final Logger LOG = LoggerFactory.getLogger(SharedCallbacks.class);
 
+  /**
+   * Counting calls of {@link #watch} instead of time keeps a JVM pause from looking like a stall.
+   */
+  private static final int STALLED_WATCHES = 3;
+
   private final Executor executor;
   private final RefusedCallbacks refused = new RefusedCallbacks();
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
   /** Turns that were submitted to the executor and have not begun. */
   private final AtomicInteger turns = new AtomicInteger();
+
+  /** Calls of {@link #watch} that found waiting tasks since a task last started. */
+  private final AtomicInteger idleWatches = new AtomicInteger();
 
   private final RateLimit warnings = RateLimit.forWarnings();
 
@@ -56,6 +64,7 @@ public final class SharedCallbacks implements Callbacks {
    */
   public void watch(long nowNanos) {
     Runnable oldest = waiting.peek();
+    idleWatches.updateAndGet(count -> oldest == null ? 0 : Math.min(count + 1, STALLED_WATCHES));
     if (oldest == null || oldest != seen) {
       seen = oldest;
       seenSinceNanos = nowNanos;
@@ -67,12 +76,20 @@ public final class SharedCallbacks implements Callbacks {
     }
   }
 
+  @Override
+  public boolean isStalled() {
+    return idleWatches.get() >= STALLED_WATCHES;
+  }
+
   private void runNext() {
     boolean goesOn = true;
     while (goesOn) {
       Runnable next = waiting.poll();
       if (next == null) {
         return;
+      }
+      if (idleWatches.get() != 0) {
+        idleWatches.set(0);
       }
       goesOn = !waiting.isEmpty() && turns.get() <= 0 && !handOver();
       Callbacks.run(next);

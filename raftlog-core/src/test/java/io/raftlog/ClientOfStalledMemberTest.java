@@ -1,0 +1,56 @@
+package io.raftlog;
+
+import static io.raftlog.ServedCluster.LOG;
+import static io.raftlog.TestCluster.SOON;
+import static io.raftlog.TestCluster.bytes;
+import static io.raftlog.TestCluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ClientOfStalledMemberTest {
+  private final ExecutorService pool = Executors.newSingleThreadExecutor();
+  private final CompletableFuture<Void> released = new CompletableFuture<>();
+  private final ServedCluster cluster =
+      new ServedCluster(
+          TestCluster.CALM,
+          id ->
+              id.equals("n1")
+                  ? RaftLogNode.builder(id).callbackExecutor(pool)
+                  : RaftLogNode.builder(id));
+
+  @AfterEach
+  void close() {
+    released.complete(null);
+    cluster.close();
+    pool.shutdown();
+  }
+
+  @Test
+  void shouldAvoidAMemberWhileItsCallbackExecutorIsBlocked() {
+    RaftLog log = cluster.client("c1").log(LOG);
+    RaftLogClient pinned = cluster.client("c2", ServedCluster.TOKEN, "n1");
+    get(log.append("p", 0, bytes("before")));
+    ReadOptions brief =
+        ReadOptions.DEFAULT
+            .withConsistency(Consistency.LINEARIZABLE)
+            .withTimeout(Duration.ofSeconds(1));
+
+    pool.execute(released::join);
+    CompletableFuture<ReadResult> read = pinned.log(LOG).read(0, brief);
+
+    get(log.append("p", 1, bytes("during")));
+    TestCluster.failure(read, NoLeaderException.class);
+    await().atMost(SOON).until(() -> pinned.problem().orElse("").contains("callbackExecutor"));
+
+    released.complete(null);
+    get(pinned.log(LOG).append("p", 2, bytes("after")));
+    assertThat(cluster.payloads("n2")).containsExactly("before", "during", "after");
+  }
+}
