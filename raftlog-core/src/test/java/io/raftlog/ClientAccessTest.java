@@ -163,4 +163,20 @@ class ClientAccessTest {
     await().atMost(SOON).until(() -> letters.status().endOffset() == 1);
     assertRefused(client.log("failed").producer("dead-letters/orders/mails"), "allow append");
   }
+
+  @Test
+  void shouldFailAProducerWhosePermissionIsRevoked() {
+    RaftLog log = clientWith(BILLING).log(LOG);
+    Producer producer = get(log.producer("billing-1"));
+    get(producer.append(bytes("allowed")));
+
+    cluster.rights.put("billing", ClientRights.of("billing").allow(Action.READ, LOG));
+    ServedCluster.MEMBERS.forEach(cluster::stopServing);
+    ServedCluster.MEMBERS.forEach(cluster::serve);
+    get(log.read(0)); // waits for the new connection
+
+    assertRefused(producer.append(bytes("denied")), "allow append orders billing-1");
+    assertRefused(producer.append(bytes("later")), "allow append orders billing-1");
+    assertThat(cluster.payloads("n1")).containsExactly("allowed");
+  }
 }

@@ -1,5 +1,6 @@
 package io.raftlog.spring;
 
+import io.raftlog.AccessRefusedException;
 import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.AppendResult;
 import io.raftlog.BackpressureException;
@@ -321,12 +322,14 @@ final class LazyProducer {
       fail(append, failure, true);
       return;
     }
-    if (failure instanceof RaftLogException && !(failure instanceof BackpressureException)) {
+    boolean isDenied = failure instanceof AccessRefusedException;
+    if (isDenied
+        || (failure instanceof RaftLogException && !(failure instanceof BackpressureException))) {
       producer = null; // It has ended, and fails its other appends.
     }
     boolean yieldsId = mayChangeId && failure instanceof ProducerFencedException;
     isIdTaken |= yieldsId;
-    boolean wasOnlyLate = isAfterEnd && failure instanceof RaftLogException;
+    boolean wasOnlyLate = isAfterEnd && (isDenied || failure instanceof RaftLogException);
     if (yieldsId || wasOnlyLate || failure instanceof UnknownProducerException) {
       enqueue(append);
     } else {

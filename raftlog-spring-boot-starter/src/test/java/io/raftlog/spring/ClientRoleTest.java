@@ -9,6 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import io.raftlog.AccessRefusedException;
 import io.raftlog.ClientAccess;
 import io.raftlog.ClientEndpoint;
 import io.raftlog.ClientRights;
@@ -19,6 +20,7 @@ import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
 import io.raftlog.StateMachine;
+import io.raftlog.netty.NettyClients;
 import io.raftlog.spring.actuate.RaftLogActuatorAutoConfiguration;
 import io.raftlog.spring.actuate.RaftLogEndpoint;
 import io.raftlog.spring.internal.InstanceHealth;
@@ -155,6 +157,33 @@ class ClientRoleTest {
 
   private static List<LogRecord> records(AnnotationConfigApplicationContext member, String log) {
     return member.getBean(RaftLogs.class).log(log).read(0, 1000).join().records();
+  }
+
+  @Test
+  void shouldAppendAgainWhenARevokedPermissionIsRestored() throws Exception {
+    var member = member();
+    var client = start(context -> {}, serversOf(member));
+    RaftLogTemplate template = client.getBean(RaftLogTemplate.class);
+    template.append("orders", "before").get();
+    ClientRights reader = ClientRights.of("shop").allow(ClientRights.Action.READ, "orders");
+    RaftLog log = client.getBean(RaftLogs.class).log("orders");
+    RaftLogNode node = member.getBean(RaftLogNode.class);
+
+    ClientEndpoint revoked = serveAgain(node, member.getBean(ClientEndpoint.class), reader);
+    log.read(0).get(); // waits for the new connection
+    assertThatThrownBy(() -> template.append("orders", "denied").get())
+        .hasCauseInstanceOf(AccessRefusedException.class);
+    serveAgain(node, revoked, reader.allowAll("*"));
+    template.append("orders", "after").get();
+
+    assertThat(Application.texts(records(member, "orders"))).containsExactly("before", "after");
+  }
+
+  private static ClientEndpoint serveAgain(
+      RaftLogNode node, ClientEndpoint old, ClientRights rights) {
+    String address = old.address();
+    old.close();
+    return node.serveClients(NettyClients.listen(address), ClientAccess.ofToken(TOKEN, rights));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.raftlog.internal.handles;
 
+import io.raftlog.AccessRefusedException;
 import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.AppendResult;
 import io.raftlog.BackpressureException;
@@ -83,7 +84,7 @@ final class ProducerHandle implements Producer {
   private long lastOffset;
 
   /** Why it can append no more; null while it can. */
-  private volatile @Nullable RaftLogException ended;
+  private volatile @Nullable RuntimeException ended;
 
   /** One append without an outcome. */
   private final class Unsettled implements AppendCaller {
@@ -119,6 +120,11 @@ final class ProducerHandle implements Producer {
 
     @Override
     public void failed(RaftLogException cause, Supplier<RecordBodies> sent) {
+      onFailure(this, cause, sent);
+    }
+
+    @Override
+    public void denied(AccessRefusedException cause, Supplier<RecordBodies> sent) {
       onFailure(this, cause, sent);
     }
   }
@@ -254,7 +260,7 @@ final class ProducerHandle implements Producer {
     RaftLogException refusal = null;
     lock.lock();
     try {
-      RaftLogException over = tally.rejection(ended == null ? closed : ended);
+      RuntimeException over = tally.rejection(ended == null ? closed : ended);
       if (over != null) {
         return refuse(over);
       }
@@ -294,8 +300,10 @@ final class ProducerHandle implements Producer {
     return room.await(call);
   }
 
-  private CompletableFuture<AppendResult> refuse(RaftLogException cause) {
-    log.refused(cause);
+  private CompletableFuture<AppendResult> refuse(RuntimeException cause) {
+    if (cause instanceof RaftLogException known) {
+      log.refused(known);
+    }
     return CompletableFuture.failedFuture(cause);
   }
 
@@ -394,7 +402,7 @@ final class ProducerHandle implements Producer {
     }
     log.room().freed();
     // First, so that a callback of this append cannot append more.
-    end(reasonForOthers(thrown));
+    end(thrown instanceof AccessRefusedException denial ? denial : reasonForOthers(thrown));
     append.future.completeExceptionally(told);
   }
 
@@ -453,9 +461,9 @@ final class ProducerHandle implements Producer {
    * Ends this producer: fails the appends that are not under way. Those under way get their own
    * outcome.
    */
-  private void end(RaftLogException cause) {
+  private void end(RuntimeException cause) {
     List<Unsettled> given = new ArrayList<>();
-    RaftLogException first;
+    RuntimeException first;
     lock.lock();
     try {
       first = ended == null ? cause : ended;

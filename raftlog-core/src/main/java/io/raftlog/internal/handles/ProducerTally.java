@@ -1,7 +1,6 @@
 package io.raftlog.internal.handles;
 
 import io.raftlog.NodeClosedException;
-import io.raftlog.RaftLogException;
 import io.raftlog.internal.format.entry.ProducerId;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +25,7 @@ final class ProducerTally {
   /**
    * Returns the given cause if there is one, or else the rejection of a closing client, or null.
    */
-  @Nullable RaftLogException rejection(@Nullable RaftLogException cause) {
+  @Nullable RuntimeException rejection(@Nullable RuntimeException cause) {
     return cause != null || unflushed == null ? cause : unflushed.rejection();
   }
 
@@ -51,7 +50,7 @@ final class ProducerTally {
   }
 
   /** Called when the producer ends. After a close, every further failure counts as abandoned. */
-  void ended(RaftLogException cause) {
+  void ended(RuntimeException cause) {
     if (!isClosed && cause instanceof NodeClosedException) {
       isClosed = true;
       logAbandoned();

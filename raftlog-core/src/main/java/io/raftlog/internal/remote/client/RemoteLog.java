@@ -104,17 +104,23 @@ public final class RemoteLog implements LogBackend, Commands {
             firstSequence,
             records,
             caller::succeeded,
-            (cause, sent) -> caller.failed(forHandle(cause), sent));
+            (cause, sent) -> {
+              if (cause instanceof AccessRefusedException denial) {
+                caller.denied(denial, sent);
+              } else {
+                caller.failed(forHandle(cause), sent);
+              }
+            });
     return refusal == null ? null : forHandle(refusal);
   }
 
-  /** A member that refuses the rights or the size of a producer's append ends that producer. */
+  /** A member that refuses the size or content of a producer's append ends that producer. */
   private static RaftLogException forHandle(Throwable cause) {
     if (cause instanceof RaftLogException known) {
       return known;
     }
     String message = "the producer is closed: " + cause.getMessage();
-    return cause instanceof AccessRefusedException || cause instanceof IllegalArgumentException
+    return cause instanceof IllegalArgumentException
         ? new NodeClosedException(NodeClosedException.Reason.HANDLE_CLOSED, message)
         : new LogFailedException(RaftLogException.Fate.UNKNOWN, message, cause);
   }

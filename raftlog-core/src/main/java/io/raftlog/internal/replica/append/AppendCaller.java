@@ -1,6 +1,8 @@
 package io.raftlog.internal.replica.append;
 
+import io.raftlog.AccessRefusedException;
 import io.raftlog.AppendResult;
+import io.raftlog.NodeClosedException;
 import io.raftlog.RaftLogException;
 import io.raftlog.internal.format.entry.RecordBodies;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +14,14 @@ public interface AppendCaller {
 
   /** The supplier copies the append's records out of their batch; any thread may use it. */
   void failed(RaftLogException cause, Supplier<RecordBodies> records);
+
+  /** Called instead of {@link #failed} when a member denies a client's append. */
+  default void denied(AccessRefusedException cause, Supplier<RecordBodies> records) {
+    failed(
+        new NodeClosedException(
+            NodeClosedException.Reason.HANDLE_CLOSED, String.valueOf(cause.getMessage())),
+        records);
+  }
 
   /** A caller that completes a future. */
   static AppendCaller completing(CompletableFuture<AppendResult> future) {
