@@ -76,7 +76,7 @@ public final class Certificates {
    * fail this call, so a node starts with it and recovers when it is renewed.
    *
    * @param chain the node's certificate, followed by any intermediate certificates
-   * @param key its private key, in PKCS #8 without a password
+   * @param key its private key, in PKCS #8, PKCS #1 (RSA) or SEC 1 (EC) format, without a password
    * @param authorities one or more trusted CA certificates
    * @return certificates for any number of transports and admin endpoints
    * @throws IllegalArgumentException if a file cannot be read or is not in the expected format

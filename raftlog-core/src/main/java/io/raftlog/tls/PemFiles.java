@@ -11,6 +11,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.spec.PKCS8EncodedKeySpec;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 final class PemFiles implements Supplier<TlsKeys> {
   /** 1 MiB: four times the public authorities of a Linux distribution. */
   private static final int MAX_FILE_BYTES = 1 << 20;
+
+  private static final String PKCS8_LABEL = "PRIVATE KEY";
 
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(?:([A-Za-z0-9+/=\\s]*)-----END \\1-----)?");
@@ -74,7 +78,7 @@ final class PemFiles implements Supplier<TlsKeys> {
   private TlsKeys parse(String chainText, String keyText, String authoritiesText) {
     List<Certificate> chain = certificates(chainFile, chainText);
     List<Certificate> authorities = certificates(authoritiesFile, authoritiesText);
-    PrivateKey key = key(keyText, chain.get(0).getPublicKey().getAlgorithm());
+    PrivateKey key = key(keyText, chain.get(0).getPublicKey());
     try {
       char[] password = new char[0];
       KeyStore store = emptyStore();
@@ -120,11 +124,24 @@ final class PemFiles implements Supplier<TlsKeys> {
     return certificates;
   }
 
-  private PrivateKey key(String text, String algorithm) {
+  private PrivateKey key(String text, PublicKey publicKey) {
+    String algorithm = publicKey.getAlgorithm();
+    String label =
+        Stream.of(PKCS8_LABEL, "RSA PRIVATE KEY", "EC PRIVATE KEY")
+            .filter(each -> text.contains("-----BEGIN " + each + "-----"))
+            .findFirst()
+            .orElse(PKCS8_LABEL);
+    if (!label.equals(PKCS8_LABEL) && text.contains("Proc-Type: 4,ENCRYPTED")) {
+      throw new IllegalArgumentException(
+          "%s is encrypted; remove its password with `openssl pkcs8 -topk8 -nocrypt`"
+              .formatted(keyFile));
+    }
     String advice = "; convert a key in another format with `openssl pkcs8 -topk8 -nocrypt`";
-    String block = blocks(keyFile, text, "PRIVATE KEY", advice).get(0);
+    String block = blocks(keyFile, text, label, advice).get(0);
     try {
-      var encoded = new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(block));
+      byte[] der = Base64.getMimeDecoder().decode(block);
+      var encoded =
+          new PKCS8EncodedKeySpec(label.equals(PKCS8_LABEL) ? der : Pkcs8.wrap(der, publicKey));
       return KeyFactory.getInstance(algorithm).generatePrivate(encoded);
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw new IllegalArgumentException(

@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.Base64;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -149,6 +151,52 @@ final class NettyTransportRenewalTest {
     write(OURS.certificate(), "\uFEFF" + OURS.pem().replaceAll("\r?\n", "\r\n"));
 
     assertThat(certificates.check()).isEmpty();
+  }
+
+  @Test
+  void shouldReadAPkcs1Key() throws Exception {
+    assertReadsUnwrappedKey(new CertificateBuilder().rsa2048(), "RSA PRIVATE KEY");
+  }
+
+  @Test
+  void shouldReadASec1Key() throws Exception {
+    assertReadsUnwrappedKey(new CertificateBuilder().ecp256(), "EC PRIVATE KEY");
+  }
+
+  private void assertReadsUnwrappedKey(CertificateBuilder builder, String label) throws Exception {
+    X509Bundle own =
+        builder
+            .subject("CN=own")
+            .notBefore(inDays(-1))
+            .notAfter(inDays(99))
+            .setIsCertificateAuthority(true)
+            .buildSelfSigned();
+    Certificates certificates = read(own);
+    TlsKeys old = certificates.keys();
+    byte[] pkcs8 = own.getKeyPair().getPrivate().getEncoded();
+    // Enter the outer sequence, skip the version and the algorithm, and enter the octet string.
+    int algorithm = contentStart(pkcs8, 0) + 3;
+    int keyStart = contentStart(pkcs8, algorithm + 2 + pkcs8[algorithm + 1]);
+    byte[] key = Arrays.copyOfRange(pkcs8, keyStart, pkcs8.length);
+    String base64 = Base64.getMimeEncoder().encodeToString(key);
+
+    writeKey(label, base64);
+    assertThat(certificates.check()).isEmpty();
+    assertThat(certificates.keys()).isNotSameAs(old);
+
+    writeKey(label, base64.substring(0, 20));
+    assertRefused(certificates, "tls.key is damaged");
+    writeKey(label, "Proc-Type: 4,ENCRYPTED\n\n" + base64);
+    assertRefused(certificates, "tls.key is encrypted");
+  }
+
+  private static int contentStart(byte[] der, int element) {
+    int length = der[element + 1];
+    return element + 2 + (length < 0 ? length & 0x7f : 0);
+  }
+
+  private void writeKey(String label, String body) throws IOException {
+    write("tls.key", "-----BEGIN %s-----%n%s%n-----END %s-----%n".formatted(label, body, label));
   }
 
   @Test
