@@ -38,6 +38,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
   private final ArrayDeque<ByteBuf> unread = new ArrayDeque<>();
   private volatile String remote;
   private volatile int maxFrameBytes;
+  private volatile Runnable onAuthenticated = () -> {};
   private volatile boolean isClosed;
   private @Nullable Channel channel;
 
@@ -247,6 +248,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
   @Override
   public void limitFrames(int maxBytes) {
     maxFrameBytes = Math.min(maxBytes, MAX_FRAME_BYTES);
+    onAuthenticated.run();
+  }
+
+  /** Sets a task for {@link #limitFrames}, which a member calls only after it accepts the token. */
+  void onAuthenticated(Runnable task) {
+    onAuthenticated = task;
   }
 
   // ---- the end

@@ -179,6 +179,7 @@ public final class NettyAcceptor implements ClientAcceptor {
     LargeFrames largeFrames =
         new LargeFrames(
             Math.max(MIN_LARGE_FRAME_BYTES, Runtime.getRuntime().maxMemory() / LARGE_FRAME_PARTS));
+    DialedHosts hosts = certificates == null ? null : new DialedHosts(certificates);
     ChannelFuture bound =
         new ServerBootstrap()
             .group(on.loop)
@@ -190,6 +191,9 @@ public final class NettyAcceptor implements ClientAcceptor {
                   @Override
                   protected void initChannel(SocketChannel channel) {
                     ClientConnection connection = accept(channel, on, largeFrames, log);
+                    if (hosts != null) {
+                      connection.onAuthenticated(() -> on.execute(() -> hosts.add(channel)));
+                    }
                     connection.begin(receivers.apply(connection));
                     channel.pipeline().addLast(connection);
                   }

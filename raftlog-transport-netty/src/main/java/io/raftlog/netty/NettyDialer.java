@@ -167,6 +167,7 @@ public final class NettyDialer implements ClientDialer {
                 ClientLoop.configure(channel);
                 if (tls != null) {
                   Tls.dial(channel, address, tls);
+                  DialedHosts.announce(channel, address);
                 }
                 channel.pipeline().addLast(connection);
               }

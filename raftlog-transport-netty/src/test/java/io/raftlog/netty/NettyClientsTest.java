@@ -18,6 +18,8 @@ import io.raftlog.StartAt;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.netty.address.Address;
+import io.raftlog.tls.Certificates;
+import io.raftlog.tls.TlsKeys;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -31,6 +33,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -175,5 +178,32 @@ class NettyClientsTest {
     serve(NettyClients.listen(endpoint.address()));
 
     assertThat(append.get(30, SECONDS).offset()).isZero();
+  }
+
+  @Test
+  void shouldRejectARenewalThatDropsTheNameThatAClientDialed() throws Exception {
+    assertProtectsDialedHost("localhost");
+  }
+
+  @Test
+  void shouldRejectARenewalThatDropsTheAddressThatAClientDialed() throws Exception {
+    assertProtectsDialedHost("127.0.0.1");
+  }
+
+  private void assertProtectsDialedHost(String host) throws Exception {
+    TestAuthority authority = TestAuthority.named("ours");
+    AtomicReference<TlsKeys> keys =
+        new AtomicReference<>(
+            new TlsKeys(authority.certificateFor(host).toKeyManagerFactory(), null));
+    Certificates certificates = Certificates.of("test", keys::get);
+    String address = serve(NettyClients.listen(host + ":0").tls(certificates));
+    RaftLogClient client = client(NettyClients.dial(address).tls(authority.forDialing(null)));
+    client.log("orders").producer("p").get(30, SECONDS);
+
+    keys.set(new TlsKeys(authority.certificateFor("other.invalid").toKeyManagerFactory(), null));
+
+    assertThat(certificates.check().orElse("accepted")).contains("is not for " + host);
+    client.close();
+    await().atMost(SOON).until(() -> certificates.check().isEmpty());
   }
 }
