@@ -36,7 +36,8 @@ public final class NettyClients {
 
   /**
    * Creates a client's transport. It tries the addresses in turn, starting with a random address. A
-   * host name is resolved on every attempt, and may refer to several members or a load balancer.
+   * host name is resolved on every attempt, and may refer to several members or a load balancer. If
+   * the lookup fails or takes more than 500 ms, the name's last known addresses are used.
    *
    * @param addresses one or more of {@code host:port}; each may also be a comma-separated list
    * @return for {@link io.raftlog.RaftLogClient.Builder#transport}

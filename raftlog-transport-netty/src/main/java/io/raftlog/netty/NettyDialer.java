@@ -10,22 +10,22 @@ import io.raftlog.netty.address.Address;
 import io.raftlog.netty.address.DialProblem;
 import io.raftlog.netty.address.HostLookup;
 import io.raftlog.netty.address.HostResolver;
+import io.raftlog.netty.address.LastKnownHosts;
 import io.raftlog.spi.ClientChannel;
 import io.raftlog.spi.ClientDialer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -38,7 +38,10 @@ import org.jspecify.annotations.Nullable;
 // Netty's futures may be ignored: a failure ends the connection, and that is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class NettyDialer implements ClientDialer {
-  private record Running(ClientLoop loop, ExecutorService lookups) {}
+  /** How long to wait for DNS if earlier addresses are known; a client allows 2 s to connect. */
+  private static final long LOOKUP_MILLIS = 500;
+
+  private record Running(ClientLoop loop, ExecutorService lookups, LastKnownHosts hosts) {}
 
   private final List<Address> addresses;
   private final AtomicInteger turn =
@@ -114,10 +117,16 @@ public final class NettyDialer implements ClientDialer {
     if (running.get() != null) {
       throw new IllegalStateException("a dialer can be started only once; create a new dialer");
     }
-    running.set(
-        new Running(
-            new ClientLoop(client),
-            Executors.newCachedThreadPool(HostResolver.daemons("raftlog-" + client + "-dns-"))));
+    ClientLoop loop = new ClientLoop(client);
+    ExecutorService lookups =
+        Executors.newCachedThreadPool(HostResolver.daemons("raftlog-" + client + "-dns-"));
+    Executor afterTimeout = task -> loop.loop.schedule(task, LOOKUP_MILLIS, TimeUnit.MILLISECONDS);
+    LastKnownHosts hosts = new LastKnownHosts(HostLookup.JDK, lookups, afterTimeout);
+    running.set(new Running(loop, lookups, hosts));
+    // Resolve every name now: DNS may be down by the time the client first fails over.
+    addresses.stream()
+        .filter(address -> !address.isLiteral())
+        .forEach(address -> hosts.resolve(address.host()));
   }
 
   @Override
@@ -133,20 +142,24 @@ public final class NettyDialer implements ClientDialer {
             ClientChannel.MAX_FRAME_BYTES,
             why -> {});
     connection.begin(receiver);
-    on.lookups().execute(() -> resolve(on.loop(), connection, address, number / addresses.size()));
+    ClientLoop loop = on.loop();
+    on.hosts()
+        .resolve(address.host())
+        .thenAcceptAsync(
+            hosts -> {
+              InetAddress host = hosts.get((number / addresses.size()) % hosts.size());
+              SslContext tls = context == null ? null : context.get(); // may read a file
+              loop.execute(() -> connect(loop, connection, address, host, tls));
+            },
+            on.lookups())
+        .whenCompleteAsync(
+            (done, thrown) -> {
+              if (thrown != null) {
+                connection.end(DialProblem.describe(thrown.getCause(), address, null));
+              }
+            },
+            loop);
     return connection;
-  }
-
-  /** Blocks. The hosts of a name are sorted, since a name server may shuffle them. */
-  private void resolve(ClientLoop loop, ClientConnection connection, Address address, int round) {
-    try {
-      InetAddress[] hosts = HostLookup.JDK.addressesOf(address.host());
-      Arrays.sort(hosts, Comparator.comparing(InetAddress::getHostAddress));
-      SslContext tls = context == null ? null : context.get();
-      loop.execute(() -> connect(loop, connection, address, hosts[round % hosts.length], tls));
-    } catch (UnknownHostException | RuntimeException e) {
-      loop.execute(() -> connection.end(DialProblem.describe(e, address, null)));
-    }
   }
 
   private static void connect(

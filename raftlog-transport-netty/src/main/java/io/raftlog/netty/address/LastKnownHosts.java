@@ -1,0 +1,71 @@
+package io.raftlog.netty.address;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+/**
+ * Resolves a client's configured host names, and falls back to a name's last known addresses when
+ * its lookup fails or is slow. Thread-safe. At most one lookup runs for each name.
+ */
+public final class LastKnownHosts {
+  private final HostLookup lookup;
+  private final Executor threads;
+  private final Executor afterTimeout;
+  private final Map<String, List<InetAddress>> known = new ConcurrentHashMap<>();
+  private final Map<String, CompletableFuture<List<InetAddress>>> lookups =
+      new ConcurrentHashMap<>();
+
+  /**
+   * Creates a resolver that knows no addresses yet.
+   *
+   * @param threads runs the blocking lookups
+   * @param afterTimeout runs a task after the delay at which a lookup counts as slow
+   */
+  public LastKnownHosts(HostLookup lookup, Executor threads, Executor afterTimeout) {
+    this.lookup = lookup;
+    this.threads = threads;
+    this.afterTimeout = afterTimeout;
+  }
+
+  /** Returns the host's addresses. The future fails only if the host has never been resolved. */
+  public CompletableFuture<List<InetAddress>> resolve(String host) {
+    List<InetAddress> last = known.get(host);
+    CompletableFuture<List<InetAddress>> fresh =
+        lookups.compute(
+            host,
+            (same, running) ->
+                running == null || running.isDone()
+                    ? CompletableFuture.supplyAsync(() -> lookUp(host), threads)
+                    : running);
+    if (last == null) {
+      return fresh;
+    }
+    CompletableFuture<List<InetAddress>> result = fresh.exceptionally(thrown -> last);
+    afterTimeout.execute(() -> result.complete(last));
+    return result;
+  }
+
+  /**
+   * Sorts the addresses, because a name server may shuffle them and the client tries each in turn.
+   */
+  private List<InetAddress> lookUp(String host) {
+    try {
+      List<InetAddress> found =
+          Stream.of(lookup.addressesOf(host))
+              .sorted(Comparator.comparing(InetAddress::getHostAddress))
+              .toList();
+      known.put(host, found);
+      return found;
+    } catch (UnknownHostException e) {
+      throw new CompletionException(e);
+    }
+  }
+}
