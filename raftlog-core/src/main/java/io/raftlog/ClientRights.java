@@ -163,7 +163,9 @@ public final class ClientRights {
 
   /**
    * Sets the quota of durable subscriptions per log. Every subscription that matches the
-   * principal's patterns counts, and each slice of a consumer group counts as one subscription.
+   * principal's patterns counts, and each slice of a consumer group counts as one subscription. To
+   * leave capacity for members, a client also cannot raise a log's total above 750, or above this
+   * quota if it is higher.
    *
    * @param quota the maximum number of subscriptions; {@link #DEFAULT_MAX_SUBSCRIPTIONS} by default
    * @return a copy with this quota

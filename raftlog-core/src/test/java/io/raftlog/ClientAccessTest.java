@@ -179,4 +179,27 @@ class ClientAccessTest {
     assertRefused(producer.append(bytes("later")), "allow append orders billing-1");
     assertThat(cluster.payloads("n1")).containsExactly("allowed");
   }
+
+  @Test
+  void shouldReserveSubscriptionsForMembers() {
+    List<RaftLog> logs = new ArrayList<>();
+    for (String name : List.of("p0", "p1")) {
+      cluster.rights.put(
+          name,
+          ClientRights.of(name).allow(Action.READ, LOG).allow(Action.SUBSCRIBE, LOG, name + "-*"));
+      logs.add(cluster.client(name, name, "n1").log(LOG));
+    }
+
+    for (int from = 0; from < 750; from += 125) {
+      IntStream.range(from, from + 125)
+          .mapToObj(i -> logs.get(i % 2).subscription("p" + (i % 2) + "-" + i))
+          .toList()
+          .forEach(TestCluster::get);
+    }
+
+    assertRefused(logs.get(0).subscription("p0-new"), "reserved for members");
+    get(logs.get(0).subscription("p0-0"));
+    get(cluster.node("n1").log(LOG).subscription("own"));
+    get(clientWith(BILLING.withMaxSubscriptions(800)).log(LOG).subscription("billing-1"));
+  }
 }

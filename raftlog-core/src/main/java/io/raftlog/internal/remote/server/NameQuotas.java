@@ -6,6 +6,7 @@ import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.handles.ReplicaBackend;
 import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.support.RateLimit;
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps each principal within its quotas on one log, and keeps clients from filling the table of
@@ -31,6 +33,9 @@ final class NameQuotas {
 
   /** The least time between two copies of the table, which the loop's thread makes. */
   private static final long COPY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /** The part of a log's subscriptions that is kept free for members. */
+  private static final int RESERVED_SUBSCRIPTIONS = PositionTable.MAX_SUBSCRIPTIONS / 4;
 
   private record Admitted(String principal, long nanos) {}
 
@@ -134,10 +139,10 @@ final class NameQuotas {
   /**
    * Admits a call that gives a subscription a number of slices.
    *
-   * @return to be run when the call has ended
+   * @return to be run when the call has ended; null if the call must be retried in a moment
    * @throws AccessRefusedException when there is no room
    */
-  Runnable admit(Permissions who, SubscriptionId group, int slices) {
+  @Nullable Runnable admit(Permissions who, SubscriptionId group, int slices) {
     int added = slices - log.positions().slicesOf(group).size();
     if (added <= 0) {
       return () -> {};
@@ -153,8 +158,42 @@ final class NameQuotas {
           "log %s rejected the new subscription \"%s\": principal \"%s\" would exceed its quota of %s (max-subscriptions), in which each slice counts. Raise the quota, or remove a subscription with `raftlog subscriptions remove`"
               .formatted(log.logId(), group, principal, who.rights().maxSubscriptions()));
     }
+    if (!leavesReserve(who.rights(), group, added)) {
+      return null;
+    }
     slicesUnderWay.merge(principal, added, Integer::sum);
     return () ->
         slicesUnderWay.merge(principal, -added, (all, less) -> all + less == 0 ? null : all + less);
+  }
+
+  /**
+   * Checks that new slices leave the members' reserve free. A principal whose own quota reaches
+   * into the reserve may use it.
+   *
+   * @return false if calls in flight must complete first
+   * @throws AccessRefusedException if the slices do not fit
+   */
+  private boolean leavesReserve(ClientRights rights, SubscriptionId group, int added) {
+    int limit =
+        Math.max(
+            PositionTable.MAX_SUBSCRIPTIONS - RESERVED_SUBSCRIPTIONS, rights.maxSubscriptions());
+    if (limit >= PositionTable.MAX_SUBSCRIPTIONS) {
+      return true;
+    }
+    long used =
+        log.positions().all().keySet().stream()
+            .filter(id -> !id.group().name().isInternal())
+            .count();
+    if (used + added > limit) {
+      throw new AccessRefusedException(
+          "log %s rejected the new subscription \"%s\": it needs %s slices, %s are in use, and those above %s are reserved for members. Remove a subscription with `raftlog subscriptions remove`"
+              .formatted(log.logId(), group, added, used, limit));
+    }
+    int inFlight = slicesUnderWay.values().stream().mapToInt(Integer::intValue).sum();
+    // Members do not see each other's calls in flight, so all of them together must fit the
+    // reserve.
+    return inFlight == 0
+        || inFlight + added
+            <= Math.min(limit - used, RESERVED_SUBSCRIPTIONS / (log.peers().size() + 1));
   }
 }

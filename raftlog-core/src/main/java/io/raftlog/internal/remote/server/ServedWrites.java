@@ -23,6 +23,7 @@ import io.raftlog.internal.support.Futures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the requests of one attachment that change the log, and makes their calls. Owned by the
@@ -204,6 +205,10 @@ final class ServedWrites {
       run = commit.with(List.of(results));
     }
     Runnable ended = admitSlices(run);
+    if (ended == null) {
+      attachment.laterForRoom(id, "new subscriptions");
+      return;
+    }
     CompletableFuture<ControlOutcome> call = log.backend.append(run);
     var unused =
         call.whenCompleteAsync(
@@ -220,7 +225,7 @@ final class ServedWrites {
                 id, Reply.newBuilder().setControlled(Controls.encodeOutcome(outcome)), detail));
   }
 
-  private Runnable admitSlices(ControlRun run) {
+  private @Nullable Runnable admitSlices(ControlRun run) {
     if (run instanceof ControlRun.Claim claim && claim.replaces() == 0) {
       return log.names.admit(permissions, claim.subscription(), 1);
     }
