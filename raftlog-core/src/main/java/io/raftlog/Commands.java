@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -49,4 +50,20 @@ public interface Commands {
    * @return the query's result
    */
   CompletableFuture<byte[]> ask(String name, byte[] arguments, ReadOptions options);
+
+  /**
+   * Returns a view that submits objects instead of bytes. A client needs only the codecs, not the
+   * state machine's class.
+   *
+   * @param commandCodec encodes commands in the format that the state machine reads
+   * @param answerCodec decodes the state machine's responses
+   * @param <C> the type of the commands
+   * @param <A> the type of the responses
+   * @return a typed view of this object
+   */
+  default <C, A> TypedCommands<C, A> typed(Codec<C> commandCodec, Codec<A> answerCodec) {
+    Objects.requireNonNull(commandCodec, "commandCodec must not be null");
+    Objects.requireNonNull(answerCodec, "answerCodec must not be null");
+    return new TypedCommands<>(this, new CommandCodecs<>(commandCodec, answerCodec));
+  }
 }

@@ -1,7 +1,5 @@
 package io.raftlog;
 
-import io.raftlog.internal.support.CodecCalls;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -20,13 +18,11 @@ import java.util.concurrent.CompletableFuture;
 public final class TypedReplicated<S extends TypedStateMachine<C, A>, C, A>
     implements AutoCloseable {
   private final Replicated<S> machine;
-  private final Codec<C> commands;
-  private final Codec<A> answers;
+  private final CommandCodecs<C, A> codecs;
 
   TypedReplicated(Replicated<S> machine, S empty) {
     this.machine = machine;
-    this.commands = empty.commandCodec();
-    this.answers = empty.answerCodec();
+    this.codecs = new CommandCodecs<>(empty.commandCodec(), empty.answerCodec());
   }
 
   /**
@@ -38,7 +34,7 @@ public final class TypedReplicated<S extends TypedStateMachine<C, A>, C, A>
    *     or is too long. Nothing was appended
    */
   public CompletableFuture<TypedAnswer<A>> submit(C command) {
-    return decoded(machine.submit(encode(command)));
+    return codecs.decoded(machine.submit(codecs.encode(command)));
   }
 
   /**
@@ -52,7 +48,7 @@ public final class TypedReplicated<S extends TypedStateMachine<C, A>, C, A>
    *     the codec
    */
   public CompletableFuture<TypedAnswer<A>> submit(String requestId, C command) {
-    return decoded(machine.submit(requestId, encode(command)));
+    return codecs.decoded(machine.submit(requestId, codecs.encode(command)));
   }
 
   /**
@@ -64,7 +60,7 @@ public final class TypedReplicated<S extends TypedStateMachine<C, A>, C, A>
    * @throws IllegalArgumentException if the command is too large or fails in the codec
    */
   public CompletableFuture<TypedAnswer<A>> submitUntilAnswered(C command) {
-    return decoded(machine.submitUntilAnswered(encode(command)));
+    return codecs.decoded(machine.submitUntilAnswered(codecs.encode(command)));
   }
 
   /**
@@ -81,38 +77,5 @@ public final class TypedReplicated<S extends TypedStateMachine<C, A>, C, A>
   @Override
   public void close() {
     machine.close();
-  }
-
-  private byte[] encode(C command) {
-    return CodecCalls.encode(
-        commands,
-        command,
-        cause ->
-            new IllegalArgumentException(
-                "the command cannot be encoded, and nothing was appended: " + cause, cause));
-  }
-
-  /** Unlike a dependent stage, it fails with the cause itself. */
-  private CompletableFuture<TypedAnswer<A>> decoded(CompletableFuture<Answer> submitted) {
-    CompletableFuture<TypedAnswer<A>> typed = new CompletableFuture<>();
-    var unused =
-        submitted.whenComplete(
-            (answer, thrown) -> {
-              if (thrown == null) {
-                complete(typed, answer);
-              } else {
-                typed.completeExceptionally(thrown);
-              }
-            });
-    return typed;
-  }
-
-  private void complete(CompletableFuture<TypedAnswer<A>> typed, Answer answer) {
-    try {
-      A value = Objects.requireNonNull(answers.decode(answer.value()), "the codec returned null");
-      typed.complete(new TypedAnswer<>(answer.offset(), value));
-    } catch (Throwable e) { // an Error too, or the future would stay open
-      typed.completeExceptionally(new UnreadableAnswerException(answer.offset(), e));
-    }
   }
 }

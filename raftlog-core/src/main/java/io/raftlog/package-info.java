@@ -21,7 +21,7 @@
  *   <li><b>State machines:</b> {@link StateMachine}, {@link StateOptions}, {@link Replicated},
  *       {@link Answer}
  *   <li><b>State machines with types:</b> {@link TypedStateMachine}, {@link Codec}, {@link
- *       TypedReplicated}, {@link TypedAnswer}
+ *       TypedReplicated}, {@link TypedCommands}, {@link TypedAnswer}
  *   <li><b>Operating:</b> {@link Members}, {@link ClusterBackup}, {@link LogBackup}, {@link
  *       Backlog}, {@link Redeliveries}
  *   <li><b>Status:</b> {@link LogStatus}, {@link PeerStatus}, {@link SubscriptionStatus}, {@link

@@ -104,6 +104,26 @@ class ClientCommandsTest {
     }
   }
 
+  @Test
+  void shouldSubmitTypedCommands() {
+    try (ServedCluster cluster = started(StateOptions.DEFAULT)) {
+      Commands commands = commands(cluster, "typed", "n1");
+      TypedCommands<String, Integer> typed =
+          commands.typed(Codec.TEXT, Codec.TEXT.map(String::length, Object::toString));
+
+      TypedAnswer<Integer> first = get(typed.submit("a", "first"));
+
+      assertThat(first.value()).isEqualTo(1_000);
+      assertThat(get(typed.submit("a", "first"))).isEqualTo(first);
+      assertThat(thrownBy(typed.submit("a", "other"))).isInstanceOf(SequenceReusedException.class);
+      assertThat(get(typed.submit("second")).offset()).isGreaterThan(first.offset());
+      assertThat(cluster.payloads("n1")).startsWith("first").endsWith("second");
+      Codec<Long> numbers = Codec.TEXT.map(Long::valueOf, Object::toString);
+      assertThat(thrownBy(commands.typed(Codec.TEXT, numbers).submit("third")))
+          .isInstanceOf(UnreadableAnswerException.class);
+    }
+  }
+
   private static ServedCluster started(StateOptions options) {
     ServedCluster cluster = new ServedCluster(TestCluster.CALM);
     ServedCluster.MEMBERS.stream()
