@@ -254,7 +254,7 @@ class BlockingContractTest {
         .isInstanceOf(CompletionException.class)
         .cause()
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("nothing was appended")
+        .hasMessageContaining("nothing was done")
         .hasMessageContaining("raftlog-n1");
     assertAppended(1, get(log.append("other", 0, bytes("x"))));
   }
