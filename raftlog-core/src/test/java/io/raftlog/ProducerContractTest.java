@@ -78,7 +78,8 @@ class ProducerContractTest {
     CompletableFuture<Void> flushed = producer.flush();
     // when: the next write on this node fails
     cluster.stored("n1").failWrites(() -> new StorageException("broken", null));
-    failure(cluster.log("n1").append("other", 0, bytes("x")), LogFailedException.class);
+    // A small batch would wait for the first append, which may have been written already.
+    failure(cluster.log("n1").append("other", 0, new byte[200_000]), LogFailedException.class);
     // then
     assertThat(failure(flushed, LogFailedException.class))
         .isSameAs(failure(append, LogFailedException.class));

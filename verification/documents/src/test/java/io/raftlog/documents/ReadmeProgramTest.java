@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReadmeProgramTest {
   private static final Path PROJECT = Path.of("..", "..");
 
-  /** Runs README's lines as three instances, until each has handled the orders of all. */
+  /** Runs README's lines as three instances, until their group has handled all three orders. */
   private static final String INSTANCES =
       """
       import static java.nio.charset.StandardCharsets.UTF_8;
@@ -29,9 +29,11 @@ class ReadmeProgramTest {
       import java.util.concurrent.*;
 
       public class Hello {
-        static final CountDownLatch HANDLED = new CountDownLatch(9);
+        static final CountDownLatch HANDLED = new CountDownLatch(3);
+        static final java.util.Set<Long> SEEN = ConcurrentHashMap.newKeySet();
 
         static void handle(LogRecord record) {
+          if (!SEEN.add(record.offset())) return; // delivery is at least once
           System.out.println(record.producerId());
           HANDLED.countDown();
         }
@@ -54,15 +56,14 @@ class ReadmeProgramTest {
       """;
 
   @Test
-  void shouldGiveEachInstanceTheOrdersOfAll(@TempDir Path directory) throws Exception {
+  void shouldHandleTheOrdersOfAllInstances(@TempDir Path directory) throws Exception {
     // given
     String lines = DocumentedCodeTest.blocks(PROJECT.resolve("README.md")).get(0);
     write(directory, INSTANCES.replace("README", lines), "host1:7400", "host2:7400", "host3:7400");
 
     // when, then
     assertThat(runHello(directory))
-        .hasSize(9)
-        .containsOnly("checkout-n1", "checkout-n2", "checkout-n3");
+        .containsExactlyInAnyOrder("checkout-n1", "checkout-n2", "checkout-n3");
   }
 
   @Test

@@ -53,9 +53,10 @@ final class Delivery {
    * Stops at the first failure, and retires the slice when the consumer no longer owns it.
    *
    * @param mayHandle tests whether the consumer may start a call at a time
+   * @param mustYield tests whether the remaining records must wait
    * @param onHandled gets the number of records of each call that has returned
    */
-  void run(LongPredicate mayHandle, IntConsumer onHandled) {
+  void run(LongPredicate mayHandle, LongPredicate mustYield, IntConsumer onHandled) {
     try {
       interrupt = call.ports().threads().interrupter();
       List<LogRecord> records = chunk.records();
@@ -63,6 +64,9 @@ final class Delivery {
         long now = call.nowNanos();
         if (slice.isRetired || !mayHandle.test(now) || slice.claim.isReplaced()) {
           slice.isRetired = true;
+          return;
+        }
+        if (from > 0 && mustYield.test(now)) {
           return;
         }
         long offset = records.get(from).offset();

@@ -137,13 +137,14 @@ final class SliceWork {
       steps.waitFor(slice, Math.max(Consumers.TICK_NANOS, dueTimes.nanosUntilDue(first)));
       return false;
     }
+    if (!suspects.tryBegin(slice, slice.attempts.hasCrashed(first.offset()), now)) {
+      return false;
+    }
     if (!slice.attempts.isSuspect(first.offset())) {
       deliver(slice, due);
       return true;
     }
-    if (!suspects.tryBegin(slice, slice.attempts.hasCrashed(first.offset()), now)) {
-      return false;
-    }
+
     steps.note(
         slice,
         new AttemptNote(AttemptNote.Kind.CALLING, slice.attempts.used(first.offset()) + 1),
@@ -158,7 +159,7 @@ final class SliceWork {
         .threads()
         .execute(
             () -> {
-              delivery.run(owner::mayHandle, count -> handled(slice, count));
+              delivery.run(owner::mayHandle, suspects::mustYield, count -> handled(slice, count));
               owner.wakeUp();
             });
   }
@@ -211,15 +212,18 @@ final class SliceWork {
 
   /** Ends a delivery. After a suspect record, the outcome is stored before the next one runs. */
   private void delivered(Slice slice, Runnable countFailure) {
-    boolean hasAdvanced = slice.position > slice.chunks.element().records().get(0).offset();
+    long first = slice.chunks.element().records().get(0).offset();
+    boolean hasAdvanced = slice.position > first;
+    boolean wasSuspect = slice.attempts.isSuspect(first);
     slice.state = Slice.IDLE;
     slice.dropHandled();
     countFailure.run();
     // Start a dead letter now: after a timeout the slice moves, and each new owner tries once more.
     Slice.Chunk rest = slice.chunks.peek();
-    if (rest != null && retries.tryDeadLetter(slice, rest.records().get(0))) {
+    boolean isDeadLetter = rest != null && retries.tryDeadLetter(slice, rest.records().get(0));
+    if (isDeadLetter || !wasSuspect) {
       suspects.end(slice);
-    } else if (suspects.isRunning(slice) && !slice.isRetired) {
+    } else if (!slice.isRetired) {
       Slice.State next = slice.state;
       if (hasAdvanced) {
         slice.attempts.suspectSucceeded();

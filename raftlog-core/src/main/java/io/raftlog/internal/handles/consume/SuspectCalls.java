@@ -1,45 +1,70 @@
 package io.raftlog.internal.handles.consume;
 
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the suspect records of an instance apart, so that a crash is blamed on the right one. A
- * record that has already been in a crash waits for any other such record, unless that call hangs.
- * Other suspect records run concurrently, but take turns with it. Any thread, under a lock.
+ * Lets a record that has been in a crash run alone on its instance, so that the next crash is not
+ * blamed on it by mistake. Other deliveries end early and wait for it. Slow calls are waited for
+ * only briefly. Any thread, under a lock.
  */
 final class SuspectCalls {
-  /** After this time, a slow call holds up only the records that have been in a crash. */
+  /** How long an exclusive call waits for an ordinary one, and the reverse. */
   private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private record Turn(boolean hasCrashed, long sinceNanos) {}
+  private record Turn(Object slice, long sinceNanos) {}
 
   private final ReentrantLock lock = new ReentrantLock();
-  private final Map<Slice, Turn> running = new ConcurrentHashMap<>();
 
-  boolean tryBegin(Slice slice, boolean hasCrashed, long nowNanos) {
+  /** When each running delivery began. */
+  private final Map<Object, Long> running = new HashMap<>();
+
+  /** The slice that runs alone, or is waiting to. */
+  private volatile @Nullable Turn exclusive;
+
+  boolean tryBegin(Object slice, boolean hasCrashed, long nowNanos) {
     lock.lock();
     try {
-      for (Turn other : running.values()) {
-        long turnNanos = hasCrashed && other.hasCrashed ? Stalls.HUNG_NANOS : TURN_NANOS;
-        if ((hasCrashed || other.hasCrashed) && nowNanos - other.sinceNanos < turnNanos) {
-          return false;
-        }
+      boolean mayBegin = hasCrashed ? tryExclude(slice, nowNanos) : !mustYield(nowNanos);
+      if (mayBegin) {
+        running.put(slice, nowNanos);
       }
-      running.put(slice, new Turn(hasCrashed, nowNanos));
-      return true;
+      return mayBegin;
     } finally {
       lock.unlock();
     }
   }
 
-  boolean isRunning(Slice slice) {
-    return running.containsKey(slice);
+  private boolean tryExclude(Object slice, long nowNanos) {
+    Turn other = exclusive;
+    if (other != null
+        && !other.slice.equals(slice)
+        && nowNanos - other.sinceNanos < Stalls.HUNG_NANOS) {
+      return false;
+    }
+    exclusive = new Turn(slice, nowNanos);
+    return running.values().stream().allMatch(sinceNanos -> nowNanos - sinceNanos >= TURN_NANOS);
   }
 
-  void end(Slice slice) {
-    running.remove(slice);
+  /** Whether an ordinary delivery must start no further handler call. */
+  boolean mustYield(long nowNanos) {
+    Turn turn = exclusive;
+    return turn != null && nowNanos - turn.sinceNanos < TURN_NANOS;
+  }
+
+  void end(Object slice) {
+    lock.lock();
+    try {
+      running.remove(slice);
+      Turn turn = exclusive;
+      if (turn != null && turn.slice.equals(slice)) {
+        exclusive = null;
+      }
+    } finally {
+      lock.unlock();
+    }
   }
 }
