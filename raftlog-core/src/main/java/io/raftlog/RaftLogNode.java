@@ -344,9 +344,10 @@ public final class RaftLogNode implements RaftLogs {
   }
 
   /**
-   * Returns false if a log's replica has stopped permanently ({@link LogStatus#failure}), or the
-   * node is closed or removed. A node that is waiting for other nodes, a leader or a stalled disk
-   * is still alive, because it needs no restart. Thread-safe and non-blocking.
+   * Returns false if a log's replica has stopped permanently ({@link LogStatus#failure}), a storage
+   * or network thread has died, or the node is closed or removed. A node that is waiting for other
+   * nodes, a leader or a stalled disk is still alive, because it needs no restart. Thread-safe and
+   * non-blocking.
    *
    * <p>Use this method for a Kubernetes <b>liveness</b> probe: Kubernetes restarts a container
    * whose probe keeps failing. Do not use {@link #isReady} there: while a majority is missing, it

@@ -1,6 +1,7 @@
 package io.raftlog.spi;
 
 import io.raftlog.NodeId;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
@@ -29,4 +30,15 @@ public interface ClientAcceptor extends Executor, AutoCloseable {
   /** Runs the queued tasks, then closes all connections and stops listening. Blocks briefly. */
   @Override
   void close();
+
+  /**
+   * Returns why this acceptor cannot work again until the node is restarted, for example because
+   * its thread has died. The node then logs the reason, and is neither alive nor ready. Any thread
+   * may call this method at any time; it must not block.
+   *
+   * @return the reason; empty by default, and after a normal close
+   */
+  default Optional<String> permanentFailure() {
+    return Optional.empty();
+  }
 }

@@ -140,4 +140,15 @@ public interface NodeStorage extends AutoCloseable {
    */
   @Override
   void close();
+
+  /**
+   * Returns why this storage cannot work again until the node is restarted, for example because its
+   * thread has died. The node then logs the reason, and is neither alive nor ready. Any thread may
+   * call this method at any time; it must not block.
+   *
+   * @return the reason; empty by default, and after a normal close
+   */
+  default Optional<String> permanentFailure() {
+    return Optional.empty();
+  }
 }

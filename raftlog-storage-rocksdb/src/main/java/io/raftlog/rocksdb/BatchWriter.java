@@ -13,9 +13,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +42,8 @@ import org.slf4j.LoggerFactory;
 final class BatchWriter implements Runnable {
   /** Time without a write after which {@link Committer#syncMark} is called, in milliseconds. */
   private static final long SYNC_MARK_AFTER_MILLIS = 500;
+
+  private static final long OUT_OF_MEMORY_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
 
@@ -92,6 +96,9 @@ final class BatchWriter implements Runnable {
 
   private volatile @Nullable StorageException failure;
   private boolean ended;
+
+  /** Set without allocating memory, after a failure that the logs may never be told of. */
+  private volatile @Nullable Throwable fatal;
 
   /**
    * Creates the writer, without its thread.
@@ -178,6 +185,7 @@ final class BatchWriter implements Runnable {
    * Fails all tasks, taken or queued, because the thread cannot go on and callers wait for them.
    */
   private void abandon(Throwable cause) {
+    fatal = cause;
     handOver.lock();
     try {
       ending = true;
@@ -199,13 +207,18 @@ final class BatchWriter implements Runnable {
         return queue.take();
       }
       Task task = queue.poll(SYNC_MARK_AFTER_MILLIS, TimeUnit.MILLISECONDS);
-      if (task == null) {
-        syncMark();
+      if (task != null) {
+        return task;
       }
-      return task;
+    } catch (OutOfMemoryError e) {
+      // Waiting allocates memory. No task was taken and nothing was written, so a retry is safe.
+      LockSupport.parkNanos(OUT_OF_MEMORY_BACKOFF_NANOS);
+      return null;
     } catch (InterruptedException e) {
       throw new IllegalStateException("this thread cannot be interrupted", e);
     }
+    syncMark();
+    return null;
   }
 
   private void syncMark() {
@@ -301,6 +314,9 @@ final class BatchWriter implements Runnable {
   }
 
   private void fail(Throwable cause) {
+    if (cause instanceof OutOfMemoryError) {
+      fatal = cause;
+    }
     if (failure != null) {
       return;
     }
@@ -330,5 +346,10 @@ final class BatchWriter implements Runnable {
         + (RocksErrors.isDiskFull(cause)
             ? "; the disk is full, free disk space and restart the node"
             : "; check the disk and the limits of this process (ulimit -a), and restart the node");
+  }
+
+  /** Returns why the thread has died or a write ran out of memory. Any thread may call this. */
+  Optional<String> permanentFailure() {
+    return Optional.ofNullable(fatal).map(this::explained);
   }
 }

@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
@@ -294,6 +295,10 @@ final class OpenStorage {
       throw new NodeStartException(
           Reason.DIRECTORY_UNUSABLE, String.valueOf(cause.getMessage()), cause);
     }
+  }
+
+  Optional<String> permanentFailure() {
+    return writer.permanentFailure();
   }
 
   UUID incarnation() {

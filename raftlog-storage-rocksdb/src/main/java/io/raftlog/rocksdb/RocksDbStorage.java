@@ -81,7 +81,7 @@ public final class RocksDbStorage implements NodeStorage {
   /** Guards the lifecycle. */
   private final ReentrantLock lifecycle = new ReentrantLock();
 
-  private @Nullable OpenStorage open;
+  private volatile @Nullable OpenStorage open;
   private boolean closed;
 
   private RocksDbStorage(StorageSettings settings, boolean replaceIfDamaged) {
@@ -160,6 +160,11 @@ public final class RocksDbStorage implements NodeStorage {
   public Optional<String> damagedData() {
     Path folder = DamagedFiles.folder(settings.directory());
     return Files.notExists(folder) ? Optional.empty() : Optional.of(folder.toString());
+  }
+
+  @Override
+  public Optional<String> permanentFailure() {
+    return Optional.ofNullable(open).flatMap(OpenStorage::permanentFailure);
   }
 
   private OpenStorage opened() {

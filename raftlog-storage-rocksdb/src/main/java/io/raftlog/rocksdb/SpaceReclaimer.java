@@ -15,6 +15,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
@@ -150,13 +151,22 @@ final class SpaceReclaimer implements Runnable {
           pause(reclaim());
         } catch (Throwable e) {
           knownUsage = null;
-          warn("reclaim disk space", e);
-          pause(RETRY_PAUSE_MILLIS);
+          backOff(e);
         }
       }
     } finally {
       end();
       options.close();
+    }
+  }
+
+  private void backOff(Throwable cause) {
+    try {
+      warn("reclaim disk space", cause);
+      pause(RETRY_PAUSE_MILLIS);
+    } catch (OutOfMemoryError e) {
+      // Waiting for a semaphore allocates memory; parking does not.
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_PAUSE_MILLIS));
     }
   }
 

@@ -279,6 +279,7 @@ class BatchWriterTest {
 
     assertThat(causes.get(0))
         .hasMessageContainingAll("data-n1", "direct buffer memory", "more memory");
+    assertThat(writer.permanentFailure().orElseThrow()).contains("direct buffer memory");
     assertThat(causes.get(0).getMessage()).doesNotContain("disk");
   }
 

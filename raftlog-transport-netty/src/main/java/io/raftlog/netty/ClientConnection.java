@@ -318,6 +318,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     loop.execute(this::closeNow);
   }
 
+  /** Closes the socket after the event loop has died. */
+  void closeForcibly() {
+    isClosed = true;
+    ClientLoop.closeForcibly(channel);
+  }
+
   void closeNow() {
     write();
     end("the connection was closed here");

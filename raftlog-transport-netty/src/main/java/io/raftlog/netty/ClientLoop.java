@@ -70,6 +70,11 @@ final class ClientLoop implements Executor {
     if (isClosed.getAndSet(true)) {
       return;
     }
+    if (threads.findEnded().isPresent()) {
+      closeForcibly(listening);
+      connections.forEach(ClientConnection::closeForcibly);
+      return;
+    }
     long deadlineNanos = System.nanoTime() + CLOSE_NANOS;
     Future<?> closed =
         loop.submit(
@@ -83,6 +88,22 @@ final class ClientLoop implements Executor {
     group.shutdownGracefully(0, CLOSE_NANOS, TimeUnit.NANOSECONDS);
     if (!threads.isCurrent()) {
       threads.join(deadlineNanos);
+    }
+  }
+
+  /** Returns why the thread has died, unless this loop is closed. */
+  Optional<String> permanentFailure() {
+    return threads.findEnded().filter(reason -> !isClosed.get());
+  }
+
+  /** Closes a socket whose event loop has died, so that {@link Channel#close} has no effect. */
+  static void closeForcibly(@Nullable Channel socket) {
+    try {
+      if (socket != null && socket.isOpen()) {
+        socket.unsafe().closeForcibly();
+      }
+    } catch (RuntimeException | AssertionError e) {
+      // With assertions enabled, Netty rejects other threads. The other end then times out.
     }
   }
 }

@@ -244,4 +244,9 @@ public final class NettyAcceptor implements ClientAcceptor {
     Optional.ofNullable(renewals).ifPresent(Certificates.Use::close);
     Optional.ofNullable(loop).ifPresent(ClientLoop::close);
   }
+
+  @Override
+  public Optional<String> permanentFailure() {
+    return Optional.ofNullable(loop).flatMap(ClientLoop::permanentFailure);
+  }
 }

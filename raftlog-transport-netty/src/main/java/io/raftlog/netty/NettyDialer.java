@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -30,6 +31,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Connects a client to the members, using one dedicated thread. Create it with {@link
@@ -38,10 +41,13 @@ import org.jspecify.annotations.Nullable;
 // Netty's futures may be ignored: a failure ends the connection, and that is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class NettyDialer implements ClientDialer {
+  private static final Logger LOG = LoggerFactory.getLogger(NettyDialer.class);
+
   /** How long to wait for DNS if earlier addresses are known; a client allows 2 s to connect. */
   private static final long LOOKUP_MILLIS = 500;
 
-  private record Running(ClientLoop loop, ExecutorService lookups, LastKnownHosts hosts) {}
+  private record Running(
+      NodeId client, ClientLoop loop, ExecutorService lookups, LastKnownHosts hosts) {}
 
   private final List<Address> addresses;
   private final AtomicInteger turn =
@@ -120,9 +126,10 @@ public final class NettyDialer implements ClientDialer {
     ClientLoop loop = new ClientLoop(client);
     ExecutorService lookups =
         Executors.newCachedThreadPool(HostResolver.daemons("raftlog-" + client + "-dns-"));
-    Executor afterTimeout = task -> loop.loop.schedule(task, LOOKUP_MILLIS, TimeUnit.MILLISECONDS);
+    Executor afterTimeout =
+        task -> loop().loop.schedule(task, LOOKUP_MILLIS, TimeUnit.MILLISECONDS);
     LastKnownHosts hosts = new LastKnownHosts(HostLookup.JDK, lookups, afterTimeout);
-    running.set(new Running(loop, lookups, hosts));
+    running.set(new Running(client, loop, lookups, hosts));
     // Resolve every name now: DNS may be down by the time the client first fails over.
     addresses.stream()
         .filter(address -> !address.isLiteral())
@@ -131,7 +138,8 @@ public final class NettyDialer implements ClientDialer {
 
   @Override
   public ClientChannel dial(ClientChannel.Receiver receiver) {
-    Running on = Objects.requireNonNull(running.get(), "the dialer has not started");
+    replaceDeadLoop();
+    Running on = started();
     int number = turn.getAndIncrement() & Integer.MAX_VALUE;
     Address address = addresses.get(number % addresses.size());
     ClientConnection connection =
@@ -160,6 +168,31 @@ public final class NettyDialer implements ClientDialer {
             },
             loop);
     return connection;
+  }
+
+  private Running started() {
+    return Objects.requireNonNull(running.get(), "the dialer has not started");
+  }
+
+  /** Replaces the event loop if its thread has died, as it can when the heap is full. */
+  private void replaceDeadLoop() {
+    Running old = started();
+    Optional<String> failure = old.loop().permanentFailure();
+    if (failure.isEmpty()) {
+      return;
+    }
+    LOG.warn("client={} is starting a new event loop, because {}", old.client(), failure.get());
+    Running next =
+        new Running(old.client(), new ClientLoop(old.client()), old.lookups(), old.hosts());
+    if (!running.compareAndSet(old, next) || old.lookups().isShutdown()) {
+      next.loop().close(); // another thread has replaced the loop or closed the dialer
+    }
+    old.loop().close();
+  }
+
+  /** Returns the current event loop. */
+  ClientLoop loop() {
+    return started().loop();
   }
 
   private static void connect(
@@ -200,7 +233,7 @@ public final class NettyDialer implements ClientDialer {
     Running on = running.get();
     if (on != null) {
       on.lookups().shutdownNow();
-      on.loop().close();
+      loop().close();
     }
   }
 }

@@ -160,6 +160,11 @@ public final class NettyTransport implements Transport {
     return current == null ? Map.of() : current.connections();
   }
 
+  @Override
+  public Optional<String> permanentFailure() {
+    return Optional.ofNullable(running).flatMap(RunningTransport::permanentFailure);
+  }
+
   /** Returns the expiry dates of the {@link Builder#tls(Certificates) certificates}, or none. */
   @Override
   public boolean admitsAnyHost() {

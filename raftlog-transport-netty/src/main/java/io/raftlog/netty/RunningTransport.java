@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -475,5 +476,9 @@ final class RunningTransport {
           .awaitUninterruptibly(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
       threads.join(deadlineNanos);
     }
+  }
+
+  Optional<String> permanentFailure() {
+    return threads.findEnded().filter(reason -> !closing.get());
   }
 }

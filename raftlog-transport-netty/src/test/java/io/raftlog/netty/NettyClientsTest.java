@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.util.internal.ThreadExecutorMap;
 import io.raftlog.AppendResult;
 import io.raftlog.ClientAccess;
 import io.raftlog.ClientEndpoint;
@@ -205,5 +206,43 @@ class NettyClientsTest {
     assertThat(certificates.check().orElse("accepted")).contains("is not for " + host);
     client.close();
     await().atMost(SOON).until(() -> certificates.check().isEmpty());
+  }
+
+  /** Ends the calling event loop without telling its owner, as an OutOfMemoryError does. */
+  private static void endCurrentLoop() {
+    var unused = ThreadExecutorMap.currentExecutor().shutdownGracefully(0, 0, SECONDS);
+  }
+
+  @Test
+  void shouldReplaceADeadEventLoop() throws Exception {
+    NettyDialer dialer = NettyClients.dial(serve(loopback()));
+    RaftLogClient client = client(dialer);
+    Producer producer = client.log("orders").producer("p").get(30, SECONDS);
+    ClientLoop first = dialer.loop();
+
+    first.execute(NettyClientsTest::endCurrentLoop);
+
+    await().atMost(SOON).until(() -> !dialer.loop().equals(first) && client.isReady());
+    assertThat(producer.append(new byte[1])).succeedsWithin(SOON);
+  }
+
+  @Test
+  void shouldNotBeAliveOrReadyAfterTheAcceptorThreadHasDied() {
+    NettyAcceptor acceptor = loopback();
+    serve(acceptor);
+    await().atMost(SOON).until(node::isReady);
+
+    acceptor.execute(NettyClientsTest::endCurrentLoop);
+
+    await().atMost(SOON).until(() -> !node.isAlive());
+    assertThat(node.isReady()).isFalse();
+    assertThat(acceptor.permanentFailure().orElseThrow()).contains("raftlog-n1-clients-0");
+  }
+
+  @Test
+  void shouldStayAliveAfterTheEndpointIsClosed() {
+    node.serveClients(loopback(), ACCESS).close();
+
+    assertThat(node.isAlive()).isTrue();
   }
 }

@@ -86,11 +86,13 @@ public final class UnflushedRecords {
    * @return the task to run in place of the callback
    */
   public Runnable acknowledge(int records, Runnable callback) {
+    Runnable task =
+        () -> {
+          acknowledged.addAndGet(-records);
+          callback.run();
+        };
     acknowledged.addAndGet(records);
-    return () -> {
-      acknowledged.addAndGet(-records);
-      callback.run();
-    };
+    return task;
   }
 
   /** Counts failed records from now on. */

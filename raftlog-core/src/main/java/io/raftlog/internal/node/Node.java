@@ -49,6 +49,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -62,6 +63,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Node {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+  private static final long FAILURE_CHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final NodeConfig config;
   private final NodeLoop loop;
@@ -76,6 +78,7 @@ public final class Node {
 
   private final AtomicReference<@Nullable Endpoint> endpoint = new AtomicReference<>();
   private final AtomicBoolean closed = new AtomicBoolean();
+  private volatile boolean isFailureLogged;
 
   /**
    * Transport and storage, once they are open: this node closes only these. One that refused to
@@ -183,6 +186,7 @@ public final class Node {
     cluster.start();
     reconcilerThread.enable();
     agentThread.enable();
+    threads.timer.repeat(this::checkFailed, FAILURE_CHECK_NANOS);
     LOG.info(
         "node={} cluster={} started: address={} incarnation={} logs={}",
         config.id(),
@@ -321,14 +325,32 @@ public final class Node {
 
   /** See {@link io.raftlog.RaftLogNode#isAlive}. */
   public boolean isAlive() {
-    return cluster().isAlive() && logs.replicas().allMatch(replica -> replica.status().isAlive());
+    return !checkFailed()
+        && cluster().isAlive()
+        && logs.replicas().allMatch(replica -> replica.status().isAlive());
   }
 
   /** See {@link io.raftlog.RaftLogNode#isReady}. */
   public boolean isReady() {
-    return cluster().isReady()
+    return !checkFailed()
+        && cluster().isReady()
         && logs.all().stream()
             .allMatch(log -> log.isMachineReady() || !log.replica.config().isOfUser());
+  }
+
+  /** Returns whether the storage, transport or acceptor has failed permanently, and logs why. */
+  private boolean checkFailed() {
+    Optional<String> failure =
+        config
+            .storage()
+            .permanentFailure()
+            .or(config.transport()::permanentFailure)
+            .or(() -> Optional.ofNullable(endpoint.get()).flatMap(Endpoint::permanentFailure));
+    if (failure.isPresent() && !isFailureLogged) {
+      LOG.error("node={} is no longer alive and must be restarted: {}", id(), failure.get());
+      isFailureLogged = true;
+    }
+    return failure.isPresent();
   }
 
   LocalLogs localLogs() {

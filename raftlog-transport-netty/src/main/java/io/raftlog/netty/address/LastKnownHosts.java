@@ -66,6 +66,9 @@ public final class LastKnownHosts {
       return found;
     } catch (UnknownHostException e) {
       throw new CompletionException(e);
+    } catch (OutOfMemoryError e) {
+      lookups.remove(host); // failing the future needs memory too, so it may never complete
+      throw e;
     }
   }
 }

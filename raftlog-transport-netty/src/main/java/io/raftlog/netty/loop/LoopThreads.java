@@ -2,9 +2,11 @@ package io.raftlog.netty.loop;
 
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the event loops' threads, and remembers them, so that {@link #join} can wait for them.
@@ -14,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 public final class LoopThreads implements ThreadFactory {
   private final String prefix;
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
+  private volatile @Nullable Thread ended;
+  private volatile @Nullable Throwable cause;
 
   public LoopThreads(String prefix) {
     this.prefix = prefix;
@@ -21,10 +25,35 @@ public final class LoopThreads implements ThreadFactory {
 
   @Override
   public Thread newThread(Runnable task) {
-    Thread thread = new FastThreadLocalThread(task, prefix + threads.size());
+    Thread thread = new FastThreadLocalThread(() -> run(task), prefix + threads.size());
     thread.setDaemon(true);
     threads.add(thread);
     return thread;
+  }
+
+  private void run(Runnable loop) {
+    try {
+      loop.run();
+    } catch (RuntimeException | Error e) {
+      cause = e;
+      throw e;
+    } finally {
+      ended = Thread.currentThread();
+    }
+  }
+
+  /** Describes a thread that has ended, if any. Netty does not restart an event loop. */
+  public Optional<String> findEnded() {
+    Throwable thrown = cause;
+    return Optional.ofNullable(ended)
+        .map(
+            thread ->
+                "network thread %s has died: %s"
+                    .formatted(
+                        thread.getName(),
+                        thrown == null
+                            ? "see Netty's log for the cause, such as an OutOfMemoryError"
+                            : thrown));
   }
 
   /** Whether the caller is one of these threads. */

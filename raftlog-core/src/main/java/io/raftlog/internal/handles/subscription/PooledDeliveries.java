@@ -105,14 +105,18 @@ public final class PooledDeliveries implements DeliveryThreads {
    */
   private void start(Runnable first) {
     try {
-      pool.execute(first);
-      lacksThreads.set(false);
+      startOrThrow(first);
     } catch (OutOfMemoryError e) {
-      timer.execute(() -> start(first), RETRY_NANOS);
+      timer.executeWithRetry(() -> startOrThrow(first), RETRY_NANOS);
       if (!lacksThreads.getAndSet(true)) {
         LOG.warn("no thread could be started for a subscriber, will try again", e);
       }
     }
+  }
+
+  private void startOrThrow(Runnable first) {
+    pool.execute(first);
+    lacksThreads.set(false);
   }
 
   private void runFrom(Runnable first) {

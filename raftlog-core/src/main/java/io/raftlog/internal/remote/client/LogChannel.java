@@ -182,9 +182,11 @@ final class LogChannel {
     if (reply.hasFault()) {
       onFault(call, reply.getFault());
     } else {
-      outbox.remove(call);
       int records = call.isCommand ? 1 : call.about.count();
-      link.complete(link.unflushed.acknowledge(records, () -> call.reply.complete(reply)));
+      // Allocate first: if the heap is full, the call must stay in the outbox to be retried.
+      Runnable completion = link.unflushed.acknowledge(records, () -> call.reply.complete(reply));
+      outbox.remove(call);
+      link.complete(completion);
     }
     if (mirror.isAttached) {
       outbox.sendInOrder(sender, nowNanos);

@@ -116,6 +116,9 @@ public final class MemberLink {
   private long tickNanos = System.nanoTime();
   private long dialNanos = tickNanos;
 
+  /** Stays true if {@link #leave} runs out of memory before it has told all logs. */
+  private boolean isDetachDue;
+
   /** One attempt to use a member. */
   private final class Connection implements ClientChannel.Receiver {
     final long dialedNanos = System.nanoTime();
@@ -131,12 +134,23 @@ public final class MemberLink {
 
     volatile boolean isAsked;
 
+    /** Set without allocating memory. The connection is then unused until a tick replaces it. */
+    volatile boolean hasLostFrame;
+
     @Override
     public void onFrame(byte[] frame) {
       isAsked = false;
+      try {
+        process(frame);
+      } catch (OutOfMemoryError e) {
+        hasLostFrame = true;
+      }
+    }
+
+    private void process(byte[] frame) {
       lock.lock();
       try {
-        if (equals(connection)) {
+        if (equals(connection) && !hasLostFrame) {
           onReply(this, Messages.parse(frame, Reply.parser()));
         }
       } catch (RuntimeException | OutOfMemoryError e) {
@@ -177,7 +191,7 @@ public final class MemberLink {
   public void start() {
     config.dialer().start(config.client());
     later(this::maybeDial, 0);
-    later(this::tick, TICK_NANOS);
+    scheduleTick(TICK_NANOS);
   }
 
   /** Adds a log. The task runs when the log turns out to be deleted. */
@@ -198,6 +212,9 @@ public final class MemberLink {
   private void maybeDial() {
     if (connection != null || closed != null || System.nanoTime() - dialNanos < 0) {
       return;
+    }
+    if (isDetachDue) {
+      detachLogs();
     }
     try {
       String token = config.token().get().replace("\uFEFF", "").strip();
@@ -280,12 +297,13 @@ public final class MemberLink {
     connection = null;
     problem = why;
     if (last != null) {
+      isDetachDue |= last.member != null;
       last.channel.close();
     }
     if (last != null && last.member != null) {
       problem = "disconnected from member %s: %s".formatted(last.member, why);
       failures = now - last.dialedNanos >= LONGEST_PAUSE_NANOS ? 0 : failures;
-      logs.values().forEach(log -> log.detached(problem));
+      detachLogs();
       LOG.info("client={} disconnected from member={}: {}", config.client(), last.member, why);
     }
     if (failures >= 3) {
@@ -300,6 +318,16 @@ public final class MemberLink {
     }
   }
 
+  private void detachLogs() {
+    logs.values().forEach(log -> log.detached(problem));
+    isDetachDue = false;
+  }
+
+  private void scheduleTick(long delayNanos) {
+    timer.executeWithRetry(() -> locked(this::tick), delayNanos);
+  }
+
+  /** Schedules the next tick last, because the timer retries a tick that runs out of memory. */
   private void tick() {
     if (closed != null) {
       return;
@@ -308,7 +336,18 @@ public final class MemberLink {
     boolean isBusy =
         now - reportedNanos < IDLE_PING_NANOS
             || logs.values().stream().anyMatch(LogChannel::isBusy);
-    later(this::tick, isBusy || !isOpen() ? TICK_NANOS : IDLE_TICK_NANOS);
+    long delayNanos = isBusy || !isOpen() ? TICK_NANOS : IDLE_TICK_NANOS;
+    try {
+      checkConnection(now, isBusy);
+    } catch (OutOfMemoryError e) {
+      throw e;
+    } catch (RuntimeException | Error e) {
+      warn("cannot check its connection, and keeps retrying: " + e);
+    }
+    scheduleTick(delayNanos);
+  }
+
+  private void checkConnection(long now, boolean isBusy) {
     boolean wasPaused = now - tickNanos >= LONGEST_PAUSE_NANOS;
     tickNanos = now;
     maybeDial();
@@ -320,7 +359,9 @@ public final class MemberLink {
     if (present == null) {
       return;
     }
-    if (present.member == null) {
+    if (present.hasLostFrame) {
+      leave("the client ran out of memory for a request or a response");
+    } else if (present.member == null) {
       if (now - present.dialedNanos >= GREETING_NANOS * (1 + Math.min(failures / 3, 2))) {
         leave("timed out connecting to " + present.channel.remote());
       }
@@ -408,8 +449,13 @@ public final class MemberLink {
   }
 
   void send(Request.Builder request) {
-    if (connection != null) {
-      connection.channel.send(request.build().toByteArray());
+    Connection current = connection;
+    if (current != null && !current.hasLostFrame) {
+      try {
+        current.channel.send(request.build().toByteArray());
+      } catch (OutOfMemoryError e) {
+        current.hasLostFrame = true;
+      }
     }
   }
 

@@ -191,4 +191,9 @@ public final class Endpoint implements ClientEndpoint {
       logs.clear();
     }
   }
+
+  /** See {@link ClientAcceptor#permanentFailure}. */
+  public Optional<String> permanentFailure() {
+    return acceptor.permanentFailure();
+  }
 }

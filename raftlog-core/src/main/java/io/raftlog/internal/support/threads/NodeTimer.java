@@ -2,31 +2,87 @@ package io.raftlog.internal.support.threads;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.support.NonBlockingThread;
+import io.raftlog.internal.support.RateLimit;
 import io.raftlog.internal.support.TaskTimer;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs short tasks later, on a thread that ends with the node. The thread behind {@link
  * java.util.concurrent.CompletableFuture#delayedExecutor} never ends, and holds the class loader of
  * the application that used it first. Any thread.
+ *
+ * <p>The thread and its periodic tasks survive a full heap. A {@code ScheduledThreadPoolExecutor}
+ * would lose both, because it allocates memory to wait and cancels a task that throws.
  */
 public final class NodeTimer implements TaskTimer {
-  private final ScheduledThreadPoolExecutor thread;
+  private static final Logger LOG = LoggerFactory.getLogger(NodeTimer.class);
+  private static final long BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /** Keeps deadlines from overflowing. */
+  private static final long MAX_DELAY_NANOS = Long.MAX_VALUE / 2;
+
+  private enum Repeat {
+    NEVER,
+    IF_OUT_OF_MEMORY,
+    ALWAYS
+  }
+
+  private final class Task {
+    final Repeat repeat;
+    final long delayNanos;
+
+    /** Null once the task is cancelled. */
+    volatile @Nullable Runnable action;
+
+    long dueNanos;
+    long sequence;
+
+    Task(Runnable action, long delayNanos, Repeat repeat) {
+      this.action = action;
+      this.repeat = repeat;
+      this.delayNanos = Math.max(0, Math.min(delayNanos, MAX_DELAY_NANOS));
+      this.dueNanos = elapsedNanos() + this.delayNanos;
+    }
+  }
+
+  private final long startNanos = System.nanoTime();
+  private final Thread thread;
+  private final Queue<Task> submitted = new ConcurrentLinkedQueue<>();
+  private volatile long sleepsUntilNanos;
+  private volatile boolean isShutDown;
+
+  // The timer's thread owns the remaining fields.
+  private final Queue<Task> scheduled =
+      new PriorityQueue<>(
+          Comparator.<Task>comparingLong(task -> task.dueNanos)
+              .thenComparingLong(task -> task.sequence));
+  private final RateLimit warnings = RateLimit.forWarnings();
+  private long lastSequence;
+
+  /** Holds a task on its way into {@link #scheduled}, which may lack the memory to grow. */
+  private @Nullable Task unscheduled;
 
   /** Starts the thread at once: it is needed most when no other thread can be started. */
   public NodeTimer(NodeId node) {
-    thread =
-        new ScheduledThreadPoolExecutor(
-            1, task -> new NonBlockingThread(task, "raftlog-" + node + "-timer"));
-    thread.prestartCoreThread();
+    thread = new NonBlockingThread(this::run, "raftlog-" + node + "-timer");
+    thread.start();
   }
 
   @Override
   public long nowNanos() {
     return System.nanoTime();
+  }
+
+  private long elapsedNanos() {
+    return System.nanoTime() - startNanos;
   }
 
   /**
@@ -36,32 +92,118 @@ public final class NodeTimer implements TaskTimer {
    */
   @Override
   public void execute(Runnable task, long delayNanos) {
-    try {
-      var unused = thread.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
-    } catch (RejectedExecutionException e) {
+    if (!submit(new Task(task, delayNanos, Repeat.NEVER))) {
+      task.run();
+    }
+  }
+
+  /** Like {@link #execute}, but retries after the same delay while the task runs out of memory. */
+  public void executeWithRetry(Runnable task, long delayNanos) {
+    if (!submit(new Task(task, delayNanos, Repeat.IF_OUT_OF_MEMORY))) {
       task.run();
     }
   }
 
   /**
-   * Runs a task again and again until {@link #shutdown}.
+   * Runs a task periodically until {@link #shutdown}, even if it throws.
    *
-   * @param task never blocks, never throws
+   * @param task never blocks
    * @return ends the repetition earlier
    */
   @Override
   public Runnable repeat(Runnable task, long intervalNanos) {
-    try {
-      Future<?> repeated =
-          thread.scheduleWithFixedDelay(task, intervalNanos, intervalNanos, TimeUnit.NANOSECONDS);
-      return () -> repeated.cancel(false);
-    } catch (RejectedExecutionException e) {
-      return () -> {}; // shut down already
+    Task periodic = new Task(task, intervalNanos, Repeat.ALWAYS);
+    Runnable cancel = () -> periodic.action = null;
+    return submit(periodic) ? cancel : () -> {};
+  }
+
+  /** Returns false if the timer is shut down and will not run the task. */
+  private boolean submit(Task task) {
+    if (isShutDown) {
+      return false;
+    }
+    long dueNanos = task.dueNanos;
+    submitted.add(task);
+    if (dueNanos < sleepsUntilNanos) {
+      LockSupport.unpark(thread);
+    }
+    return !(isShutDown && submitted.remove(task));
+  }
+
+  private void run() {
+    boolean isRunning = true;
+    while (isRunning) {
+      try {
+        isRunning = step();
+      } catch (Throwable e) {
+        LockSupport.parkNanos(this, BACKOFF_NANOS); // no memory for the queue or for a log line
+      }
     }
   }
 
-  /** Ends the thread when the delayed tasks that it has have run. */
+  /** Runs the next task or waits for it. Returns false when the thread should end. */
+  private boolean step() {
+    boolean isEnding = isShutDown; // read first, so that no accepted task is missed
+    scheduleSubmitted();
+    Task next = scheduled.peek();
+    if (next == null && isEnding) {
+      return false;
+    }
+    Thread.interrupted(); // an interrupt would end every wait immediately
+    if (next != null && isEnding && next.repeat == Repeat.ALWAYS) {
+      scheduled.remove();
+    } else if (next != null && next.dueNanos <= elapsedNanos()) {
+      runTask(scheduled.remove());
+    } else {
+      sleepsUntilNanos = next == null ? Long.MAX_VALUE : next.dueNanos;
+      if (submitted.isEmpty()) {
+        LockSupport.parkNanos(this, sleepsUntilNanos - elapsedNanos());
+      }
+    }
+    return true;
+  }
+
+  private void scheduleSubmitted() {
+    do {
+      if (unscheduled != null) {
+        unscheduled.sequence = ++lastSequence;
+        scheduled.add(unscheduled);
+        unscheduled = null;
+      }
+      unscheduled = submitted.poll();
+    } while (unscheduled != null);
+  }
+
+  private void runTask(Task task) {
+    Runnable action = task.action;
+    if (action == null) {
+      return;
+    }
+    boolean runsAgain = task.repeat == Repeat.ALWAYS;
+    try {
+      action.run();
+    } catch (OutOfMemoryError e) {
+      runsAgain = task.repeat != Repeat.NEVER;
+      warn(e);
+    } catch (Throwable e) {
+      warn(e);
+    } finally {
+      if (runsAgain) {
+        task.dueNanos = elapsedNanos() + task.delayNanos;
+        unscheduled = task;
+      }
+    }
+  }
+
+  private void warn(Throwable cause) {
+    if (!isShutDown && warnings.isDue(System.nanoTime())) {
+      LOG.warn("thread={} a scheduled task failed", thread.getName(), cause);
+    }
+  }
+
+  /** Cancels the periodic tasks, and ends the thread when the other tasks have run. */
   public void shutdown() {
-    thread.shutdown();
+    isShutDown = true;
+    LockSupport.unpark(thread);
   }
 }

@@ -72,7 +72,11 @@ public final class RoundThread {
         pauseNanos = round.getAsLong();
       } catch (Throwable e) {
         pauseNanos = TimeUnit.SECONDS.toNanos(1);
-        LOG.error("thread={} an iteration failed and will be retried", thread.getName(), e);
+        try {
+          LOG.error("thread={} an iteration failed and will be retried", thread.getName(), e);
+        } catch (Throwable again) {
+          // Out of memory for the log line too.
+        }
       }
     }
   }

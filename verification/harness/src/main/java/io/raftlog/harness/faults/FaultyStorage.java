@@ -176,4 +176,9 @@ public final class FaultyStorage implements NodeStorage {
       }
     }
   }
+
+  @Override
+  public Optional<String> permanentFailure() {
+    return storage.permanentFailure();
+  }
 }

@@ -100,4 +100,9 @@ public final class FaultyTransport implements Transport {
       }
     }
   }
+
+  @Override
+  public Optional<String> permanentFailure() {
+    return transport.permanentFailure();
+  }
 }
