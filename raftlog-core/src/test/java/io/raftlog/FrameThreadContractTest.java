@@ -73,6 +73,17 @@ class FrameThreadContractTest {
   }
 
   @Test
+  void shouldNotBeAliveWhenTheThreadReportsAPermanentFailure() {
+    start(
+        "n1",
+        task -> {
+          throw new NodeClosedException("the network thread has died");
+        });
+
+    assertThat(cluster.node("n1").isAlive()).isFalse();
+  }
+
+  @Test
   void shouldDoItsWorkThere() {
     AtomicInteger tasks = new AtomicInteger();
     for (String id : cluster.members()) {

@@ -90,7 +90,10 @@ public interface Transport extends AutoCloseable {
    *
    * <p>The node also has a thread of its own. If the executor runs a task late or never, that
    * thread takes over, usually after a heartbeat interval. If the executor refuses a task, as after
-   * {@link #close}, it takes over at once.
+   * {@link #close}, it takes over at once. If the transport has {@linkplain #permanentFailure
+   * failed permanently}, the executor may throw {@link io.raftlog.NodeClosedException} with the
+   * reason. The node then detects the failure even through a wrapper that does not forward {@code
+   * permanentFailure}.
    *
    * @return an executor that runs tasks on that thread, soon; empty, the default, when there is no
    *     such thread

@@ -17,6 +17,7 @@ import io.netty.channel.group.ChannelGroupFuture;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
+import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.NodeStartException;
 import io.raftlog.NodeStartException.Reason;
@@ -416,7 +417,14 @@ final class RunningTransport {
 
   /** Runs tasks on one of the threads that serve the connections. */
   Executor lentThread() {
-    return new EventLoopExecutor(loops.next());
+    Executor loop = new EventLoopExecutor(loops.next());
+    return task -> {
+      Optional<String> failure = permanentFailure();
+      if (failure.isPresent()) {
+        throw new NodeClosedException(failure.get());
+      }
+      loop.execute(task);
+    };
   }
 
   /** The peer's dialer, or null; for tests, like the two methods below. */
@@ -479,6 +487,7 @@ final class RunningTransport {
   }
 
   Optional<String> permanentFailure() {
-    return threads.findEnded().filter(reason -> !closing.get());
+    Optional<String> ended = threads.findEnded();
+    return ended.isEmpty() || closing.get() ? Optional.empty() : ended;
   }
 }

@@ -345,12 +345,17 @@ public final class Node {
             .storage()
             .permanentFailure()
             .or(config.transport()::permanentFailure)
-            .or(() -> Optional.ofNullable(endpoint.get()).flatMap(Endpoint::permanentFailure));
+            .or(() -> Optional.ofNullable(endpoint.get()).flatMap(Endpoint::permanentFailure))
+            .or(() -> areReplicasReady() ? Optional.empty() : loop.probeLentThread());
     if (failure.isPresent() && !isFailureLogged) {
       LOG.error("node={} is no longer alive and must be restarted: {}", id(), failure.get());
       isFailureLogged = true;
     }
     return failure.isPresent();
+  }
+
+  private boolean areReplicasReady() {
+    return logs.replicas().allMatch(replica -> replica.status().isReady());
   }
 
   LocalLogs localLogs() {

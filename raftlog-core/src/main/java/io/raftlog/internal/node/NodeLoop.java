@@ -1,5 +1,6 @@
 package io.raftlog.internal.node;
 
+import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.internal.node.schedule.Scheduler;
 import io.raftlog.internal.node.schedule.Slot;
@@ -7,6 +8,7 @@ import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.port.LogDroppedException;
 import io.raftlog.internal.support.NonBlockingThread;
 import io.raftlog.spi.Frame;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -120,6 +122,21 @@ public final class NodeLoop implements Runnable {
         wakeOwnThread();
       }
     }
+  }
+
+  /** Returns the permanent failure that the transport reports through its lent thread, if any. */
+  Optional<String> probeLentThread() {
+    Executor lent = lentThread;
+    try {
+      if (lent != null) {
+        lent.execute(() -> {});
+      }
+    } catch (NodeClosedException e) {
+      return Optional.ofNullable(e.getMessage());
+    } catch (RuntimeException e) {
+      // A working transport may reject tasks.
+    }
+    return Optional.empty();
   }
 
   private void wakeOwnThread() {

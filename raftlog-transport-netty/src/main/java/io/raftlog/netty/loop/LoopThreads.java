@@ -44,6 +44,9 @@ public final class LoopThreads implements ThreadFactory {
 
   /** Describes a thread that has ended, if any. Netty does not restart an event loop. */
   public Optional<String> findEnded() {
+    if (ended == null) {
+      return Optional.empty();
+    }
     Throwable thrown = cause;
     return Optional.ofNullable(ended)
         .map(
