@@ -116,11 +116,13 @@ final class SliceClaim {
     return committed >= 0;
   }
 
+  boolean hasNoEarlierSlices() {
+    return earlier.isEmpty();
+  }
+
   /** Whether a record was handled before the slice count changed. */
   boolean wasHandledEarlier(LogRecord record) {
-    if (earlier.isEmpty()) {
-      return false;
-    }
+
     for (long[] offsets : earlier.values()) {
       if (record.offset() < offsets[Batch.sliceOf(record, offsets.length)]) {
         return true;

@@ -189,10 +189,12 @@ final class SliceReads {
         long next = result.nextOffset();
         List<LogRecord> all = bySlice.getOrDefault(slice.index, List.of());
         List<LogRecord> records =
-            all.stream()
-                .filter(record -> record.offset() >= slice.cursor)
-                .filter(record -> !slice.claim.wasHandledEarlier(record))
-                .toList();
+            slice.cursor == read.from && slice.claim.hasNoEarlierSlices()
+                ? all
+                : all.stream()
+                    .filter(record -> record.offset() >= slice.cursor)
+                    .filter(record -> !slice.claim.wasHandledEarlier(record))
+                    .toList();
         if (!records.isEmpty()) {
           read.users++;
           slice.chunks.add(new Slice.Chunk(records, next, read::release));
