@@ -152,7 +152,7 @@ public final class ClientRights {
 
   /**
    * Sets the quota of producer ids per log. Every unexpired id that matches the principal's
-   * patterns counts, whoever created it.
+   * patterns counts, regardless of who created it.
    *
    * @param quota the maximum number of ids; {@link #DEFAULT_MAX_PRODUCERS} by default
    * @return a copy with this quota

@@ -512,7 +512,7 @@ final class CommittedRecords {
     String message =
         "log %s: %s cannot be read on this node, whose replica %s; read it on another: %s"
             .formatted(
-                config.logId(), what, (stops ? "stops" : "goes on"), AppendFailures.reason(cause));
+                config.logId(), what, stops ? "stops" : "continues", AppendFailures.reason(cause));
     return LogEntry.isDamage(cause)
         ? new CorruptedLogException(message, cause)
         : new LogFailedException(
