@@ -53,7 +53,7 @@ public interface Batch extends List<LogRecord> {
 
   /**
    * Reports something that an operator should check, without stopping the consumer. Call it while
-   * the handler is running. Whenever the consumer is active and has no other problem, {@link
+   * the handler is running. Whenever the consumer has no other problem, {@link
    * ConsumerStatus#problem} shows its latest warning, until the consumer is closed.
    *
    * @param text what to check, which must not contain confidential data. A long text is truncated

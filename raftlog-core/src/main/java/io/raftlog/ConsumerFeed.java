@@ -1,6 +1,7 @@
 package io.raftlog;
 
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A running consumer, returned by {@link RaftLog#consume}. Thread-safe. An exception from the
@@ -23,6 +24,16 @@ public interface ConsumerFeed extends Feed {
     throw new UnsupportedOperationException(
         "%s does not report its subscription".formatted(getClass().getName()));
   }
+
+  /**
+   * Reports a problem of work that this consumer does outside its handler, such as a task that runs
+   * while it owns a slice. Until the problem is cleared, the consumer reports {@code BLOCKED} with
+   * the exception's message, on every member. An {@link UnfitInstanceException} also moves the
+   * slices to other instances, if one of them is fit. Handler calls continue.
+   *
+   * @param problem the current problem, whose delay is ignored, or null to clear it
+   */
+  default void setProblem(@Nullable RetryLaterException problem) {}
 
   /**
    * {@return a future that completes after {@link #ended}, when the handler has returned and the

@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import io.raftlog.internal.support.ConsumerProblem;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -16,10 +17,10 @@ import java.util.OptionalLong;
  * @param deadLetters the number of records that were sent to the dead-letter log
  * @param blockedOffset the offset of a record that holds up a slice, for {@link RaftLog#skip};
  *     empty if no single record is known to be the cause
- * @param problem why the consumer is blocked, retrying or without slices, or else empty. It names
- *     only the class of a handler's exception, because the message may contain a payload. An active
- *     consumer may show a {@linkplain Batch#warn warning} instead, which begins with {@code
- *     warning:}
+ * @param problem why the consumer is blocked, retrying, waiting or without slices, or else empty.
+ *     It names only the class of a handler's exception, because the message may contain a payload.
+ *     A consumer without another problem may show a {@linkplain Batch#warn warning}, which begins
+ *     with {@code warning:}. Programs should use {@link #problemKind} instead of parsing the text
  */
 public record ConsumerStatus(
     String name,
@@ -53,5 +54,10 @@ public record ConsumerStatus(
   /** Copies the slices. */
   public ConsumerStatus {
     slices = List.copyOf(slices);
+  }
+
+  /** {@return what the {@link #problem} is about, or {@link ProblemKind#NONE} if it is empty} */
+  public ProblemKind problemKind() {
+    return ConsumerProblem.kindOf(problem, blockedOffset);
   }
 }

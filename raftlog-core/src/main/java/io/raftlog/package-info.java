@@ -16,7 +16,7 @@
  *       OnTrimmed}, {@link GapListener}, {@link Subscription}
  *   <li><b>Consuming:</b> {@link ConsumeHandler}, {@link ConsumeOptions}, {@link ConsumerFeed},
  *       {@link ConsumerStatus}, {@link GroupStatus}, {@link Batch}, {@link RetryLaterException},
- *       {@link DeadLetter}
+ *       {@link UnfitInstanceException}, {@link ProblemKind}, {@link DeadLetter}
  *   <li><b>Blocking calls:</b> {@link BlockingRaftLog}, {@link BlockingProducer}
  *   <li><b>State machines:</b> {@link StateMachine}, {@link StateOptions}, {@link Replicated},
  *       {@link Answer}

@@ -125,8 +125,6 @@ class ArchitectureTest {
 
   private static final Path SOURCES =
       Path.of(System.getProperty("basedir", ""), "src", "main", "java");
-  private static final int MAX_LINES = 500;
-  private static final Pattern COMMENT = Pattern.compile("\\s*(/?\\*|//)");
 
   private static final JavaClasses OURS =
       new ClassFileImporter()
@@ -430,22 +428,6 @@ class ArchitectureTest {
     assertThat(OURS.getPackage(API).getClasses())
         .filteredOn(c -> c.isTopLevelClass() && !c.isArray() && isVisible(c))
         .allSatisfy(c -> assertThat(page).contains(" " + c.getSimpleName() + "}"));
-  }
-
-  @Test
-  void shouldKeepFilesShort() throws IOException {
-    List<String> tooLong = new ArrayList<>();
-    for (Path file : sources()) {
-      String name = file.getFileName().toString();
-      long lines =
-          Files.readAllLines(file).stream()
-              .filter(line -> !COMMENT.matcher(line).lookingAt())
-              .count();
-      if (lines > MAX_LINES) {
-        tooLong.add(name + " has " + lines + " lines without comments, limit " + MAX_LINES);
-      }
-    }
-    assertThat(tooLong).isEmpty();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.raftlog.internal.handles.consume;
 
+import io.raftlog.internal.support.ConsumerProblem;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -47,7 +48,11 @@ final class Attempts {
    * @param cause the last failure of the handler; null if the last attempt ended its process
    */
   private record Tried(
-      long offset, int used, int setbacks, @Nullable Throwable cause, @Nullable Problem problem) {}
+      long offset,
+      int used,
+      int setbacks,
+      @Nullable Throwable cause,
+      @Nullable ConsumerProblem problem) {}
 
   private final ConsumeCall call;
   private Tried last = new Tried(-1, 0, 0, null, null);
@@ -168,12 +173,13 @@ final class Attempts {
             failure(offset, text));
   }
 
-  private Problem failure(long offset, String text) {
-    return new Problem(text, OptionalLong.of(offset), call.options().deadLetters().isEmpty());
+  private ConsumerProblem failure(long offset, String text) {
+    return new ConsumerProblem(
+        text, OptionalLong.of(offset), call.options().deadLetters().isEmpty());
   }
 
   /** Notes a failure that uses no attempt. */
-  void postponed(long offset, @Nullable Problem problem) {
+  void postponed(long offset, @Nullable ConsumerProblem problem) {
     Tried before = at(offset);
     last = new Tried(offset, before.used, before.setbacks + 1, before.cause, problem);
   }
@@ -186,7 +192,7 @@ final class Attempts {
     return singlyUntil;
   }
 
-  @Nullable Problem problem(long offset) {
+  @Nullable ConsumerProblem problem(long offset) {
     return last.offset == offset ? last.problem : null;
   }
 

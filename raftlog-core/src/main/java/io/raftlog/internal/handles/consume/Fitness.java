@@ -2,6 +2,7 @@ package io.raftlog.internal.handles.consume;
 
 import io.raftlog.DiskSpace;
 import io.raftlog.LogStatus;
+import io.raftlog.internal.support.ConsumerProblem;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -29,6 +30,9 @@ final class Fitness {
   private @Nullable String cause;
   private @Nullable String lastStall;
   private long lastStallNanos;
+
+  /** Why the application considers this instance unfit, until it says otherwise. */
+  private @Nullable String reported;
 
   Fitness(ConsumeCall call) {
     this.call = call;
@@ -90,7 +94,12 @@ final class Fitness {
     stalled("a handler call exceeded its timeout");
   }
 
-  private void stalled(String why) {
+  void setReported(@Nullable String why) {
+    reported = why;
+  }
+
+  /** Makes the consumer unfit for the probation time. */
+  void stalled(String why) {
     lastStall = why;
     lastStallNanos = call.nowNanos();
   }
@@ -100,7 +109,7 @@ final class Fitness {
   }
 
   boolean isFit() {
-    return cause == null && lastStall == null;
+    return cause == null && lastStall == null && reported == null;
   }
 
   /** Whether a {@link #check} of idle slices would change nothing. */
@@ -112,15 +121,9 @@ final class Fitness {
         && !hasExhaustedDisk(log);
   }
 
-  /** Returns why the consumer is unfit, or null. That blocks nothing once it has no slices. */
-  @Nullable Problem problem(boolean hasSlices) {
-    if (hasSlices) {
-      return cause == null ? null : Problem.of(cause);
-    }
-    return isFit()
-        ? null
-        : Problem.warning(
-            "leaves its slices to other instances: %s"
-                .formatted(cause == null ? lastStall : cause));
+  /** Returns why the consumer is unfit, or null if it is fit or still works on its slices. */
+  @Nullable ConsumerProblem problem(boolean hasSlices) {
+    String why = cause != null ? cause : reported != null || hasSlices ? reported : lastStall;
+    return why == null ? null : ConsumerProblem.unfit(why, hasSlices);
   }
 }

@@ -9,13 +9,16 @@ import io.raftlog.OffsetOutOfRangeException;
 import io.raftlog.ProducerFencedException;
 import io.raftlog.RaftLogException;
 import io.raftlog.ReadOptions;
+import io.raftlog.RetryLaterException;
 import io.raftlog.SubscriptionFencedException;
 import io.raftlog.TooManySubscriptionsException;
+import io.raftlog.UnfitInstanceException;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.handles.port.LogPort;
 import io.raftlog.internal.replica.port.LogDroppedException;
 import io.raftlog.internal.replica.tables.GroupMarks;
 import io.raftlog.internal.support.AppendGate;
+import io.raftlog.internal.support.ConsumerProblem;
 import io.raftlog.internal.support.Futures;
 import io.raftlog.internal.support.SerialTasks;
 import java.util.BitSet;
@@ -94,6 +97,8 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
 
   /** Why no slice can be claimed; empty if nothing is known. */
   private String problem = "";
+
+  private @Nullable ConsumerProblem reported;
 
   GroupConsumer(ConsumeCall call, AppendGate gate, SuspectCalls suspects, Runnable onChange) {
     this.gate = gate;
@@ -189,6 +194,16 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
   @Override
   public ConsumerStatus status() {
     return status.current();
+  }
+
+  @Override
+  public void setProblem(@Nullable RetryLaterException cause) {
+    serial.execute(
+        () -> {
+          boolean isUnfit = cause instanceof UnfitInstanceException;
+          fitness.setReported(isUnfit ? cause.getMessage() : null);
+          reported = cause == null || isUnfit ? null : ConsumerProblem.reported(cause);
+        });
   }
 
   @Override
@@ -492,8 +507,9 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
       status.update(
           slices.values(),
           leaseEndNanos,
-          problem.isEmpty() ? null : Problem.of(problem),
+          problem.isEmpty() ? null : ConsumerProblem.of(problem),
           fitness.problem(!presence.held().isEmpty()),
+          reported,
           countChange.problem());
     } else {
       status.stopped(failure);

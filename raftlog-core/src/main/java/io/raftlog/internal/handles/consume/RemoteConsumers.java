@@ -2,6 +2,7 @@ package io.raftlog.internal.handles.consume;
 
 import io.raftlog.ConsumeOptions;
 import io.raftlog.NodeId;
+import io.raftlog.internal.support.ConsumerProblem;
 import io.raftlog.internal.support.Nanos;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -58,7 +59,7 @@ final class RemoteConsumers {
     for (ConsumerHeartbeat.Entry entry : report.consumers()) {
       var unused =
           ConsumeOptions.DEFAULT.withLease(Duration.ofNanos(entry.presence().leaseNanos()));
-      if (entry.status().problem().length() > Problem.MAX_CHARS) {
+      if (entry.status().problem().length() > ConsumerProblem.MAX_CHARS) {
         throw new IllegalArgumentException("the status of a consumer is too long");
       }
     }

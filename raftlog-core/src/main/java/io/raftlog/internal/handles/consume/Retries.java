@@ -7,7 +7,9 @@ import io.raftlog.NodeId;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.OnTrimmed;
 import io.raftlog.RetryLaterException;
+import io.raftlog.UnfitInstanceException;
 import io.raftlog.internal.support.Backoff;
+import io.raftlog.internal.support.ConsumerProblem;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -69,7 +71,9 @@ final class Retries {
     }
     slice.attempts.postponed(
         slice.position,
-        Problem.of("retry later at offset %s: %s".formatted(slice.position, later.getMessage())));
+        later instanceof UnfitInstanceException
+            ? ConsumerProblem.reported(later)
+            : ConsumerProblem.retryLater(slice.position, String.valueOf(later.getMessage())));
     long nanos = TimeUnit.NANOSECONDS.convert(later.delay());
     steps.waitFor(slice, Math.max(Consumers.TICK_NANOS, Math.min(nanos, MAX_RETRY_LATER_NANOS)));
   }
@@ -130,7 +134,7 @@ final class Retries {
     if (!full.isEmpty()) {
       slice.attempts.postponed(
           offset,
-          Problem.at(
+          ConsumerProblem.at(
               offset,
               "cannot write the dead letter to log %s, because the disks of %s are full; free disk space, or skip the record"
                   .formatted(target, full)));
@@ -166,7 +170,7 @@ final class Retries {
     long nanos = DEAD_LETTER_BACKOFF.delayNanos(slice.attempts.setbacks(offset) - 1L);
     slice.attempts.postponed(
         offset,
-        Problem.at(
+        ConsumerProblem.at(
             offset,
             "cannot write the dead letter to log %s; fix the cause, or skip the record: %s"
                 .formatted(target, failure)));
@@ -186,12 +190,12 @@ final class Retries {
     }
     int setbacks = slice.attempts.setbacks(offset);
     boolean isTemporary = Failure.of(cause).retry() == Failure.Retry.LATER;
-    Problem problem = slice.attempts.problem(offset);
+    ConsumerProblem problem = slice.attempts.problem(offset);
     if (cause instanceof OffsetTrimmedException || cause instanceof CorruptedLogException) {
-      problem = Problem.at(offset, cause.toString());
+      problem = ConsumerProblem.at(offset, cause.toString());
     } else if (offset < call.log().endOffset()
         && (!isTemporary || setbacks >= QUIET_READ_FAILURES)) {
-      problem = Problem.of("cannot read offset %s: %s".formatted(offset, cause));
+      problem = ConsumerProblem.of("cannot read offset %s: %s".formatted(offset, cause));
     }
     slice.attempts.postponed(offset, problem);
     steps.waitFor(slice, isTemporary ? 2 * Consumers.TICK_NANOS : call.backoffNanos(setbacks + 1L));

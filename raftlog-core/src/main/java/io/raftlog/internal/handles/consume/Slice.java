@@ -1,6 +1,7 @@
 package io.raftlog.internal.handles.consume;
 
 import io.raftlog.LogRecord;
+import io.raftlog.internal.support.ConsumerProblem;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -69,7 +70,7 @@ final class Slice {
   volatile long batchFrom;
 
   /** A warning from the handler that the status does not show yet. */
-  final AtomicReference<@Nullable Problem> warning = new AtomicReference<>();
+  final AtomicReference<@Nullable ConsumerProblem> warning = new AtomicReference<>();
 
   /**
    * False while the position has passed only other slices' records, which need no prompt commit.

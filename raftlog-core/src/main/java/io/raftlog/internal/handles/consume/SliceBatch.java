@@ -2,6 +2,7 @@ package io.raftlog.internal.handles.consume;
 
 import io.raftlog.Batch;
 import io.raftlog.LogRecord;
+import io.raftlog.internal.support.ConsumerProblem;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.RandomAccess;
@@ -45,7 +46,7 @@ final class SliceBatch extends AbstractList<LogRecord> implements Batch, RandomA
 
   @Override
   public void warn(String text) {
-    slice.warning.set(Problem.warning("warning: " + text));
+    slice.warning.set(ConsumerProblem.warning(text));
   }
 
   long firstOffset() {

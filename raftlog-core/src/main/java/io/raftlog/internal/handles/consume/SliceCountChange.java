@@ -2,6 +2,7 @@ package io.raftlog.internal.handles.consume;
 
 import io.raftlog.TooManySubscriptionsException;
 import io.raftlog.internal.support.Backoff;
+import io.raftlog.internal.support.ConsumerProblem;
 import io.raftlog.internal.support.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -28,7 +29,7 @@ final class SliceCountChange {
   private boolean hasClaimedOld;
   private int tries;
   private long nextTryNanos;
-  private @Nullable Problem problem;
+  private @Nullable ConsumerProblem problem;
 
   SliceCountChange(ConsumeCall call, Executor serial, Consumer<Throwable> onRejection) {
     this.call = call;
@@ -63,11 +64,7 @@ final class SliceCountChange {
     long nanos = cause == null ? BACKOFF.delayNanos(tries++) : BACKOFF.maxNanos();
     nextTryNanos = call.nowNanos() + nanos / 2 + call.ports().nonce() % nanos;
     problem =
-        cause == null
-            ? null
-            : Problem.warning(
-                "handles all records alone, because it cannot change the slice count yet: %s"
-                    .formatted(cause.getMessage()));
+        cause == null ? null : ConsumerProblem.countChange(String.valueOf(cause.getMessage()));
     if (cause instanceof TooManySubscriptionsException) {
       onRejection.accept(cause);
     }
@@ -82,7 +79,7 @@ final class SliceCountChange {
     problem = null;
   }
 
-  @Nullable Problem problem() {
+  @Nullable ConsumerProblem problem() {
     return problem;
   }
 }

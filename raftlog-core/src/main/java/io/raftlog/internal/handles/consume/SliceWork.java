@@ -187,6 +187,9 @@ final class SliceWork {
           delivery,
           () -> {
             if (failed != null && !slice.isRetired) {
+              if (failed.later() instanceof io.raftlog.UnfitInstanceException unfit) {
+                fitness.stalled(String.valueOf(unfit.getMessage()));
+              }
               retries.handlerFailed(slice, failed);
             }
           });

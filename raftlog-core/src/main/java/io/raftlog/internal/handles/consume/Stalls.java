@@ -1,6 +1,7 @@
 package io.raftlog.internal.handles.consume;
 
 import io.raftlog.ConsumeOptions;
+import io.raftlog.internal.support.ConsumerProblem;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -15,20 +16,13 @@ final class Stalls {
   private Stalls() {}
 
   /** Returns what holds up a slice's next record, or null. */
-  static @Nullable Problem ofRecord(Slice slice, ConsumeOptions options, long nowNanos) {
+  static @Nullable ConsumerProblem ofRecord(Slice slice, ConsumeOptions options, long nowNanos) {
     SliceBatch hung = hungBatch(slice, options, nowNanos);
     if (hung != null) {
-      String text =
-          "the handler has not returned for a minute. A thread dump shows why; set withHandlerTimeout (handlerTimeout in Spring) to retry such calls";
-      // Any record of a batch may be the cause, so the status must not suggest one to skip.
-      return hung.size() == 1
-          ? Problem.at(hung.firstOffset(), text)
-          : Problem.of(
-              "batch of offsets %s to %s: %s"
-                  .formatted(hung.firstOffset(), hung.lastOffset(), text));
+      return ConsumerProblem.hung(hung.firstOffset(), hung.lastOffset());
     }
     if (slice.isWriting(Slice.Write.DEAD_LETTER) && isSlow(slice.state, nowNanos)) {
-      return Problem.of(
+      return ConsumerProblem.of(
           "the dead letter for offset %s has not been acknowledged for 10 s; check the leader and the disks of log %s"
               .formatted(slice.position, options.deadLetters().orElseThrow()));
     }

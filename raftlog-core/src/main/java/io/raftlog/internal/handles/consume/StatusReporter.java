@@ -1,6 +1,7 @@
 package io.raftlog.internal.handles.consume;
 
 import io.raftlog.ConsumerStatus;
+import io.raftlog.internal.support.ConsumerProblem;
 import io.raftlog.internal.support.RateLimit;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,7 +18,7 @@ final class StatusReporter {
   private static final Logger LOG = LoggerFactory.getLogger(StatusReporter.class);
 
   private record Snapshot(
-      ConsumerStatus.State state, List<Integer> slices, @Nullable Problem problem) {}
+      ConsumerStatus.State state, List<Integer> slices, @Nullable ConsumerProblem problem) {}
 
   private final ConsumeCall call;
   private final SliceWork work;
@@ -32,7 +33,7 @@ final class StatusReporter {
 
   ConsumerStatus current() {
     Snapshot now = last;
-    String warning = now.state == ConsumerStatus.State.ACTIVE ? handlerWarning : "";
+    String warning = now.state == ConsumerStatus.State.STOPPED ? "" : handlerWarning;
     return new ConsumerStatus(
         call.group().toString(),
         call.ports().self(),
@@ -46,12 +47,13 @@ final class StatusReporter {
   }
 
   /** Reports the most urgent problem, of a slice or of the whole consumer. */
-  void update(Collection<Slice> slices, long leaseEndNanos, @Nullable Problem... ofConsumer) {
+  void update(
+      Collection<Slice> slices, long leaseEndNanos, @Nullable ConsumerProblem... ofConsumer) {
     long now = call.nowNanos();
-    Problem worst = null;
+    ConsumerProblem worst = null;
     List<Integer> owned = new ArrayList<>();
     for (Slice slice : slices) {
-      Problem warning = slice.warning.getAndSet(null);
+      ConsumerProblem warning = slice.warning.getAndSet(null);
       if (warning != null) {
         handlerWarning = warning.text();
       }
@@ -60,12 +62,12 @@ final class StatusReporter {
         owned.add(slice.index);
       }
     }
-    for (Problem problem : ofConsumer) {
+    for (ConsumerProblem problem : ofConsumer) {
       worst = worse(worst, problem);
     }
     if (worst == null && now - leaseEndNanos >= Stalls.SLOW_NANOS) {
       worst =
-          Problem.warning(
+          ConsumerProblem.notice(
               "has not heard from the log's leader for 10 s; check that this instance can reach a majority of the members");
     }
     if (!owned.equals(last.slices)
@@ -95,8 +97,9 @@ final class StatusReporter {
     }
   }
 
-  private static @Nullable Problem worse(@Nullable Problem first, @Nullable Problem second) {
-    return first == null || (second != null && Problem.URGENCY.compare(second, first) < 0)
+  private static @Nullable ConsumerProblem worse(
+      @Nullable ConsumerProblem first, @Nullable ConsumerProblem second) {
+    return first == null || (second != null && ConsumerProblem.URGENCY.compare(second, first) < 0)
         ? second
         : first;
   }
@@ -106,7 +109,7 @@ final class StatusReporter {
         new Snapshot(
             ConsumerStatus.State.STOPPED,
             List.of(),
-            failure == null ? null : Problem.of(failure.toString()));
+            failure == null ? null : ConsumerProblem.of(failure.toString()));
   }
 
   boolean isStopped() {

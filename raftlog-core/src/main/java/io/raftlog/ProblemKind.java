@@ -1,0 +1,64 @@
+package io.raftlog;
+
+/**
+ * What a consumer's {@linkplain ConsumerStatus#problem problem} is about. {@link
+ * ConsumerStatus#state} tells whether the problem blocks the consumer.
+ *
+ * <p>Later releases may add kinds, so this is not an enum. Compare kinds with {@code equals}.
+ */
+public final class ProblemKind {
+  /** The consumer has no problem. */
+  public static final ProblemKind NONE = new ProblemKind("NONE");
+
+  /** The handler has reported a {@linkplain Batch#warn warning}. The consumer continues. */
+  public static final ProblemKind WARNING = new ProblemKind("WARNING");
+
+  /** The next record is waiting for its {@linkplain ConsumeOptions#withDelay delay}, as planned. */
+  public static final ProblemKind DELAYED = new ProblemKind("DELAYED");
+
+  /**
+   * A slice's previous owner vanished, so its records are delivered one at a time, in case one of
+   * them crashes the process.
+   */
+  public static final ProblemKind EXAMINING = new ProblemKind("EXAMINING");
+
+  /** The group cannot switch to its new slice count yet, and one consumer handles all records. */
+  public static final ProblemKind SLICE_COUNT_CHANGE = new ProblemKind("SLICE_COUNT_CHANGE");
+
+  /**
+   * The record at {@link ConsumerStatus#blockedOffset} has failed, or cannot be read or sent to the
+   * dead-letter log.
+   */
+  public static final ProblemKind RECORD = new ProblemKind("RECORD");
+
+  /** A handler call has been running for over a minute. */
+  public static final ProblemKind HUNG_HANDLER = new ProblemKind("HUNG_HANDLER");
+
+  /**
+   * The consumer is waiting for something outside raftlog, such as a database; see {@link
+   * RetryLaterException}.
+   */
+  public static final ProblemKind ENVIRONMENT = new ProblemKind("ENVIRONMENT");
+
+  /** This instance is unfit, so its slices move to other instances if one of them is fit. */
+  public static final ProblemKind INSTANCE = new ProblemKind("INSTANCE");
+
+  /** Any other problem, such as a missing dead-letter log, permission or leader. */
+  public static final ProblemKind OTHER = new ProblemKind("OTHER");
+
+  private final String name;
+
+  private ProblemKind(String name) {
+    this.name = name;
+  }
+
+  /** {@return the name of this kind's constant} */
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

@@ -1,0 +1,25 @@
+package io.raftlog;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Thrown by a consumer's handler when this instance cannot process records but another instance
+ * might, for example because it gets no database connection. Like any {@link RetryLaterException},
+ * it uses no attempt. In addition, the consumer is unfit for 30 seconds: its slices move to other
+ * instances if one of them is fit, and otherwise it keeps trying.
+ */
+public class UnfitInstanceException extends RetryLaterException {
+  private static final long serialVersionUID = 1L;
+
+  /**
+   * Creates the exception.
+   *
+   * @param reason what this instance lacks. Operators see it, so do not put a payload into it
+   * @param delay how long to wait if the slice stays on this instance
+   * @param cause the underlying failure, or null
+   */
+  public UnfitInstanceException(String reason, Duration delay, @Nullable Throwable cause) {
+    super(reason, delay, cause);
+  }
+}

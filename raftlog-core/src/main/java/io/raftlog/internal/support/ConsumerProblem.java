@@ -1,0 +1,131 @@
+package io.raftlog.internal.support;
+
+import io.raftlog.ProblemKind;
+import io.raftlog.RetryLaterException;
+import io.raftlog.UnfitInstanceException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/**
+ * Why a slice or a consumer is not advancing, and what an operator can do.
+ *
+ * <p>Heartbeats and {@link io.raftlog.ConsumerStatus} carry only the text and the offset, so the
+ * start of the text determines the {@link ProblemKind}. Only this class writes and reads those
+ * prefixes. Other builds read them too, so they must not change.
+ *
+ * @param offset the record that an operator may skip; empty if a skip could lose a good record
+ * @param isBlocking false if the work continues elsewhere, or at the latest after a dead letter
+ */
+public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocking) {
+  public static final int MAX_CHARS = 400;
+
+  private static final String WARNING = "warning: ";
+  private static final String DELAYED = "waiting for the delay";
+  private static final String EXAMINING = "examining slice ";
+  private static final String COUNT_CHANGE = "handles all records alone, ";
+  private static final String HUNG = "the handler has not returned for a minute";
+  private static final String HUNG_BATCH = "batch of offsets ";
+  private static final String RETRY_LATER = "retry later";
+  private static final String UNFIT = "this instance is unfit: ";
+  private static final String UNFIT_STANDBY = "leaves its slices to other instances: ";
+
+  private static final List<Map.Entry<String, ProblemKind>> KIND_BY_PREFIX =
+      List.of(
+          Map.entry(WARNING, ProblemKind.WARNING),
+          Map.entry(DELAYED, ProblemKind.DELAYED),
+          Map.entry(EXAMINING, ProblemKind.EXAMINING),
+          Map.entry(COUNT_CHANGE, ProblemKind.SLICE_COUNT_CHANGE),
+          Map.entry(HUNG, ProblemKind.HUNG_HANDLER),
+          Map.entry(HUNG_BATCH, ProblemKind.HUNG_HANDLER),
+          Map.entry(RETRY_LATER, ProblemKind.ENVIRONMENT),
+          Map.entry(UNFIT, ProblemKind.INSTANCE),
+          Map.entry(UNFIT_STANDBY, ProblemKind.INSTANCE));
+
+  /** A delay is no fault, so it hides no other problem. */
+  public static final ConsumerProblem DELAY =
+      notice(DELAYED + " of the next record, as set with withDelay (delay in Spring)");
+
+  /** Puts blocking problems first, and among them the lowest record that can be skipped. */
+  public static final Comparator<ConsumerProblem> URGENCY =
+      Comparator.<ConsumerProblem, Boolean>comparing(problem -> !problem.isBlocking)
+          .thenComparingLong(problem -> problem.offset.orElse(Long.MAX_VALUE))
+          .thenComparing(DELAY::equals);
+
+  public ConsumerProblem {
+    text = text.substring(0, Math.min(text.length(), MAX_CHARS));
+  }
+
+  /** Classifies the problem in a status of this or an earlier build. */
+  public static ProblemKind kindOf(String text, OptionalLong offset) {
+    if (text.isEmpty()) {
+      return ProblemKind.NONE;
+    }
+    return KIND_BY_PREFIX.stream()
+        .filter(entry -> text.startsWith(entry.getKey()))
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .orElse(offset.isPresent() ? ProblemKind.RECORD : ProblemKind.OTHER);
+  }
+
+  public ProblemKind kind() {
+    return kindOf(text, offset);
+  }
+
+  /** A blocking problem that no record causes. */
+  public static ConsumerProblem of(String text) {
+    return new ConsumerProblem(text, OptionalLong.empty(), true);
+  }
+
+  /** A record that blocks its slice. */
+  public static ConsumerProblem at(long offset, String text) {
+    return new ConsumerProblem(text, OptionalLong.of(offset), true);
+  }
+
+  /** A problem that blocks nothing. */
+  public static ConsumerProblem notice(String text) {
+    return new ConsumerProblem(text, OptionalLong.empty(), false);
+  }
+
+  public static ConsumerProblem warning(String text) {
+    return notice(WARNING + text);
+  }
+
+  public static ConsumerProblem examining(int slice) {
+    return notice(
+        EXAMINING
+            + slice
+            + ": its previous owner vanished, so records are delivered one at a time in case one of them crashes the process");
+  }
+
+  public static ConsumerProblem countChange(String cause) {
+    return notice(COUNT_CHANGE + "because it cannot change the slice count yet: " + cause);
+  }
+
+  /** Any record of a batch may be the cause, so only a single record is offered for a skip. */
+  public static ConsumerProblem hung(long firstOffset, long lastOffset) {
+    String text =
+        HUNG
+            + ". A thread dump shows why; set withHandlerTimeout (handlerTimeout in Spring) to retry such calls";
+    return firstOffset == lastOffset
+        ? at(firstOffset, text)
+        : of(HUNG_BATCH + "%s to %s: %s".formatted(firstOffset, lastOffset, text));
+  }
+
+  public static ConsumerProblem retryLater(long offset, String reason) {
+    return of(RETRY_LATER + " at offset %s: %s".formatted(offset, reason));
+  }
+
+  /** What the application has reported about work outside a handler call. */
+  public static ConsumerProblem reported(RetryLaterException cause) {
+    return of(
+        (cause instanceof UnfitInstanceException ? UNFIT : RETRY_LATER + ": ")
+            + cause.getMessage());
+  }
+
+  /** An unfit consumer blocks nothing once other consumers have its slices. */
+  public static ConsumerProblem unfit(String cause, boolean hasSlices) {
+    return hasSlices ? of(UNFIT + cause) : notice(UNFIT_STANDBY + cause);
+  }
+}
