@@ -1,5 +1,6 @@
 package io.raftlog.spring;
 
+import io.raftlog.spring.internal.properties.Conditions;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;

@@ -7,6 +7,21 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
 import io.raftlog.admin.AdminServer;
 import io.raftlog.spring.internal.InstanceHealth;
+import io.raftlog.spring.internal.StartFailure;
+import io.raftlog.spring.internal.node.ClientBuilders;
+import io.raftlog.spring.internal.node.KeepAlive;
+import io.raftlog.spring.internal.node.LogBeans;
+import io.raftlog.spring.internal.node.MachineBeans;
+import io.raftlog.spring.internal.node.NodeAvailability;
+import io.raftlog.spring.internal.node.NodeBuilders;
+import io.raftlog.spring.internal.node.ServedClients;
+import io.raftlog.spring.internal.observation.MicrometerObservations;
+import io.raftlog.spring.internal.observation.Observations;
+import io.raftlog.spring.internal.payloads.JsonConverters;
+import io.raftlog.spring.internal.properties.AddedProperties;
+import io.raftlog.spring.internal.properties.Conditions;
+import io.raftlog.spring.internal.properties.PropertiesBinding;
+import io.raftlog.spring.internal.tls.BundleCertificates;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -97,7 +112,8 @@ public final class RaftLogAutoConfiguration {
         () -> {
           Assert.isTrue(
               context.getBeanNamesForType(RaftLogNode.class, true, false).length == 0,
-              "raftlog.servers makes this instance a client, but it has a RaftLogNode bean; add @ConditionalOnRaftLogMember to that bean");
+              "raftlog.servers makes this instance a client, but it has a RaftLogNode bean; add"
+                  + " @ConditionalOnRaftLogMember to that bean");
           return ClientBuilders.start(
               properties, added.client(), context.getEnvironment(), bundles);
         });
@@ -232,7 +248,8 @@ public final class RaftLogAutoConfiguration {
       RaftLogs logs, RaftLogProperties properties, BundleCertificates bundles) {
     if (!(logs instanceof RaftLogNode node)) {
       LOG.info(
-          "client={} ignores raftlog.admin.enabled=true, because only members have an admin endpoint",
+          "client={} ignores raftlog.admin.enabled=true, because only members have an admin"
+              + " endpoint",
           logs.id());
       return null;
     }

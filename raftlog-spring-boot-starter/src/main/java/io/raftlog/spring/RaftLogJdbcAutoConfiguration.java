@@ -2,6 +2,14 @@ package io.raftlog.spring;
 
 import io.raftlog.RaftLogs;
 import io.raftlog.jdbc.Database;
+import io.raftlog.spring.internal.StartFailure;
+import io.raftlog.spring.internal.listeners.ListenerTransactions;
+import io.raftlog.spring.internal.observation.Observations;
+import io.raftlog.spring.internal.properties.AddedProperties;
+import io.raftlog.spring.internal.transactions.ApplicationDatabase;
+import io.raftlog.spring.internal.transactions.CurrentTransaction;
+import io.raftlog.spring.internal.transactions.OutboxRelays;
+import io.raftlog.spring.internal.transactions.SpringTransactions;
 import java.util.Objects;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanFactory;

@@ -6,6 +6,14 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
 import io.raftlog.spi.LogObserver;
 import io.raftlog.spring.RaftLogListener.UnknownTypes;
+import io.raftlog.spring.internal.StartFailure;
+import io.raftlog.spring.internal.listeners.ListenerCalls;
+import io.raftlog.spring.internal.listeners.ListenerLoop;
+import io.raftlog.spring.internal.listeners.ListenerMethod;
+import io.raftlog.spring.internal.listeners.ListenerRoutes;
+import io.raftlog.spring.internal.listeners.ListenerSearch;
+import io.raftlog.spring.internal.listeners.ListenerTransactions;
+import io.raftlog.spring.internal.observation.Observations;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Comparator;
@@ -243,7 +251,8 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
         beans.getBeanProvider(ListenerTransactions.class).getIfAvailable();
     if (transactions == null) {
       throw new IllegalStateException(
-          "transactional needs spring-jdbc and a single or primary DataSource; add spring-boot-starter-jdbc or spring-boot-starter-data-jpa");
+          "transactional needs spring-jdbc and a single or primary DataSource; add"
+              + " spring-boot-starter-jdbc or spring-boot-starter-data-jpa");
     }
     return transactions;
   }

@@ -250,12 +250,6 @@ public record RaftLogProperties(
         @Nullable DataSize heldBytes,
         @Nullable DataSize minBytes,
         @Nullable DataSize maxBytes) {
-      private static final DataSize UNLIMITED = DataSize.ofBytes(Long.MAX_VALUE);
-
-      static final Retention FOREVER =
-          new Retention(io.raftlog.Retention.FOREVER.age(), null, UNLIMITED, UNLIMITED, UNLIMITED);
-      static final Retention NEEDED = new Retention(Duration.ZERO, DataSize.ofBytes(0), null);
-
       /** Sets {@code bytes} and {@code minBytes} to the same value. */
       @ConstructorBinding
       public Retention {
@@ -270,26 +264,6 @@ public record RaftLogProperties(
       public Retention(
           @Nullable Duration age, @Nullable DataSize bytes, @Nullable DataSize heldBytes) {
         this(age, bytes, heldBytes, null, null);
-      }
-
-      /**
-       * Takes each missing option from the defaults. Forever is what holds without options, so it
-       * passes none on.
-       */
-      Retention withDefaults(@Nullable Retention defaults) {
-        if (defaults == null || defaults.equals(FOREVER)) {
-          return this;
-        }
-        // A ceiling alone keeps all that fits, and a floor that is added must not keep less.
-        boolean keepsAllThatFits =
-            defaults.age == null && defaults.minBytes == null && defaults.maxBytes != null;
-        Duration defaultAge = keepsAllThatFits && minBytes != null ? FOREVER.age : defaults.age;
-        return new Retention(
-            age != null ? age : defaultAge,
-            null,
-            heldBytes != null ? heldBytes : defaults.heldBytes,
-            minBytes != null ? minBytes : defaults.minBytes,
-            maxBytes != null ? maxBytes : defaults.maxBytes);
       }
     }
   }
@@ -324,11 +298,6 @@ public record RaftLogProperties(
     /** Creates the properties with the default lease. */
     public Listener(boolean autoStartup, int attempts, Duration backoff, Duration maxBackoff) {
       this(autoStartup, attempts, backoff, maxBackoff, ConsumeOptions.DEFAULT.lease());
-    }
-
-    Duration backoffAfter(long failures) {
-      long millis = (long) (backoff.toMillis() * Math.pow(2, failures - 1.0));
-      return Duration.ofMillis(Math.min(millis, maxBackoff.toMillis()));
     }
   }
 

@@ -5,6 +5,13 @@ import io.raftlog.Message;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
+import io.raftlog.spring.internal.Names;
+import io.raftlog.spring.internal.observation.Observations;
+import io.raftlog.spring.internal.payloads.Payloads;
+import io.raftlog.spring.internal.payloads.TypeNames;
+import io.raftlog.spring.internal.template.AppendFailures;
+import io.raftlog.spring.internal.template.LazyProducer;
+import io.raftlog.spring.internal.template.NumberedAppend;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -290,7 +297,9 @@ public final class RaftLogTemplate implements AutoCloseable {
           int pending = producer.pending();
           if (pending > 0) {
             LOG.warn(
-                "node={} log={} the RaftLogTemplate is closing with {} unacknowledged append(s), whose records may be lost; to wait longer than {} ms, raise raftlog.shutdown-timeout",
+                "node={} log={} the RaftLogTemplate is closing with {} unacknowledged append(s),"
+                    + " whose records may be lost; to wait longer than {} ms, raise"
+                    + " raftlog.shutdown-timeout",
                 node.id(),
                 logId,
                 pending,

@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.TimeGauge;
 import io.raftlog.RaftLogs;
 import io.raftlog.micrometer.RaftLogMetrics;
 import io.raftlog.spring.internal.OutboxReports;
+import io.raftlog.spring.internal.template.AppendFailures;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

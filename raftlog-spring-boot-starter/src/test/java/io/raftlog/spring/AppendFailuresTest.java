@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
+import io.raftlog.spring.internal.RecurringWarnings;
+import io.raftlog.spring.internal.template.AppendFailures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.LogRecord;
 import io.raftlog.RaftLogNode;
+import io.raftlog.spring.internal.observation.Observations;
+import io.raftlog.spring.internal.properties.AddedProperties;
 import java.lang.reflect.Type;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +15,7 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 import org.springframework.core.env.StandardEnvironment;
 
 /** The starter's parts on one node, without the cost of an application context. */
-final class Application implements AutoCloseable {
+public final class Application implements AutoCloseable {
   final RaftLogTemplate template;
   final RaftLogListeners listeners;
 
@@ -39,7 +41,7 @@ final class Application implements AutoCloseable {
     listeners.start();
   }
 
-  static RaftLogProperties properties(String... settings) {
+  public static RaftLogProperties properties(String... settings) {
     MapConfigurationPropertySource source = new MapConfigurationPropertySource();
     source.put("raftlog.listener.backoff", "1ms");
     for (String setting : settings) {

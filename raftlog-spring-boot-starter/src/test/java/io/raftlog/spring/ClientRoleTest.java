@@ -24,6 +24,7 @@ import io.raftlog.netty.NettyClients;
 import io.raftlog.spring.actuate.RaftLogActuatorAutoConfiguration;
 import io.raftlog.spring.actuate.RaftLogEndpoint;
 import io.raftlog.spring.internal.InstanceHealth;
+import io.raftlog.spring.internal.StartFailureAnalyzer;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.File;

@@ -17,14 +17,14 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
  * {@code -Dname=value} for a system property, {@code --name=value} for an argument, and otherwise a
  * line of the application's file. Names of properties lack the prefix "raftlog.".
  */
-final class Contexts {
+public final class Contexts {
   private Contexts() {}
 
-  static AnnotationConfigApplicationContext start(String... settings) {
+  public static AnnotationConfigApplicationContext start(String... settings) {
     return start(context -> {}, settings);
   }
 
-  static AnnotationConfigApplicationContext start(
+  public static AnnotationConfigApplicationContext start(
       Consumer<AnnotationConfigApplicationContext> beans, String... settings) {
     AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
     context.setEnvironment(environment(settings));
@@ -35,7 +35,8 @@ final class Contexts {
   }
 
   /** Starts a context with metrics on a node or client of a test cluster. */
-  static AnnotationConfigApplicationContext on(RaftLogs logs, Object bean, String... settings) {
+  public static AnnotationConfigApplicationContext on(
+      RaftLogs logs, Object bean, String... settings) {
     return start(
         context -> {
           context.getBeanFactory().registerSingleton("node", logs);
@@ -47,13 +48,13 @@ final class Contexts {
   }
 
   /** Returns the sum of the counters with a name. */
-  static double count(AnnotationConfigApplicationContext context, String name) {
+  public static double count(AnnotationConfigApplicationContext context, String name) {
     return context.getBean(SimpleMeterRegistry.class).get(name).meters().stream()
         .mapToDouble(meter -> meter.measure().iterator().next().getValue())
         .sum();
   }
 
-  static StandardEnvironment environment(String... settings) {
+  public static StandardEnvironment environment(String... settings) {
     Map<String, Object> arguments = new LinkedHashMap<>();
     Map<String, Object> system = new LinkedHashMap<>();
     Map<String, Object> variables = new LinkedHashMap<>();

@@ -12,6 +12,8 @@ import io.raftlog.Message;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
 import io.raftlog.spring.RaftLogListener.UnknownTypes;
+import io.raftlog.spring.internal.listeners.ListenerMethod;
+import io.raftlog.spring.internal.payloads.JsonConverters;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

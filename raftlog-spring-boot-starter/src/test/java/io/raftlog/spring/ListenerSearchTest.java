@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
+import io.raftlog.spring.internal.StartFailure;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;

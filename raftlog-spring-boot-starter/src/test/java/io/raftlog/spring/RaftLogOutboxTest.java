@@ -8,6 +8,8 @@ import io.micrometer.observation.Observation;
 import io.raftlog.LogRecord;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
+import io.raftlog.spring.internal.payloads.Payloads;
+import io.raftlog.spring.internal.payloads.TypeNames;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftlog.admin.AdminServer;
+import io.raftlog.spring.internal.StartFailureAnalyzer;
+import io.raftlog.spring.internal.node.KeepAlive;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;

@@ -1,0 +1,27 @@
+package io.raftlog.spring.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** Checks the names of logs, producers and subscriptions at the start, before their first use. */
+public final class Names {
+  private static final int MAX_BYTES = 255;
+
+  private Names() {}
+
+  public static void check(String what, String name) {
+    int bytes = name.getBytes(UTF_8).length;
+    if (bytes == 0 || bytes > MAX_BYTES) {
+      throw new IllegalArgumentException(
+          "%s \"%s\" must be 1 to %s bytes of UTF-8, but was %s"
+              .formatted(what, name, MAX_BYTES, bytes));
+    }
+  }
+
+  public static void checkLog(String what, String id) {
+    if (!id.matches("[A-Za-z0-9._-]{1,64}")) {
+      throw new IllegalArgumentException(
+          "%s \"%s\" must be one id of 1 to 64 letters, digits, '.', '_' or '-'"
+              .formatted(what, id));
+    }
+  }
+}

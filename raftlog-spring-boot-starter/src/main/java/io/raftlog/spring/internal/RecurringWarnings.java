@@ -1,0 +1,60 @@
+package io.raftlog.spring.internal;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+
+/**
+ * Limits the log lines about frequent events without leaving any event out. The first event of a
+ * kind is logged immediately, and further events as one line per interval. Thread-safe.
+ */
+public final class RecurringWarnings {
+  private static final long INTERVAL_SECONDS = 10;
+
+  /** The number of events that are not logged yet, and the line for the latest event. */
+  private record Unlogged(long count, LongConsumer line) {}
+
+  private final Executor afterInterval;
+
+  /** Holds only the kinds that were logged during the last interval. */
+  private final Map<Object, Unlogged> kinds = new ConcurrentHashMap<>();
+
+  public RecurringWarnings() {
+    this(CompletableFuture.delayedExecutor(INTERVAL_SECONDS, TimeUnit.SECONDS));
+  }
+
+  public RecurringWarnings(Executor afterInterval) {
+    this.afterInterval = afterInterval;
+  }
+
+  /** Adds an event. The line receives the number of events that it reports. */
+  public void add(Object kind, LongConsumer line) {
+    add(kind, 1, line);
+  }
+
+  private void add(Object kind, long count, LongConsumer line) {
+    Unlogged unlogged =
+        kinds.merge(
+            kind, new Unlogged(0, line), (old, first) -> new Unlogged(old.count() + count, line));
+    if (unlogged.count() == 0) {
+      line.accept(count);
+      afterInterval.execute(() -> flush(kind));
+    }
+  }
+
+  /** Logs the remaining events now, because the process may exit before the interval ends. */
+  public void flush() {
+    List.copyOf(kinds.keySet()).forEach(this::flush);
+  }
+
+  private void flush(Object kind) {
+    Unlogged unlogged = kinds.remove(kind);
+    if (unlogged != null && unlogged.count() > 0) {
+      add(kind, unlogged.count(), unlogged.line());
+    }
+  }
+}

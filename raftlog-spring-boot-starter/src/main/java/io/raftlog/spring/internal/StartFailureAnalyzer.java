@@ -1,0 +1,58 @@
+package io.raftlog.spring.internal;
+
+import io.raftlog.NodeStartException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.boot.diagnostics.FailureAnalyzer;
+
+/**
+ * Reports a failed start by its cause and remedy. Spring Boot then logs the stack trace only at
+ * DEBUG.
+ */
+public final class StartFailureAnalyzer implements FailureAnalyzer {
+  @Override
+  public @Nullable FailureAnalysis analyze(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof StartFailure mistake) {
+        return new FailureAnalysis(describe(mistake), mistake.action, mistake);
+      }
+      if (cause instanceof NodeStartException refusal
+          && refusal.reason() != NodeStartException.Reason.OTHER) {
+        return new FailureAnalysis(describe(refusal), action(refusal.reason()), refusal);
+      }
+    }
+    return null;
+  }
+
+  /** Joins the messages of all causes that say something new. */
+  private static String describe(Throwable failure) {
+    List<String> lines = new ArrayList<>();
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      String message = cause.getMessage();
+      if (message != null && lines.stream().noneMatch(line -> line.contains(message))) {
+        lines.add(lines.isEmpty() ? message : "Caused by: " + cause);
+      }
+    }
+    return String.join(System.lineSeparator(), lines);
+  }
+
+  private static String action(NodeStartException.Reason reason) {
+    return switch (reason) {
+      case BAD_ADDRESS, MEMBERS_DIFFER -> "Check raftlog.members.";
+      case ADDRESS_IN_USE ->
+          "Check raftlog.id, raftlog.members and raftlog.transport.bind-address, or stop the"
+              + " process that is using the address. In a test, set raftlog.in-memory=true.";
+      case DIRECTORY_LOCKED ->
+          "Give each node its own raftlog.data, or stop the other process. In a test, set"
+              + " raftlog.in-memory=true.";
+      case WRONG_NODE -> "Check raftlog.id and raftlog.data.";
+      case WRONG_CLUSTER ->
+          "Check raftlog.data and raftlog.cluster, which defaults to spring.application.name.";
+      case DIRECTORY_UNUSABLE -> "Check raftlog.data.";
+      case COPIED_DIRECTORY, NEWER_FORMAT, CORRUPTED, OTHER ->
+          "Follow the description above. It refers to the directory in raftlog.data.";
+    };
+  }
+}

@@ -1,0 +1,119 @@
+package io.raftlog.spring.internal.listeners;
+
+import io.raftlog.Consistency;
+import io.raftlog.ConsumerFeed;
+import io.raftlog.RaftLog;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Attaches a listener to its log. The first thread that sees the log does this, so that the
+ * listener is attached before that thread can append. Thread-safe; never waits for the cluster.
+ */
+final class ListenerAttachment {
+  /**
+   * An attachment to one log.
+   *
+   * @param feed the consumer, if the listener has a subscription
+   * @param endOffset the end of the log, if a listener without a subscription starts there
+   * @param earlierDeadLetters the dead-letter count of the listener's previous consumers
+   */
+  record Attached(
+      RaftLog log,
+      @Nullable ConsumerFeed feed,
+      @Nullable CompletableFuture<Long> endOffset,
+      long earlierDeadLetters) {
+    boolean hasEnded() {
+      return (feed != null && feed.ended().isDone())
+          || (endOffset != null && endOffset.isCompletedExceptionally());
+    }
+
+    long deadLetters() {
+      return earlierDeadLetters + (feed == null ? 0 : feed.status().deadLetters());
+    }
+  }
+
+  private final ListenerMethod listener;
+  private final Function<RaftLog, ConsumerFeed> consume;
+  private final ReentrantLock lock = new ReentrantLock();
+  private volatile @Nullable Attached current;
+  private volatile boolean isOpen;
+
+  /** Whether an ended attachment to the same log may be replaced. False during a backoff. */
+  private volatile boolean mayRetry;
+
+  ListenerAttachment(ListenerMethod listener, Function<RaftLog, ConsumerFeed> consume) {
+    this.listener = listener;
+    this.consume = consume;
+  }
+
+  void open() {
+    mayRetry = true;
+    isOpen = true;
+  }
+
+  void allowRetry(boolean allowed) {
+    mayRetry = allowed;
+  }
+
+  /** Does nothing if the listener is stopped or already attached, or if the log has stopped. */
+  void attach(RaftLog log) {
+    if (!needs(log)) {
+      return;
+    }
+    lock.lock();
+    try {
+      if (needs(log) && log.status().isAlive()) {
+        closeFeed();
+        boolean needsEnd = !listener.isDurable() && listener.startsAtEnd();
+        current =
+            new Attached(
+                log,
+                listener.isDurable() ? consume.apply(log) : null,
+                needsEnd ? log.endOffset(Consistency.LINEARIZABLE) : null,
+                deadLetters());
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean needs(RaftLog log) {
+    Attached attached = current;
+    return isOpen
+        && (attached == null || !attached.log().equals(log) || (mayRetry && attached.hasEnded()));
+  }
+
+  @Nullable Attached current() {
+    return current;
+  }
+
+  @Nullable ConsumerFeed feed() {
+    Attached attached = current;
+    return attached == null ? null : attached.feed();
+  }
+
+  long deadLetters() {
+    Attached attached = current;
+    return attached == null ? 0 : attached.deadLetters();
+  }
+
+  void close() {
+    lock.lock();
+    try {
+      isOpen = false;
+      closeFeed();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void closeFeed() {
+    ConsumerFeed feed = feed();
+    if (feed != null) {
+      feed.close();
+    }
+  }
+}

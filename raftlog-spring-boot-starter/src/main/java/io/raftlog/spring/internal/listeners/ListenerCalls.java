@@ -1,0 +1,170 @@
+package io.raftlog.spring.internal.listeners;
+
+import io.raftlog.ConsumeHandler;
+import io.raftlog.LogRecord;
+import io.raftlog.spring.internal.RecurringWarnings;
+import io.raftlog.spring.internal.observation.Observations;
+import io.raftlog.spring.internal.payloads.PayloadReader;
+import io.raftlog.spring.internal.payloads.UnconvertibleException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Calls a listener's method, counts the outcomes, and knows the calls in progress. Any thread. */
+public final class ListenerCalls {
+  private static final Logger LOG = LoggerFactory.getLogger(ListenerCalls.class);
+
+  private final ListenerRoutes listener;
+  private final Observations observations;
+
+  private final @Nullable ClassLoader classLoader;
+  private final Map<Thread, Boolean> callers = new ConcurrentHashMap<>();
+  private final AtomicLong handled = new AtomicLong();
+  private final AtomicLong failures = new AtomicLong();
+  private final AtomicLong skipped = new AtomicLong();
+  private final RecurringWarnings warnings = new RecurringWarnings();
+  private volatile PayloadReader.@Nullable Skipped lastGuess;
+  private volatile @Nullable UnconvertibleException lastUnconvertible;
+
+  public ListenerCalls(
+      ListenerRoutes listener, Observations observations, @Nullable ClassLoader classLoader) {
+    this.listener = listener;
+    this.observations = observations;
+    this.classLoader = classLoader;
+  }
+
+  public String name() {
+    return listener.name();
+  }
+
+  void handle(List<LogRecord> records) throws Exception {
+    handle(records, batch -> invoke(batch, ListenerTransactions.NONE));
+  }
+
+  /** Handles records through a handler that wraps {@link #invoke}, perhaps on another thread. */
+  void handle(List<LogRecord> records, ConsumeHandler<List<LogRecord>> handler) throws Exception {
+    try {
+      asCaller(records, handler);
+    } catch (Exception | Error e) {
+      if (ListenerMethod.findRetryLater(e).isEmpty()) {
+        failures.incrementAndGet();
+      }
+      if (e instanceof UnconvertibleException unconvertible) {
+        lastUnconvertible = unconvertible;
+      }
+      throw e;
+    }
+  }
+
+  void invoke(List<LogRecord> records, ListenerTransactions transactions) throws Exception {
+    List<PayloadReader.Skipped> unknown = new ArrayList<>();
+    asCaller(
+        records,
+        batch -> {
+          for (ListenerRoutes.Run run : listener.split(batch, unknown)) {
+            Object[] arguments = run.method().arguments().of(run.records(), unknown);
+            if (arguments != null) {
+              ListenerMethod method = run.method();
+              observations.call(
+                  method.log(), method.name(), run.records(), ignored -> method.call(arguments));
+            }
+          }
+        });
+    // Count last, because a batch is redelivered if the method or its commit fails.
+    transactions.onCommit(
+        () -> {
+          unknown.forEach(this::skip);
+          handled.addAndGet((long) records.size() - unknown.size());
+        });
+  }
+
+  private void asCaller(List<LogRecord> records, ConsumeHandler<List<LogRecord>> handler)
+      throws Exception {
+    Thread thread = Thread.currentThread();
+    ClassLoader nodeLoader = thread.getContextClassLoader();
+    thread.setContextClassLoader(classLoader);
+    boolean isOutermost = callers.putIfAbsent(thread, true) == null;
+    try {
+      handler.handle(records);
+    } finally {
+      if (isOutermost) {
+        callers.remove(thread);
+      }
+      thread.setContextClassLoader(nodeLoader);
+    }
+  }
+
+  private void skip(PayloadReader.Skipped record) {
+    skipped.incrementAndGet();
+    if (record.isGuess()) {
+      lastGuess = record;
+      warnings.add(
+          listener.name(),
+          count ->
+              LOG.warn(
+                  "log={} listener={} {}", listener.first().log(), listener.name(), skipProblem()));
+    }
+  }
+
+  /**
+   * Describes the records that were skipped although no setting asks for it; empty if there are
+   * none.
+   */
+  String skipProblem() {
+    PayloadReader.Skipped last = lastGuess;
+    return last == null
+        ? ""
+        : "skipped %s record(s) of unknown types, most recently %s at offset %s; add a listener or a @RaftLogType alias for that type, or set raftlog.listener.unknown-types"
+            .formatted(skipped.get(), last.type(), last.offset());
+  }
+
+  void flushWarnings() {
+    warnings.flush();
+  }
+
+  public long skipped() {
+    return skipped.get();
+  }
+
+  long handled() {
+    return handled.get();
+  }
+
+  long failures() {
+    return failures.get();
+  }
+
+  /** Describes the failure at an offset, of which the caller knows only the class. */
+  String problemAt(long offset, String failure) {
+    UnconvertibleException last = lastUnconvertible;
+    if (last != null && last.offset == offset && failure.equals(last.getClass().getName())) {
+      return last.problem + " at offset " + offset;
+    }
+    return failure + " at offset " + offset;
+  }
+
+  boolean isIdle() {
+    return callers.isEmpty();
+  }
+
+  public boolean isCaller() {
+    return callers.containsKey(Thread.currentThread());
+  }
+
+  /** Atomic with the end of a call: afterwards the node's thread does other work. */
+  public void interrupt() {
+    for (Thread caller : callers.keySet()) {
+      callers.computeIfPresent(
+          caller,
+          (thread, present) -> {
+            thread.interrupt();
+            return present;
+          });
+    }
+  }
+}

@@ -1,0 +1,465 @@
+package io.raftlog.spring.internal.listeners;
+
+import io.raftlog.ConsumeOptions;
+import io.raftlog.ConsumerFeed;
+import io.raftlog.ConsumerStatus;
+import io.raftlog.DeadLetter;
+import io.raftlog.LogRecord;
+import io.raftlog.NodeClosedException;
+import io.raftlog.OffsetTrimmedException;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogClient;
+import io.raftlog.RaftLogException;
+import io.raftlog.RaftLogs;
+import io.raftlog.ReadOptions;
+import io.raftlog.ReadResult;
+import io.raftlog.RetryLaterException;
+import io.raftlog.spring.ListenerStatus;
+import io.raftlog.spring.ListenerStatus.State;
+import io.raftlog.spring.RaftLogProperties;
+import io.raftlog.spring.internal.RecurringWarnings;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps one listener on its log, which may be created later, or deleted and created again. With a
+ * subscription, {@link RaftLog#consume} calls the method; without one, this loop does. Owned by the
+ * thread in {@link #run}; any thread may stop it or ask for its status.
+ */
+public final class ListenerLoop implements Runnable {
+  private static final Logger LOG = LoggerFactory.getLogger(ListenerLoop.class);
+
+  private static final ReadOptions READ =
+      ReadOptions.DEFAULT
+          .withMaxRecords(ConsumeOptions.MAX_BATCH)
+          .withWaitFor(Duration.ofMinutes(1));
+
+  private static final Duration POLL = Duration.ofMillis(100);
+  private static final long POLLS_PER_WARNING = 600;
+
+  /** A client knows no log until it has reached a member, which is no reason for a warning. */
+  private static final long POLLS_TO_CONNECT = 100;
+
+  /** A cluster that works commits much sooner; one that does not must not delay a shutdown. */
+  private static final int POLLS_FOR_LAST_COMMIT = 20;
+
+  /** Unwinds the thread after a stop. */
+  private static final class Stopped extends Exception {
+    private static final long serialVersionUID = 1;
+  }
+
+  private record Activity(State state, String problem) {}
+
+  private final RaftLogs node;
+  private final ListenerMethod listener;
+  private final ListenerCalls calls;
+  private final RaftLogProperties.Listener retries;
+  private final String label;
+  private final RecurringWarnings postponements = new RecurringWarnings();
+  private final Semaphore changes = new Semaphore(0);
+  private volatile Activity activity = new Activity(State.STOPPED, "");
+  private final ListenerAttachment attachment;
+  private volatile CompletableFuture<?> allAttached = new CompletableFuture<>();
+  private volatile Instant startTime = Instant.EPOCH;
+  private volatile boolean stopped;
+  private @Nullable RaftLog lastLog;
+  private long failedStarts;
+
+  /** The next record of a listener without a subscription; -1 for the earliest that is retained. */
+  private long offset;
+
+  public ListenerLoop(
+      RaftLogs node,
+      ListenerMethod listener,
+      ListenerCalls calls,
+      ListenerTransactions transactions,
+      RaftLogProperties.Listener retries) {
+    this.node = node;
+    this.listener = listener;
+    this.calls = calls;
+    this.retries = retries;
+    label = "node=" + node.id() + " log=" + listener.log() + " listener=" + calls.name();
+    attachment = new ListenerAttachment(listener, log -> consume(log, transactions));
+  }
+
+  private ConsumerFeed consume(RaftLog log, ListenerTransactions transactions) {
+    ConsumeOptions options = transactions.limit(listener.options(retries));
+    var handler =
+        transactions.wrap(
+            log, listener.subscription(), options, records -> calls.invoke(records, transactions));
+    return log.consumeBatches(
+        listener.subscription(),
+        options,
+        records -> {
+          allAttached.get(); // This listener may append to the logs of the other listeners.
+          calls.handle(records, handler);
+        });
+  }
+
+  public ListenerMethod listener() {
+    return listener;
+  }
+
+  public ListenerCalls calls() {
+    return calls;
+  }
+
+  public ListenerStatus status() {
+    Activity now = currentActivity();
+    return new ListenerStatus(
+        calls.name(),
+        listener.log(),
+        listener.subscription(),
+        now.state(),
+        calls.handled(),
+        calls.failures(),
+        attachment.deadLetters(),
+        isHarmless(now.problem()) && !calls.skipProblem().isEmpty()
+            ? calls.skipProblem()
+            : now.problem());
+  }
+
+  public boolean isPaused() {
+    ListenerAttachment.Attached attached = attachment.current();
+    return attached != null
+        && attached.log().groups().stream()
+            .anyMatch(group -> group.isPaused() && group.name().equals(listener.subscription()));
+  }
+
+  private Activity currentActivity() {
+    Activity own = activity;
+    if (own.state() == State.STOPPED) {
+      return own;
+    }
+    ConsumerFeed feed = attachment.feed();
+    return missingLogProblem()
+        .map(problem -> new Activity(State.RETRYING, problem))
+        .orElseGet(() -> feed == null || feed.stopped().isDone() ? own : activityOf(feed.status()));
+  }
+
+  private Activity activityOf(ConsumerStatus consumer) {
+    return switch (consumer.state()) {
+      case STANDBY ->
+          new Activity(
+              State.STANDBY, isPaused() ? "the consumer group is paused" : consumer.problem());
+      case STOPPED ->
+          new Activity(
+              consumer.problem().isEmpty() ? State.STANDBY : State.RETRYING, consumer.problem());
+      case ACTIVE, BLOCKED ->
+          new Activity(
+              isHarmless(consumer.problem()) ? State.ACTIVE : State.RETRYING,
+              consumer.blockedOffset().isPresent()
+                  ? calls.problemAt(consumer.blockedOffset().getAsLong(), consumer.problem())
+                  : consumer.problem());
+    };
+  }
+
+  /** Allows another {@link #run} after the previous one has returned. */
+  public void resume(CompletableFuture<?> attached) {
+    allAttached = attached;
+    startTime = Instant.now();
+    stopped = false;
+    enter(State.STANDBY);
+    attachment.open();
+  }
+
+  /**
+   * Attaches the listener if its log is available. A client can use a log before it has connected.
+   */
+  public void attach() {
+    if (node instanceof RaftLogClient) {
+      attach(node.log(listener.log()));
+    } else {
+      node.findLog(listener.log()).ifPresent(this::attach);
+    }
+  }
+
+  /** Attaches the listener if this is its log. Any thread. */
+  public void attach(RaftLog log) {
+    try {
+      if (log.id().equals(listener.log())) {
+        attachment.attach(log);
+      }
+    } catch (RuntimeException e) {
+      LOG.debug("{} could not subscribe; its own thread retries and reports the failure", label, e);
+    }
+  }
+
+  /** Lets {@link #run} return after the calls in progress. No further call begins. */
+  public void stop() {
+    stopped = true;
+    changes.release();
+    attachment.close();
+  }
+
+  @Override
+  public void run() {
+    while (!stopped) {
+      try {
+        serve();
+      } catch (Stopped e) {
+        failedStarts = 0;
+      } catch (RuntimeException | Error e) {
+        failedStarts++;
+        activity = new Activity(State.RETRYING, e.toString());
+        if (e instanceof RaftLogException && !(e instanceof OffsetTrimmedException)) {
+          LOG.warn("{} is restarting after a failure: {}", label, e.toString());
+        } else {
+          LOG.error("{} cannot continue, and will retry", label, e);
+        }
+      }
+    }
+    attachment.close();
+    awaitConsumerEnd();
+    calls.flushWarnings();
+    postponements.flush();
+    enter(State.STOPPED);
+  }
+
+  private void serve() throws Stopped {
+    if (failedStarts > 0) {
+      awaitConsumerEnd();
+      pause(backoffAfter(failedStarts));
+    }
+    ListenerAttachment.Attached attached = awaitAttachment();
+    RaftLog log = attached.log();
+    enter(State.STANDBY);
+    if (!log.equals(lastLog)) {
+      CompletableFuture<Long> end = attached.endOffset();
+      offset = end == null ? -1 : latestOffset(log, await(end));
+      lastLog = log;
+      failedStarts = 0;
+    }
+    ConsumerFeed feed = attached.feed();
+    if (feed == null) {
+      follow(log);
+    } else {
+      await(feed.ended());
+    }
+  }
+
+  /** A log created at runtime is missing before its creation, and on a node with a wiped disk. */
+  private ListenerAttachment.Attached awaitAttachment() throws Stopped {
+    attachment.allowRetry(true);
+    try {
+      for (long polls = 0; missingLogProblem().isPresent(); polls++) {
+        if (polls % POLLS_PER_WARNING == (node instanceof RaftLogClient ? POLLS_TO_CONNECT : 0)) {
+          missingLogProblem().ifPresent(this::warnOfMissingLog);
+        }
+        pause(POLL);
+      }
+      RaftLog log = node.log(listener.log());
+      attachment.attach(log);
+      checkRunning();
+      ListenerAttachment.Attached attached = attachment.current();
+      if (attached == null || !log.status().isAlive()) {
+        throw new NodeClosedException("the replica is " + log.status().role());
+      }
+      return attached;
+    } finally {
+      attachment.allowRetry(false);
+    }
+  }
+
+  /**
+   * Returns where a listener without a subscription starts with {@code LATEST}. Finding the end
+   * needs a leader, so records that were appended after the start may precede it. Their timestamps
+   * identify them, unless the log's clock is ahead of this host's.
+   */
+  private long latestOffset(RaftLog log, long end) throws Stopped {
+    boolean isClockAhead = await(log.offsetAt(Instant.now().plusMillis(1))) < end;
+    return isClockAhead
+        ? end
+        : Math.min(end, await(log.offsetAt(startTime.truncatedTo(ChronoUnit.MILLIS))));
+  }
+
+  private Optional<String> missingLogProblem() {
+    return Stream.of(listener.deadLetterLog(), listener.log())
+        .filter(id -> !id.isEmpty() && node.findLog(id).isEmpty())
+        .findFirst()
+        .map(id -> "waits for log \"%s\"%s".formatted(id, whyMissing()));
+  }
+
+  private void warnOfMissingLog(String problem) {
+    if (node instanceof RaftLogClient client && client.member().isEmpty()) {
+      LOG.warn("{} {}", label, problem); // A disconnected client cannot tell which logs exist.
+    } else {
+      LOG.warn("{} {}; the available logs are {}", label, problem, node.logs());
+    }
+  }
+
+  private String whyMissing() {
+    if (node instanceof RaftLogClient client) {
+      return client.member().isPresent()
+          ? ", which does not exist, or for which this client has no permission"
+          : ": " + client.problem().orElse("the client is connecting");
+    }
+    return ", which is neither in raftlog.logs nor created yet";
+  }
+
+  private void awaitConsumerEnd() {
+    ConsumerFeed feed = attachment.feed();
+    if (feed != null && feed.ended().isDone()) {
+      awaitLastCommit(feed.stopped());
+    }
+  }
+
+  private void awaitLastCommit(CompletableFuture<Void> committed) {
+    for (int polls = 0; !committed.isDone(); polls = calls.isIdle() ? polls + 1 : 0) {
+      if (polls == POLLS_FOR_LAST_COMMIT) {
+        LOG.info("{} could not commit, so its last records may be redelivered", label);
+        return;
+      }
+      CompletableFuture.anyOf(committed, after(POLL)).join();
+    }
+  }
+
+  private void follow(RaftLog log) throws Stopped {
+    LOG.info("{} starts at offset {}", label, Math.max(offset, 0));
+    enter(State.ACTIVE);
+    while (!stopped) {
+      CompletableFuture<ReadResult> read =
+          log.read(offset < 0 ? log.status().startOffset() : offset, READ);
+      try {
+        ReadResult result = await(read);
+        deliver(
+            result.records().stream()
+                .filter(record -> !DeadLetter.isReplayForOtherGroup(record, ""))
+                .toList(),
+            listener.maxRecords());
+        if (offset >= 0 || result.nextOffset() > result.startOffset()) {
+          offset = result.nextOffset();
+        }
+      } catch (OffsetTrimmedException e) {
+        if (offset >= 0) {
+          skipTrimmed(log, e);
+        }
+      } finally {
+        read.cancel(false);
+      }
+      failedStarts = 0;
+    }
+  }
+
+  private void skipTrimmed(RaftLog log, OffsetTrimmedException trimmed) {
+    long next =
+        switch (listener.annotation().onTrimmed()) {
+          case FAIL -> throw trimmed;
+          case EARLIEST -> trimmed.startOffset();
+          case LATEST -> log.status().endOffset();
+        };
+    LOG.warn("{} skips from offset {} to {}: records were trimmed", label, offset, next);
+    offset = next;
+  }
+
+  private void deliver(List<LogRecord> records, int perCall) throws Stopped {
+    for (int from = 0; from < records.size(); from += perCall) {
+      deliver(records.subList(from, Math.min(from + perCall, records.size())));
+    }
+  }
+
+  /** Returns when the method has handled the records. After a failure they come one by one. */
+  private void deliver(List<LogRecord> batch) throws Stopped {
+    long at = batch.get(0).offset();
+    for (long attempt = 1; ; attempt++) {
+      Throwable failure = attempt(batch);
+      if (failure == null) {
+        break;
+      }
+      activity = new Activity(State.RETRYING, calls.problemAt(at, failure.getClass().getName()));
+      LOG.warn("{} offset={} attempt {} failed", label, at, attempt, failure);
+      pause(backoffAfter(attempt));
+      if (batch.size() > 1) {
+        deliver(batch, 1);
+        break;
+      }
+    }
+    offset = batch.get(batch.size() - 1).offset() + 1;
+    enter(State.ACTIVE);
+  }
+
+  /** Returns the failure of one attempt, which continues while the method asks to retry later. */
+  private @Nullable Throwable attempt(List<LogRecord> batch) throws Stopped {
+    while (true) {
+      checkRunning();
+      try {
+        calls.handle(batch);
+        return null;
+      } catch (Exception | Error e) {
+        checkRunning(); // The shutdown may have caused the failure.
+        Optional<RetryLaterException> later = ListenerMethod.findRetryLater(e);
+        if (later.isEmpty()) {
+          return e;
+        }
+        postpone(batch.get(0).offset(), later.get());
+      } finally {
+        Thread.interrupted(); // A flag that the method has left would fail its next call.
+      }
+    }
+  }
+
+  private void postpone(long at, RetryLaterException later) throws Stopped {
+    String problem = "retry later at offset %s: %s".formatted(at, later.getMessage());
+    activity = new Activity(State.RETRYING, problem);
+    postponements.add(label, count -> LOG.warn("{} {}", label, problem));
+    pause(Collections.max(List.of(POLL, ListenerMethod.atMostADay(later.delay()))));
+  }
+
+  private void enter(State state) {
+    if (activity.state() != state) {
+      activity = new Activity(state, "");
+    }
+  }
+
+  private void checkRunning() throws Stopped {
+    if (stopped) {
+      throw new Stopped();
+    }
+  }
+
+  private Duration backoffAfter(long failures) {
+    long millis = (long) (retries.backoff().toMillis() * Math.pow(2, failures - 1.0));
+    return Duration.ofMillis(Math.min(millis, retries.maxBackoff().toMillis()));
+  }
+
+  private void pause(Duration time) throws Stopped {
+    await(after(time));
+  }
+
+  private static CompletableFuture<Boolean> after(Duration time) {
+    return new CompletableFuture<Boolean>()
+        .completeOnTimeout(true, time.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** Returns a future's result, or throws its failure without a wrapper. */
+  private <T> T await(CompletableFuture<T> future) throws Stopped {
+    changes.drainPermits();
+    var unused = future.whenComplete((result, failure) -> changes.release());
+    while (!future.isDone()) {
+      checkRunning();
+      changes.acquireUninterruptibly();
+    }
+    try {
+      return future.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  /** A {@linkplain io.raftlog.Batch#warn warning} holds up no record. */
+  private static boolean isHarmless(String problem) {
+    return problem.isEmpty() || problem.startsWith("warning: ");
+  }
+}

@@ -1,0 +1,165 @@
+package io.raftlog.spring.internal.listeners;
+
+import static java.util.stream.Collectors.joining;
+
+import io.raftlog.LogRecord;
+import io.raftlog.spring.RaftLogListener.UnknownTypes;
+import io.raftlog.spring.RaftLogType;
+import io.raftlog.spring.internal.payloads.PayloadReader;
+import io.raftlog.spring.internal.payloads.Payloads;
+import io.raftlog.spring.internal.payloads.TypeNames;
+import io.raftlog.spring.internal.payloads.TypeRules;
+import io.raftlog.spring.internal.payloads.UnconvertibleException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.util.Assert;
+
+/** Chooses among the methods of one listener by a record's type header. Immutable. */
+public final class ListenerRoutes {
+  /** Consecutive records for the same method. */
+  record Run(ListenerMethod method, List<LogRecord> records) {}
+
+  private final String name;
+  private final List<ListenerMethod> methods;
+  private final Map<String, ListenerMethod> byType = new TreeMap<>();
+  private final @Nullable ListenerMethod defaultMethod;
+
+  /** Combines the methods of one bean into listeners. */
+  public static List<ListenerRoutes> of(String beanName, List<ListenerMethod> methods) {
+    List<ListenerRoutes> listeners = new ArrayList<>();
+    List<ListenerMethod> remaining = new ArrayList<>(methods);
+    while (!remaining.isEmpty()) {
+      List<ListenerMethod> group =
+          remaining.stream().filter(method -> belongTogether(remaining.get(0), method)).toList();
+      remaining.removeAll(group);
+      listeners.add(new ListenerRoutes(beanName, group));
+    }
+    return listeners;
+  }
+
+  private static boolean belongTogether(ListenerMethod first, ListenerMethod second) {
+    return first.equals(second)
+        || first.sharesSubscriptionWith(second)
+        || (first.isHandler() && second.isHandler());
+  }
+
+  private ListenerRoutes(String beanName, List<ListenerMethod> methods) {
+    this.methods = methods;
+    name =
+        methods.stream()
+            .map(each -> each.method().getName())
+            .distinct()
+            .collect(joining("+", beanName + ".", ""));
+    ListenerMethod untyped = null;
+    for (ListenerMethod method : methods) {
+      checkSameAttributes(methods.get(0), method);
+      Assert.isTrue(
+          !routesByType() || !method.arguments().takesBatch(),
+          "%s cannot take a Batch, because a method for one type receives only part of a batch; use a single @RaftLogListener method with a sealed type"
+              .formatted(method.name()));
+      List<String> types =
+          method.arguments().payload().map(PayloadReader::typeNames).orElse(List.of());
+      for (String type : types) {
+        checkUnclaimed(byType.put(type, method), method, "the type " + type);
+      }
+      if (types.isEmpty()) {
+        checkUnclaimed(untyped, method, "every type");
+        untyped = method;
+      }
+    }
+    defaultMethod = untyped;
+  }
+
+  private static void checkSameAttributes(ListenerMethod first, ListenerMethod second) {
+    AnnotationUtils.getAnnotationAttributes(first.annotation())
+        .forEach(
+            (attribute, value) ->
+                Assert.isTrue(
+                    Objects.deepEquals(
+                        value, AnnotationUtils.getValue(second.annotation(), attribute)),
+                    "%s and %s have the same subscription, but differ in %s; make their attributes equal, or move @RaftLogListener to the class and mark the methods with @RaftLogHandler"
+                        .formatted(first.name(), second.name(), attribute)));
+  }
+
+  private static void checkUnclaimed(
+      @Nullable ListenerMethod owner, ListenerMethod method, String types) {
+    if (owner != null) {
+      throw new IllegalArgumentException(
+          "%s and %s have the same subscription, and both accept %s; give each method its own payload class or its own subscription"
+              .formatted(owner.name(), method.name(), types));
+    }
+  }
+
+  private boolean routesByType() {
+    return methods.size() > 1 || first().isHandler();
+  }
+
+  public String name() {
+    return name;
+  }
+
+  /** Returns the first method. All methods have the same attributes. */
+  public ListenerMethod first() {
+    return methods.get(0);
+  }
+
+  /** Splits records among the methods, in order. Adds skipped records to {@code skipped}. */
+  List<Run> split(List<LogRecord> records, List<PayloadReader.Skipped> skipped)
+      throws UnconvertibleException {
+    if (!routesByType()) {
+      return List.of(new Run(first(), records));
+    }
+    List<Run> runs = new ArrayList<>();
+    for (LogRecord record : records) {
+      ListenerMethod method = methodFor(record, skipped);
+      if (method == null) {
+        continue;
+      }
+      if (runs.isEmpty() || !runs.get(runs.size() - 1).method().equals(method)) {
+        runs.add(new Run(method, new ArrayList<>()));
+      }
+      runs.get(runs.size() - 1).records().add(record);
+    }
+    return runs;
+  }
+
+  /** Returns null if the record is skipped, or is meant for another listener. */
+  private @Nullable ListenerMethod methodFor(LogRecord record, List<PayloadReader.Skipped> skipped)
+      throws UnconvertibleException {
+    String type = TypeNames.in(record);
+    ListenerMethod method = type == null ? defaultMethod : byType.getOrDefault(type, defaultMethod);
+    if (method != null) {
+      return method;
+    }
+    if (type == null) {
+      throw noMethod(record, "no header " + RaftLogType.HEADER);
+    }
+    TypeRules rules = first().arguments().rules();
+    Class<?> known = rules.known().get(type);
+    if (known != null) {
+      return methods.stream()
+          .filter(each -> each.arguments().payload().orElseThrow().isSupertypeOf(known))
+          .findFirst()
+          .orElse(null);
+    }
+    if (rules.unknown() != UnknownTypes.SKIP) {
+      throw noMethod(record, "the type " + PayloadReader.cut(type));
+    }
+    skipped.add(new PayloadReader.Skipped(PayloadReader.cut(type), record.offset(), false));
+    return null;
+  }
+
+  private UnconvertibleException noMethod(LogRecord record, String found) {
+    return new UnconvertibleException(
+        record.offset(),
+        new Payloads.MismatchException(
+            "the record has %s, but the listener has methods only for %s; add a method for its type, or a default method that takes a LogRecord"
+                .formatted(found, byType.keySet()),
+            null));
+  }
+}

@@ -1,0 +1,182 @@
+package io.raftlog.spring.internal.listeners;
+
+import io.raftlog.spring.RaftLogHandler;
+import io.raftlog.spring.RaftLogListener;
+import io.raftlog.spring.internal.StartFailure;
+import java.io.IOException;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.CannotLoadBeanClassException;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.io.Resource;
+import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
+import org.springframework.core.type.AnnotationMetadata;
+import org.springframework.core.type.classreading.MetadataReaderFactory;
+import org.springframework.core.type.classreading.SimpleMetadataReaderFactory;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Finds the beans that have listeners. Creates a lazy bean only if it may have one. Owned by the
+ * thread that starts the application.
+ */
+public final class ListenerSearch {
+  private static final Logger LOG = LoggerFactory.getLogger(ListenerSearch.class);
+
+  private final ConfigurableListableBeanFactory beans;
+  private final MetadataReaderFactory classFiles;
+  private final List<String> packages;
+
+  /** The classes that declare listeners, by the pattern of files that was searched. */
+  private final Map<String, List<Class<?>>> listenerClasses = new HashMap<>();
+
+  public ListenerSearch(ConfigurableListableBeanFactory beans) {
+    this.beans = beans;
+    classFiles = new SimpleMetadataReaderFactory(beans.getBeanClassLoader());
+    packages =
+        AutoConfigurationPackages.has(beans) ? AutoConfigurationPackages.get(beans) : List.of();
+  }
+
+  /**
+   * Creates a lazy bean that may have listeners. That can create others, so call this for all beans
+   * first.
+   */
+  public void createIfItMayListen(String beanName) {
+    if (beans.containsSingleton(beanName) || !beans.containsBeanDefinition(beanName)) {
+      return;
+    }
+    BeanDefinition definition = beans.getMergedBeanDefinition(beanName);
+    Class<?> type = typeOf(beanName);
+    if (type != null
+        && definition.isSingleton()
+        && (!listenersIn(beanName, type).isEmpty() || mayHideListener(definition, type))) {
+      beans.getBean(beanName);
+    }
+  }
+
+  public Map<Method, RaftLogListener> listenersOf(String beanName) {
+    Class<?> type = typeOf(beanName);
+    return type == null ? Map.of() : listenersIn(beanName, type);
+  }
+
+  private @Nullable Class<?> typeOf(String beanName) {
+    try {
+      return ScopedProxyUtils.isScopedTarget(beanName)
+          ? null
+          : AutoProxyUtils.determineTargetClass(beans, beanName);
+    } catch (CannotLoadBeanClassException e) {
+      return null; // A lazy bean of an absent library.
+    }
+  }
+
+  /** Any thread. */
+  public Map<Method, RaftLogListener> listenersIn(String beanName, Class<?> type) {
+    RaftLogListener shared =
+        AnnotatedElementUtils.findMergedAnnotation(type, RaftLogListener.class);
+    Map<Method, RaftLogListener> methods =
+        new HashMap<>(methodsWith(RaftLogListener.class, beanName, type));
+    Set<Method> handlers = methodsWith(RaftLogHandler.class, beanName, type).keySet();
+    if (handlers.isEmpty() != (shared == null)) {
+      throw StartFailure.ofListener(
+          beanName,
+          "@RaftLogListener on the class and @RaftLogHandler on its methods must be used together",
+          null);
+    }
+    if (shared != null) {
+      handlers.forEach(method -> methods.putIfAbsent(method, shared));
+    }
+    return methods;
+  }
+
+  private <A extends Annotation> Map<Method, A> methodsWith(
+      Class<A> annotation, String beanName, Class<?> type) {
+    MethodIntrospector.MetadataLookup<A> lookup =
+        method -> AnnotatedElementUtils.findMergedAnnotation(method, annotation);
+    try {
+      return MethodIntrospector.selectMethods(type, lookup);
+    } catch (IllegalStateException | LinkageError e) {
+      // A method names an absent type, so reflection lists none. The class file still does.
+      for (Class<?> part = type; part != null; part = part.getSuperclass()) {
+        if (declaresListener(part)) {
+          throw StartFailure.ofListener(
+              beanName, "its class refers to a type that is absent from the class path", e);
+        }
+      }
+      return Map.of();
+    }
+  }
+
+  private boolean declaresListener(Class<?> type) {
+    try {
+      return declaresListener(classFiles.getMetadataReader(type.getName()).getAnnotationMetadata());
+    } catch (IOException e) {
+      return false; // A generated class has no file.
+    }
+  }
+
+  private static boolean declaresListener(AnnotationMetadata type) {
+    return type.hasAnnotatedMethods(RaftLogListener.class.getName())
+        || type.isAnnotated(RaftLogListener.class.getName());
+  }
+
+  /** Before a lazy bean exists, Spring knows only the return type of its {@code @Bean} method. */
+  private boolean mayHideListener(BeanDefinition definition, Class<?> declared) {
+    Method factory =
+        definition instanceof RootBeanDefinition root ? root.getResolvedFactoryMethod() : null;
+    // With lazy initialization, Spring Boot's own beans would cost a search of many packages.
+    if (factory == null || contains("org.springframework.boot", factory.getDeclaringClass())) {
+      return false;
+    }
+    Class<?> owner = factory.getDeclaringClass();
+    boolean isOfApplication = packages.stream().anyMatch(root -> contains(root, owner));
+    return Stream.concat(
+            Stream.of(filesIn(owner.getPackageName(), ""), filesIn(declared.getPackageName(), "")),
+            isOfApplication ? packages.stream().map(root -> filesIn(root, "**/")) : Stream.empty())
+        .flatMap(files -> listenerClasses.computeIfAbsent(files, this::scan).stream())
+        .anyMatch(declared::isAssignableFrom);
+  }
+
+  private static String filesIn(String root, String folders) {
+    return (root.isEmpty() ? "" : root.replace('.', '/') + "/" + folders) + "*.class";
+  }
+
+  private static boolean contains(String root, Class<?> type) {
+    return root.isEmpty() ? type.getPackageName().isEmpty() : type.getName().startsWith(root + ".");
+  }
+
+  private List<Class<?>> scan(String files) {
+    List<Class<?>> found = new ArrayList<>();
+    ClassLoader loader = beans.getBeanClassLoader();
+    try {
+      for (Resource file :
+          new PathMatchingResourcePatternResolver(loader).getResources("classpath*:" + files)) {
+        AnnotationMetadata type = classFiles.getMetadataReader(file).getAnnotationMetadata();
+        if (declaresListener(type) && ClassUtils.isPresent(type.getClassName(), loader)) {
+          found.add(ClassUtils.resolveClassName(type.getClassName(), loader));
+        }
+      }
+    } catch (IOException e) {
+      LOG.warn(
+          "cannot search {} for listeners; the listener of a lazy bean will start only when that"
+              + " bean is created",
+          files,
+          e);
+    }
+    return found;
+  }
+}

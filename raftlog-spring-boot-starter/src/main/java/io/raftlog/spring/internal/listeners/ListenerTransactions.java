@@ -1,0 +1,38 @@
+package io.raftlog.spring.internal.listeners;
+
+import io.raftlog.ConsumeHandler;
+import io.raftlog.ConsumeOptions;
+import io.raftlog.LogRecord;
+import io.raftlog.RaftLog;
+import java.util.List;
+
+/**
+ * Runs listeners in database transactions. Names no class of spring-jdbc, which is optional.
+ * Thread-safe.
+ */
+public interface ListenerTransactions {
+  /** For listeners that are not transactional. */
+  ListenerTransactions NONE = new ListenerTransactions() {};
+
+  /** Rejects a method whose changes would not be part of the listener's transaction. */
+  default void check(ListenerMethod listener) {}
+
+  /** Runs an action if the listener's current transaction commits, or now if it uses none. */
+  default void onCommit(Runnable action) {
+    action.run();
+  }
+
+  /** Limits a listener's threads, because each transaction occupies a pooled connection. */
+  default ConsumeOptions limit(ConsumeOptions options) {
+    return options;
+  }
+
+  /** Returns a handler that passes the records that are not applied yet to the given handler. */
+  default ConsumeHandler<List<LogRecord>> wrap(
+      RaftLog log,
+      String subscription,
+      ConsumeOptions options,
+      ConsumeHandler<List<LogRecord>> handler) {
+    return handler;
+  }
+}

@@ -1,0 +1,186 @@
+package io.raftlog.spring.internal.node;
+
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.raftlog.ClientAccess;
+import io.raftlog.ClientRights;
+import io.raftlog.NodeId;
+import io.raftlog.RaftLogClient;
+import io.raftlog.netty.NettyAcceptor;
+import io.raftlog.netty.NettyClients;
+import io.raftlog.netty.NettyDialer;
+import io.raftlog.spring.RaftLogProperties;
+import io.raftlog.spring.internal.StartFailure;
+import io.raftlog.spring.internal.properties.AddedProperties;
+import io.raftlog.spring.internal.tls.BundleCertificates;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.ssl.SslOptions;
+import org.springframework.core.env.Environment;
+import org.springframework.util.Assert;
+import org.springframework.util.StringUtils;
+
+/**
+ * Translates the properties into a client, and into a member's endpoint for clients. An empty token
+ * or file counts as not set, so that both roles can share a file with placeholders.
+ */
+public final class ClientBuilders {
+  private ClientBuilders() {}
+
+  public static RaftLogClient start(
+      RaftLogProperties properties,
+      AddedProperties.Client added,
+      Environment environment,
+      BundleCertificates bundles) {
+    Assert.isTrue(
+        !StringUtils.hasText(properties.id()),
+        "raftlog.servers makes this instance a client, but raftlog.id=%s makes it a member; remove one of them, or leave it empty"
+            .formatted(properties.id()));
+    RaftLogProperties.Client own = properties.client();
+    List<String> missing = new ArrayList<>();
+    String servers =
+        NodeBuilders.required(String.join(",", properties.servers()), "raftlog.servers", missing);
+    String cluster =
+        NodeBuilders.cluster(
+            properties, environment.getProperty("spring.application.name"), missing);
+    if (countSet(own.token(), own.tokenFile()) != 1) {
+      missing.add("either raftlog.client.token or raftlog.client.token-file");
+    }
+    Assert.isTrue(missing.isEmpty(), "a client must set " + String.join(", ", missing));
+    String id = Objects.requireNonNullElse(own.id(), "");
+    RaftLogClient.Builder client =
+        RaftLogClient.builder()
+            .cluster(cluster)
+            .closeTimeout(
+                Objects.requireNonNullElse(added.closeTimeout(), properties.shutdownTimeout()))
+            .id(id.isBlank() ? hostName(environment) : id)
+            .token(token("raftlog.client", own.token(), own.tokenFile()));
+    NettyDialer dialer = NettyClients.dial(servers);
+    if (own.withoutTls()) {
+      dialer.withoutTls();
+    }
+    bundle("raftlog.client", own.tlsBundle(), own.withoutTls(), properties)
+        .ifPresent(name -> dialer.tls(trusting(name, bundles)));
+    try {
+      return client.transport(dialer).start();
+    } catch (IllegalArgumentException e) {
+      throw new StartFailure(
+          String.valueOf(e.getMessage()),
+          "Correct the properties under raftlog.client, such as tls-bundle or without-tls.",
+          e);
+    }
+  }
+
+  /** Containers have their name in a variable. The JDK also resolves the name, which may fail. */
+  private static String hostName(Environment environment) {
+    String name = environment.getProperty("HOSTNAME", "").strip();
+    if (name.isEmpty()) {
+      try {
+        name = InetAddress.getLocalHost().getHostName();
+      } catch (UnknownHostException e) {
+        name = "localhost";
+      }
+    }
+    String id = name.replaceAll("[^A-Za-z0-9._-]", "-");
+    return id.substring(0, Math.min(id.length(), NodeId.MAX_LENGTH));
+  }
+
+  private static SslContext trusting(String name, BundleCertificates bundles) {
+    SslOptions options = bundles.bundle(name).getOptions();
+    String[] ciphers = options.getCiphers();
+    try {
+      return SslContextBuilder.forClient()
+          .trustManager(bundles.trust(name))
+          .ciphers(ciphers == null ? null : List.of(ciphers))
+          .protocols(options.getEnabledProtocols())
+          .build();
+    } catch (SSLException e) {
+      throw new UncheckedIOException("cannot use the SSL bundle \"" + name + "\"", e);
+    }
+  }
+
+  public static NettyAcceptor acceptor(RaftLogProperties properties, BundleCertificates bundles) {
+    RaftLogProperties.Serve serve = properties.serve();
+    NettyAcceptor acceptor = NettyClients.listen(Objects.requireNonNull(serve.address()));
+    if (serve.withoutTls()) {
+      acceptor.withoutTls();
+    }
+    if (serve.membersAreShielded()) {
+      acceptor.membersAreShielded();
+    }
+    bundle("raftlog.serve", serve.tlsBundle(), serve.withoutTls(), properties)
+        .ifPresent(
+            name -> {
+              Assert.notNull(
+                  bundles.bundle(name).getStores().getKeyStore(),
+                  "to serve clients, the SSL bundle \"%s\" needs a keystore".formatted(name));
+              acceptor.tls(bundles.of(name), NodeBuilders.tlsOptions(bundles.bundle(name)));
+            });
+    return acceptor;
+  }
+
+  public static ClientAccess access(RaftLogProperties.Serve serve, @Nullable ClientAccess bean) {
+    Assert.isTrue(
+        countSet(serve.rulesFile(), serve.token(), serve.tokenFile()) == (bean == null ? 1 : 0),
+        "raftlog.serve.address needs exactly one of raftlog.serve.rules-file, raftlog.serve.token,"
+            + " raftlog.serve.token-file and a ClientAccess bean");
+    if (bean != null) {
+      return bean;
+    }
+    String rules = Objects.requireNonNullElse(serve.rulesFile(), "");
+    return rules.isBlank()
+        ? ClientAccess.ofToken(
+            token("raftlog.serve", serve.token(), serve.tokenFile()).get(),
+            ClientRights.of("clients").allowAll("*"))
+        : ClientAccess.ofFile(Path.of(rules));
+  }
+
+  private static long countSet(@Nullable String... values) {
+    return Stream.of(values).filter(StringUtils::hasText).count();
+  }
+
+  /** The members' bundle is the default, so that TLS between members covers the clients too. */
+  private static Optional<String> bundle(
+      String prefix, @Nullable String own, boolean withoutTls, RaftLogProperties properties) {
+    Assert.isTrue(
+        own == null || !withoutTls,
+        "set only one of %s.tls-bundle and %s.without-tls".formatted(prefix, prefix));
+    return Optional.ofNullable(
+        own != null || withoutTls || properties.inMemory() ? own : properties.tls().bundle());
+  }
+
+  /** A file is read now, so that a mistake fails the start, and again at each call. */
+  private static Supplier<String> token(
+      String prefix, @Nullable String token, @Nullable String file) {
+    if (token != null && !token.isBlank()) {
+      Assert.isTrue(
+          !token.contains("${"),
+          "cannot resolve the placeholder in %s.token; define its variable".formatted(prefix));
+      return () -> token;
+    }
+    Path path = Path.of(Objects.requireNonNull(file));
+    Assert.isTrue(
+        !read(prefix, path).isEmpty(), "%s.token-file %s is empty".formatted(prefix, path));
+    return () -> read(prefix, path);
+  }
+
+  private static String read(String prefix, Path tokenFile) {
+    try {
+      return Files.readString(tokenFile).replace("\uFEFF", "").strip();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read %s.token-file: %s".formatted(prefix, e), e);
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package io.raftlog.spring.internal.node;
+
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogs;
+import java.util.Set;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.config.RuntimeBeanReference;
+import org.springframework.beans.factory.support.AutowireCandidateQualifier;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotationMetadata;
+
+/**
+ * Registers a {@link RaftLog} bean for each of {@code raftlog.logs}, with the log's id as its
+ * qualifier.
+ */
+public final class LogBeans implements ImportBeanDefinitionRegistrar {
+  private final Environment environment;
+
+  LogBeans(Environment environment) {
+    this.environment = environment;
+  }
+
+  @Override
+  public void registerBeanDefinitions(
+      AnnotationMetadata metadata, BeanDefinitionRegistry registry) {
+    for (String id :
+        Binder.get(environment)
+            .bind("raftlog.logs", Bindable.setOf(String.class))
+            .orElse(Set.of())) {
+      RootBeanDefinition definition = new RootBeanDefinition(LogBeans.class);
+      definition.setTargetType(RaftLog.class);
+      definition.setFactoryMethodName("log");
+      definition
+          .getConstructorArgumentValues()
+          .addIndexedArgumentValue(0, new RuntimeBeanReference(RaftLogs.class));
+      definition.getConstructorArgumentValues().addIndexedArgumentValue(1, id);
+      definition.addQualifier(new AutowireCandidateQualifier(Qualifier.class, id));
+      registry.registerBeanDefinition("raftLog." + id, definition);
+    }
+  }
+
+  static RaftLog log(RaftLogs node, String id) {
+    return node.log(id);
+  }
+}

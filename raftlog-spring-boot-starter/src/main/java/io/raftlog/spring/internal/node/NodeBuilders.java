@@ -1,0 +1,234 @@
+package io.raftlog.spring.internal.node;
+
+import io.netty.handler.ssl.SslContextBuilder;
+import io.raftlog.LogOptions;
+import io.raftlog.RaftLogNode;
+import io.raftlog.Retention;
+import io.raftlog.admin.AdminServer;
+import io.raftlog.memory.MemoryNetwork;
+import io.raftlog.memory.MemoryStorage;
+import io.raftlog.netty.NettyTransport;
+import io.raftlog.rocksdb.RocksDbStorage;
+import io.raftlog.spi.NodeStorage;
+import io.raftlog.spring.RaftLogProperties;
+import io.raftlog.spring.internal.properties.Retentions;
+import io.raftlog.spring.internal.tls.BundleCertificates;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslOptions;
+import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.unit.DataSize;
+
+/** Translates the properties into the builders of a node and its admin endpoint. */
+public final class NodeBuilders {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeBuilders.class);
+
+  private NodeBuilders() {}
+
+  public static RaftLogNode.Builder from(
+      RaftLogProperties properties, @Nullable String applicationName, BundleCertificates bundles) {
+    RaftLogNode.Builder node;
+    if (properties.inMemory()) {
+      node = RaftLogNode.builder("n1").cluster("in-memory").member("n1", "in-memory");
+      node.transport(new MemoryNetwork().transport()).storage(new MemoryStorage());
+    } else {
+      List<String> missing = new ArrayList<>();
+      String id = required(properties.id(), "raftlog.id", missing);
+      String data = required(properties.data(), "raftlog.data", missing);
+      String cluster = cluster(properties, applicationName, missing);
+      if (properties.members().isEmpty()) {
+        missing.add("raftlog.members");
+      }
+      Assert.isTrue(
+          missing.isEmpty(),
+          "a member must set %s; alternatively, set raftlog.servers for a client, or raftlog.in-memory=true for a test"
+              .formatted(String.join(", ", missing)));
+      Assert.isTrue(
+          Stream.of("io.raftlog.rocksdb.RocksDbStorage", "org.rocksdb.RocksDB")
+              .allMatch(name -> ClassUtils.isPresent(name, NodeBuilders.class.getClassLoader())),
+          "a member needs raftlog-storage-rocksdb and RocksDB, which this application excludes; add"
+              + " them, or set raftlog.servers in place of raftlog.id");
+      node = RaftLogNode.builder(id).cluster(cluster);
+      properties.members().forEach(node::member);
+      node.transport(transport(properties, bundles))
+          .storage(storage(Path.of(data), properties.storage()));
+    }
+    for (String log : properties.options().keySet()) {
+      Assert.isTrue(
+          properties.logs().contains(log),
+          "raftlog.options.%s is not among raftlog.logs %s; add the log, or correct its id"
+              .formatted(log, properties.logs()));
+    }
+    properties.logs().forEach(log -> node.log(log, options(log, properties)));
+    return node.leadsOnlyIfItMust(properties.leadsOnlyIfItMust());
+  }
+
+  static String cluster(
+      RaftLogProperties properties, @Nullable String applicationName, List<String> missing) {
+    return required(
+        properties.cluster() != null ? properties.cluster() : applicationName,
+        "raftlog.cluster or spring.application.name",
+        missing);
+  }
+
+  /**
+   * Spring leaves a placeholder that it cannot resolve in the value. It must not name a directory
+   * or cluster.
+   */
+  static String required(@Nullable String value, String name, List<String> missing) {
+    if (value == null || value.isBlank()) {
+      missing.add(name);
+      return "";
+    }
+    if (value.contains("${")) {
+      missing.add("the placeholder in " + name + "=" + value);
+    }
+    return value;
+  }
+
+  public static AdminServer.Builder admin(
+      RaftLogNode node, RaftLogProperties.Admin admin, BundleCertificates bundles) {
+    Assert.isTrue(
+        (admin.token() == null) != (admin.tokenFile() == null),
+        "set either raftlog.admin.token or raftlog.admin.token-file");
+    Assert.isTrue(
+        admin.token() == null || !admin.token().contains("${"),
+        "cannot resolve the placeholder in raftlog.admin.token; define its variable");
+    AdminServer.Builder builder = AdminServer.builder(node).readOnly(admin.readOnly());
+    set(admin.address(), builder::address);
+    set(admin.token(), builder::token);
+    set(admin.tokenFile(), file -> builder.tokenFile(Path.of(file)));
+    set(admin.tlsBundle(), name -> builder.tls(bundles.of(name)));
+    return builder;
+  }
+
+  public static LogOptions options(String log, RaftLogProperties properties) {
+    try {
+      LogOptions.Builder options = LogOptions.builder();
+      apply(properties.defaults(), options);
+      RaftLogProperties.Log.Retention kept = properties.defaults().retention();
+      RaftLogProperties.Log own = properties.options().get(log);
+      if (own != null) {
+        apply(own, options);
+        kept = own.retention() == null ? kept : Retentions.withDefaults(own.retention(), kept);
+      }
+      set(kept, given -> options.retention(retention(given)));
+      if (kept != null && Duration.ZERO.equals(kept.age()) && kept.minBytes() == null) {
+        LOG.warn(
+            "log={} has a retention with an age of 0, so it keeps only what durable subscriptions"
+                + " need. Set retention=forever for no limit, or retention=needed if this is"
+                + " intended",
+            log);
+      }
+      return options.build();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "raftlog.defaults or raftlog.options." + log + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static void apply(RaftLogProperties.Log log, LogOptions.Builder options) {
+    set(log.electionTimeout(), options::electionTimeout);
+    set(log.heartbeatInterval(), options::heartbeatInterval);
+    set(log.appendTimeout(), options::appendTimeout);
+    setBytes(log.maxPayloadBytes(), bytes -> options.maxPayloadBytes(asInt(bytes)));
+    setBytes(log.maxBatchBytes(), bytes -> options.maxBatchBytes(asInt(bytes)));
+    setBytes(log.maxInFlightBytes(), options::maxInFlightBytes);
+    set(log.maxInFlightAppends(), options::maxInFlightAppends);
+    set(log.maxWaitingReads(), options::maxWaitingReads);
+    setBytes(log.cacheBytes(), options::cacheBytes);
+    set(log.maxProducers(), options::maxProducers);
+    set(log.producerExpiry(), options::producerExpiry);
+    set(log.compression(), options::compression);
+  }
+
+  private static int asInt(long bytes) {
+    Assert.isTrue(
+        bytes == (int) bytes,
+        "max-payload-bytes and max-batch-bytes must be below 2 GiB, but one was %s bytes"
+            .formatted(bytes));
+    return (int) bytes;
+  }
+
+  private static Retention retention(RaftLogProperties.Log.Retention kept) {
+    // Otherwise the log would keep nothing, by omission.
+    boolean hasFloor = kept.age() != null || kept.minBytes() != null;
+    Assert.isTrue(
+        hasFloor || kept.maxBytes() != null, "a retention needs age, min-bytes or max-bytes");
+    Retention base = hasFloor ? Retention.NEEDED : Retention.FOREVER;
+    return new Retention(
+        Objects.requireNonNullElse(kept.age(), base.age()),
+        bytesOr(kept.minBytes(), base.minBytes()),
+        bytesOr(kept.heldBytes(), base.heldBytes()),
+        bytesOr(kept.maxBytes(), base.maxBytes()));
+  }
+
+  private static long bytesOr(@Nullable DataSize size, long otherwise) {
+    return size == null ? otherwise : size.toBytes();
+  }
+
+  private static NettyTransport transport(
+      RaftLogProperties properties, BundleCertificates bundles) {
+    NettyTransport.Builder builder = NettyTransport.builder();
+    RaftLogProperties.Transport transport = properties.transport();
+    set(transport.bindAddress(), builder::bindAddress);
+    set(transport.eventLoopThreads(), builder::eventLoopThreads);
+    set(transport.connectTimeout(), builder::connectTimeout);
+    setBytes(transport.maxOutboundBytesPerPeer(), builder::maxOutboundBytesPerPeer);
+    set(properties.tls().bundle(), name -> encrypt(builder, name, bundles));
+    return builder.build();
+  }
+
+  private static void encrypt(
+      NettyTransport.Builder transport, String name, BundleCertificates bundles) {
+    SslBundle bundle = bundles.bundle(name);
+    // Without a trust store, every holder of a public authority's certificate could be a member.
+    Assert.isTrue(
+        bundle.getStores().getKeyStore() != null && bundle.getStores().getTrustStore() != null,
+        "raftlog.tls.bundle \"%s\" needs a keystore and a truststore".formatted(name));
+    transport.tls(bundles.of(name), tlsOptions(bundle));
+  }
+
+  /** Sets a bundle's ciphers and protocols. */
+  static Consumer<SslContextBuilder> tlsOptions(SslBundle bundle) {
+    SslOptions options = bundle.getOptions();
+    return context -> {
+      set(options.getCiphers(), ciphers -> context.ciphers(List.of(ciphers)));
+      context.protocols(options.getEnabledProtocols());
+    };
+  }
+
+  /** A client may lack RocksDB, so no signature of this class names it. */
+  private static NodeStorage storage(Path data, RaftLogProperties.Storage storage) {
+    RocksDbStorage.Builder builder =
+        RocksDbStorage.builder(data).replaceIfDamaged(storage.replaceIfDamaged());
+    setBytes(storage.logFileBytes(), builder::logFileBytes);
+    setBytes(storage.blockCacheBytes(), builder::blockCacheBytes);
+    set(storage.maxOpenFiles(), builder::maxOpenFiles);
+    setBytes(storage.diskReserveBytes(), builder::diskReserveBytes);
+    setBytes(storage.diskWarningBytes(), builder::diskWarningBytes);
+    return builder.build();
+  }
+
+  /** Spring's PropertyMapper treats null differently in Spring Boot 3 and 4. */
+  private static <T> void set(@Nullable T value, Consumer<T> setter) {
+    if (value != null) {
+      setter.accept(value);
+    }
+  }
+
+  private static void setBytes(@Nullable DataSize size, LongConsumer setter) {
+    set(size, given -> setter.accept(given.toBytes()));
+  }
+}

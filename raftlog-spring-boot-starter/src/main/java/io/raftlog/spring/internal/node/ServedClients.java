@@ -1,0 +1,85 @@
+package io.raftlog.spring.internal.node;
+
+import io.raftlog.ClientAccess;
+import io.raftlog.ClientEndpoint;
+import io.raftlog.NodeStartException;
+import io.raftlog.RaftLogNode;
+import io.raftlog.spi.ClientAcceptor;
+import io.raftlog.spring.RaftLogListeners;
+import io.raftlog.spring.internal.StartFailure;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Serves clients while the context runs. Spring starts it when all singletons exist, so after the
+ * state machines, and stops it before it closes them. Any thread may ask.
+ */
+public final class ServedClients implements ClientEndpoint, SmartLifecycle {
+  private final RaftLogNode node;
+  private final Supplier<ClientAcceptor> acceptors;
+  private final ClientAccess access;
+  private volatile @Nullable ClientEndpoint endpoint;
+
+  public ServedClients(RaftLogNode node, Supplier<ClientAcceptor> acceptors, ClientAccess access) {
+    this.node = node;
+    this.acceptors = acceptors;
+    this.access = access;
+  }
+
+  @Override
+  public void start() {
+    ClientAcceptor acceptor = StartFailure.ofProperties(acceptors);
+    try {
+      endpoint = node.serveClients(acceptor, access);
+    } catch (NodeStartException e) {
+      throw new StartFailure(String.valueOf(e.getMessage()), "Check raftlog.serve.address.", e);
+    } catch (IllegalArgumentException e) {
+      throw new StartFailure(
+          String.valueOf(e.getMessage()),
+          "Set raftlog.tls.bundle to enable TLS. For other setups, see tls-bundle, without-tls and"
+              + " members-are-shielded under raftlog.serve.",
+          e);
+    }
+  }
+
+  @Override
+  public void stop() {
+    ClientEndpoint present = endpoint;
+    endpoint = null;
+    if (present != null) {
+      present.close();
+    }
+  }
+
+  @Override
+  public boolean isRunning() {
+    return endpoint != null;
+  }
+
+  @Override
+  public int getPhase() {
+    return RaftLogListeners.PHASE;
+  }
+
+  @Override
+  public String address() {
+    ClientEndpoint present = endpoint;
+    if (present == null) {
+      throw new IllegalStateException(
+          "the client endpoint has no address, because the application context is not running");
+    }
+    return present.address();
+  }
+
+  @Override
+  public int connections() {
+    ClientEndpoint present = endpoint;
+    return present == null ? 0 : present.connections();
+  }
+
+  @Override
+  public void close() {
+    stop();
+  }
+}

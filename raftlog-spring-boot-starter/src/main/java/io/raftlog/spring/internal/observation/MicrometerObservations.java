@@ -1,0 +1,127 @@
+package io.raftlog.spring.internal.observation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.ReceiverContext;
+import io.micrometer.observation.transport.SenderContext;
+import io.raftlog.AppendResult;
+import io.raftlog.ConsumeHandler;
+import io.raftlog.LogRecord;
+import io.raftlog.Message;
+import io.raftlog.spring.internal.payloads.Payloads;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+
+/** Times appends and listeners, and carries a trace between them in headers. Any thread. */
+public final class MicrometerObservations implements Observations, SmartInitializingSingleton {
+  private final BeanFactory beans;
+  private volatile ObservationRegistry registry = ObservationRegistry.NOOP;
+
+  public MicrometerObservations(BeanFactory beans) {
+    this.beans = beans;
+  }
+
+  /** Not earlier: the registry depends on meter binders, which may depend on the template. */
+  @Override
+  public void afterSingletonsInstantiated() {
+    registry =
+        beans
+            .getBeanProvider(ObservationRegistry.class)
+            .getIfUnique(() -> ObservationRegistry.NOOP);
+  }
+
+  @Override
+  public CompletableFuture<AppendResult> append(
+      String logId,
+      List<Message> messages,
+      Function<List<Message>, CompletableFuture<AppendResult>> send) {
+    if (registry.isNoop()) {
+      return send.apply(messages);
+    }
+    Map<String, String> headers = new LinkedHashMap<>();
+    Observation observation = sending("raftlog.template", logId, headers).start();
+    CompletableFuture<AppendResult> result =
+        send.apply(
+            messages.stream()
+                .map(message -> withHeaders(message, headers, Message.MAX_HEADERS))
+                .toList());
+    var unused =
+        result.whenComplete(
+            (appended, failure) -> {
+              if (failure != null) {
+                observation.error(failure);
+              }
+              observation.stop();
+            });
+    return result;
+  }
+
+  @Override
+  public <T> T add(String logId, Message message, Function<Message, T> insert) {
+    Map<String, String> headers = new LinkedHashMap<>();
+    // The relay needs one header for the row's id.
+    return Objects.requireNonNull(
+        sending("raftlog.outbox.add", logId, headers)
+            .observe(() -> insert.apply(withHeaders(message, headers, Message.MAX_HEADERS - 1))));
+  }
+
+  /** Returns an observation that puts its trace into the headers when it starts. */
+  private Observation sending(String name, String logId, Map<String, String> headers) {
+    SenderContext<Map<String, String>> context =
+        new SenderContext<>((carrier, header, value) -> headers.put(header, value));
+    context.setCarrier(headers);
+    return Observation.createNotStarted(name, () -> context, registry)
+        .contextualName(logId + " send")
+        .lowCardinalityKeyValue("log", logId);
+  }
+
+  private static Message withHeaders(Message message, Map<String, String> headers, int maxHeaders) {
+    if (message.headers().size() + headers.size() > maxHeaders) {
+      return message;
+    }
+    Message traced = message;
+    for (Map.Entry<String, String> header : headers.entrySet()) {
+      traced = traced.withHeader(header.getKey(), header.getValue().getBytes(UTF_8));
+    }
+    return traced;
+  }
+
+  @Override
+  public void call(
+      String logId,
+      String listener,
+      List<LogRecord> records,
+      ConsumeHandler<List<LogRecord>> method)
+      throws Exception {
+    if (registry.isNoop()) {
+      method.handle(records);
+      return;
+    }
+    ReceiverContext<List<LogRecord>> context =
+        new ReceiverContext<>(MicrometerObservations::header);
+    context.setCarrier(records);
+    Observation.CheckedRunnable<Exception> call = () -> method.handle(records);
+    Observation.createNotStarted("raftlog.listener", () -> context, registry)
+        .contextualName(logId + " process")
+        .lowCardinalityKeyValue("log", logId)
+        .lowCardinalityKeyValue("listener", listener)
+        .highCardinalityKeyValue("offset", Long.toString(records.get(0).offset()))
+        .observeChecked(call);
+  }
+
+  /** A span has one parent, so a batch of several records begins a trace of its own. */
+  private static @Nullable String header(List<LogRecord> records, String name) {
+    ByteBuffer value = records.size() == 1 ? Payloads.header(records.get(0), name) : null;
+    return value == null ? null : UTF_8.decode(value).toString();
+  }
+}

@@ -1,0 +1,151 @@
+package io.raftlog.spring.internal.payloads;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
+import io.raftlog.spring.PayloadConverter;
+import java.io.IOException;
+import java.lang.reflect.Type;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.ClassUtils;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Finds the application's Jackson. Each version has its own class, which is loaded only with that
+ * version.
+ */
+public final class JsonConverters {
+  /** One of the starter's own converters. */
+  interface Json extends PayloadConverter {
+    /** Throws {@link IllegalArgumentException} if no payload can become this type. */
+    void checkReadable(Type type);
+  }
+
+  private JsonConverters() {}
+
+  /**
+   * Reads an empty object. Jackson tells a fault of the type from a fault of the input by the
+   * exception, for which the function returns the faulty class.
+   */
+  private static void probe(
+      Json converter, Type type, Function<Exception, @Nullable Class<?>> faultyClass) {
+    try {
+      var unused = converter.read(new byte[] {'{', '}'}, type);
+    } catch (IOException | RuntimeException e) {
+      if (faultyClass.apply(e) == ResolvableType.forType(type).toClass()) {
+        throw new IllegalArgumentException(
+            "Jackson cannot create its parameter " + type.getTypeName(), e);
+      }
+    }
+  }
+
+  /** Prefers a mapper that is a bean to a new one, and then Jackson 3 to Jackson 2. */
+  public static PayloadConverter find(ConfigurableListableBeanFactory beans) {
+    boolean has3 =
+        ClassUtils.isPresent("tools.jackson.databind.json.JsonMapper", beans.getBeanClassLoader());
+    boolean has2 =
+        ClassUtils.isPresent(
+            "com.fasterxml.jackson.databind.ObjectMapper", beans.getBeanClassLoader());
+    if (has3 && (Jackson3.isBean(beans) || !has2 || !Jackson2.isBean(beans))) {
+      return new Jackson3(beans);
+    }
+    return has2 ? new Jackson2(beans) : new Missing();
+  }
+
+  private static final class Jackson3 implements Json {
+    private final JsonMapper mapper;
+
+    Jackson3(ListableBeanFactory beans) {
+      mapper =
+          beans
+              .getBeanProvider(JsonMapper.class)
+              .getIfAvailable(() -> JsonMapper.builder().findAndAddModules().build());
+    }
+
+    static boolean isBean(ListableBeanFactory beans) {
+      return beans.getBeanProvider(JsonMapper.class).getIfAvailable() != null;
+    }
+
+    @Override
+    public void checkReadable(Type type) {
+      probe(
+          this,
+          type,
+          e ->
+              e instanceof tools.jackson.databind.exc.InvalidDefinitionException fault
+                      && fault.getType() != null
+                  ? fault.getType().getRawClass()
+                  : null);
+    }
+
+    @Override
+    public byte[] write(Object value) {
+      return mapper.writeValueAsBytes(value);
+    }
+
+    @Override
+    public @Nullable Object read(byte[] payload, Type type) {
+      return mapper.readValue(payload, mapper.constructType(type));
+    }
+  }
+
+  private static final class Jackson2 implements Json {
+    private final ObjectMapper mapper;
+
+    Jackson2(ListableBeanFactory beans) {
+      mapper =
+          beans
+              .getBeanProvider(ObjectMapper.class)
+              .getIfAvailable(() -> new ObjectMapper().findAndRegisterModules());
+    }
+
+    static boolean isBean(ListableBeanFactory beans) {
+      return beans.getBeanProvider(ObjectMapper.class).getIfAvailable() != null;
+    }
+
+    @Override
+    public void checkReadable(Type type) {
+      probe(
+          this,
+          type,
+          e ->
+              e instanceof InvalidDefinitionException fault && fault.getType() != null
+                  ? fault.getType().getRawClass()
+                  : null);
+    }
+
+    @Override
+    public byte[] write(Object value) throws IOException {
+      return mapper.writeValueAsBytes(value);
+    }
+
+    @Override
+    public @Nullable Object read(byte[] payload, Type type) throws IOException {
+      return mapper.readValue(payload, mapper.constructType(type));
+    }
+  }
+
+  /** For an application without Jackson, which can still use text and bytes. */
+  public static final class Missing implements Json {
+    private static final String REASON =
+        "payloads other than String, byte[] and ByteBuffer need Jackson or a PayloadConverter bean";
+
+    @Override
+    public void checkReadable(Type type) {
+      throw new IllegalArgumentException(REASON);
+    }
+
+    @Override
+    public byte[] write(Object value) {
+      throw new IllegalStateException(REASON);
+    }
+
+    @Override
+    public Object read(byte[] payload, Type type) {
+      throw new IllegalStateException(REASON);
+    }
+  }
+}

@@ -1,0 +1,264 @@
+package io.raftlog.spring.internal.payloads;
+
+import io.raftlog.LogRecord;
+import io.raftlog.spring.PayloadConverter;
+import io.raftlog.spring.RaftLogListener.UnknownTypes;
+import io.raftlog.spring.RaftLogType;
+import java.io.IOException;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.Assert;
+
+/**
+ * Reads a listener's payload parameter, with regard to the record's type header. The header only
+ * chooses among the classes that the parameter permits; no class is loaded by name. Thread-safe.
+ *
+ * <p>If the header names a type that another listener on the log accepts, the record is ignored.
+ * The exception is a parameter that may be a view of that type, because the record has all of its
+ * fields. {@link UnknownTypes} describes what happens to all other types.
+ */
+public final class PayloadReader {
+  /**
+   * The result for a record that is meant for another listener, or that {@link RaftLogType}
+   * excludes.
+   */
+  public static final Object OTHER_TYPE = new Object();
+
+  /**
+   * The result for a record of an unknown type that is skipped, either as configured or by a guess.
+   */
+  public record Skipped(String type, long offset, boolean isGuess) {}
+
+  private static final Logger LOG = LoggerFactory.getLogger(PayloadReader.class);
+
+  /** Names come from records, so their number and length in log lines are limited. */
+  private static final int MAX_REPORTED_NAMES = 100;
+
+  private static final int MAX_NAME_CHARS = 100;
+
+  private final Type type;
+  private final Class<?> raw;
+  private final TypeRules rules;
+  private final boolean getsRecord;
+  private final PayloadConverter converter;
+  private final List<String> names;
+  private final boolean isDeclared;
+  private final boolean isReadable;
+
+  /** The subclasses of a sealed type by their names; empty if the converter chooses among them. */
+  private final Map<String, Class<?>> subclasses = new TreeMap<>();
+
+  /** Null if the parameter's fields cannot be inspected. */
+  private final @Nullable PayloadShape shape;
+
+  private final Set<String> reported = ConcurrentHashMap.newKeySet();
+
+  /** A listener that also gets the record may have use for a mostly empty payload object. */
+  public PayloadReader(Type type, PayloadConverter converter, boolean getsRecord, TypeRules rules) {
+    this.rules = rules;
+    this.getsRecord = getsRecord;
+    this.type = type;
+    this.converter = converter;
+    raw = ResolvableType.forType(type).toClass();
+    boolean isSealed = raw.isSealed() && !raw.isEnum() && !TypeNames.of(raw).isEmpty();
+    isReadable = !isSealed || isReadable(type, converter);
+    if (isSealed && (!isReadable || concreteClasses(raw).anyMatch(TypeNames::isDeclared))) {
+      concreteClasses(raw).forEach(this::permit);
+    }
+    if (subclasses.isEmpty()) {
+      Payloads.checkReadable(type, converter);
+    }
+    isDeclared = TypeNames.isDeclared(raw);
+    boolean isAbstract = Modifier.isAbstract(raw.getModifiers());
+    names = isAbstract && !isDeclared ? List.of() : TypeNames.of(raw);
+    shape = names.isEmpty() || isDeclared ? null : PayloadShape.of(type, converter);
+    names.forEach(name -> rules.known().putIfAbsent(name, raw));
+    concreteClasses(raw)
+        .forEach(each -> TypeNames.of(each).forEach(name -> rules.known().putIfAbsent(name, each)));
+  }
+
+  private static boolean isReadable(Type type, PayloadConverter converter) {
+    try {
+      Payloads.checkReadable(type, converter);
+      return true;
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+  }
+
+  private static Stream<Class<?>> concreteClasses(Class<?> type) {
+    Stream<Class<?>> self =
+        type.isEnum() || !Modifier.isAbstract(type.getModifiers())
+            ? Stream.of(type)
+            : Stream.empty();
+    return type.isSealed() && !type.isEnum()
+        ? Stream.concat(
+            self, Stream.of(type.getPermittedSubclasses()).flatMap(PayloadReader::concreteClasses))
+        : self;
+  }
+
+  private void permit(Class<?> subclass) {
+    Payloads.checkReadable(subclass, converter);
+    for (String name : TypeNames.of(subclass)) {
+      Class<?> other = subclasses.put(name, subclass);
+      Assert.isTrue(
+          other == null || other == subclass,
+          () ->
+              "%s and %s are both named \"%s\"; give each its own name with @RaftLogType"
+                  .formatted(other, subclass, name));
+    }
+  }
+
+  /** Returns the parameter's value, {@link #OTHER_TYPE}, or a {@link Skipped}. */
+  public @Nullable Object read(LogRecord record) throws IOException {
+    String name = names.isEmpty() && subclasses.isEmpty() ? null : TypeNames.in(record);
+    if (name == null) {
+      if (!isReadable) {
+        throw new Payloads.MismatchException(
+            "the record has no header %s, but %s needs one of %s"
+                .formatted(RaftLogType.HEADER, type.getTypeName(), subclasses.keySet()),
+            null);
+      }
+      return Payloads.read(record, type, converter);
+    }
+    if (acceptedNames().contains(name)) {
+      Class<?> subclass = subclasses.get(name);
+      return Payloads.read(record, subclass == null ? type : subclass, converter);
+    }
+    Class<?> known = rules.known().get(name);
+    return known == null || known == raw
+        ? readUnknown(record, name)
+        : readKnown(record, name, known);
+  }
+
+  /** Returns the type names that select this parameter among the methods of one listener. */
+  public List<String> typeNames() {
+    return Stream.concat(
+            acceptedNames().stream(),
+            concreteClasses(raw).flatMap(each -> TypeNames.of(each).stream()))
+        .distinct()
+        .toList();
+  }
+
+  public boolean isSupertypeOf(Class<?> other) {
+    return raw.isAssignableFrom(other);
+  }
+
+  private Collection<String> acceptedNames() {
+    return subclasses.isEmpty() ? names : subclasses.keySet();
+  }
+
+  /** Reads a record of a class that another listener accepts. */
+  private @Nullable Object readKnown(LogRecord record, String name, Class<?> known)
+      throws IOException {
+    if (!subclasses.isEmpty()) {
+      return raw.isAssignableFrom(known) ? Payloads.read(record, known, converter) : ignore(name);
+    }
+    if (isDeclared) {
+      return ignore(name);
+    }
+    if (raw.isAssignableFrom(known)) {
+      return Payloads.read(record, type, converter);
+    }
+    if (rules.unknown() == UnknownTypes.FAIL || rules.unknown() == UnknownTypes.SKIP) {
+      return ignore(name);
+    }
+    Object value =
+        readIf(
+            record,
+            name,
+            read -> shape == null ? read != null : shape.isCompleteIn(record, read, known));
+    return value == OTHER_TYPE ? ignore(name) : value;
+  }
+
+  private @Nullable Object readUnknown(LogRecord record, String name) throws IOException {
+    if (rules.unknown() == UnknownTypes.SKIP) {
+      return new Skipped(cut(name), record.offset(), false);
+    }
+    if (rules.unknown() == UnknownTypes.FAIL || !subclasses.isEmpty()) {
+      throw unknownType(name);
+    }
+    if (isDeclared) {
+      return ignore(name);
+    }
+    if (rules.unknown() == UnknownTypes.CONVERT) {
+      return Payloads.read(record, type, converter);
+    }
+    Object value =
+        readIf(
+            record,
+            name,
+            read -> getsRecord || shape == null || !shape.isMostlyMissingFrom(record, read));
+    if (value != OTHER_TYPE) {
+      return value;
+    }
+    if (rules.hasDeadLetterLog()) {
+      throw unknownType(name);
+    }
+    return new Skipped(cut(name), record.offset(), true);
+  }
+
+  /**
+   * Returns {@link #OTHER_TYPE} unless the record fits. The test gets null if the conversion
+   * failed.
+   */
+  private @Nullable Object readIf(LogRecord record, String name, Predicate<@Nullable Object> fits)
+      throws IOException {
+    Object value;
+    try {
+      value = Payloads.read(record, type, converter);
+    } catch (IOException | RuntimeException e) {
+      // A constructor may reject a missing field, and Jackson 3 rejects a missing primitive.
+      if (fits.test(null)) {
+        throw e;
+      }
+      return OTHER_TYPE;
+    }
+    if (!fits.test(value)) {
+      return OTHER_TYPE;
+    }
+    if (rules.unknown() == UnknownTypes.DEFAULT && isFirst(name)) {
+      LOG.warn(
+          "a listener for {} receives records of the different type {}; set"
+              + " raftlog.listener.unknown-types, or list the accepted types in @RaftLogType on the"
+              + " class",
+          type.getTypeName(),
+          cut(name));
+    }
+    return value;
+  }
+
+  private Object ignore(String name) {
+    if (isFirst(name)) {
+      LOG.info("a listener for {} ignores records of type {}", type.getTypeName(), cut(name));
+    }
+    return OTHER_TYPE;
+  }
+
+  private IOException unknownType(String name) {
+    return new Payloads.MismatchException(
+        "the record has the type %s, but %s needs one of %s; add a listener or a @RaftLogType alias for that type, or change raftlog.listener.unknown-types"
+            .formatted(cut(name), type.getTypeName(), acceptedNames()),
+        null);
+  }
+
+  private boolean isFirst(String name) {
+    return reported.size() < MAX_REPORTED_NAMES && reported.add(cut(name));
+  }
+
+  public static String cut(String name) {
+    return name.substring(0, Math.min(name.length(), MAX_NAME_CHARS)).replace('\n', ' ');
+  }
+}

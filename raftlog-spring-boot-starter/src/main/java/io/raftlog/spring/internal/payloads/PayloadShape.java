@@ -1,0 +1,146 @@
+package io.raftlog.spring.internal.payloads;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.raftlog.LogRecord;
+import io.raftlog.spring.PayloadConverter;
+import java.io.IOException;
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.ReflectionUtils;
+
+/** Compares the fields of a class with the fields in a record's payload. Thread-safe. */
+record PayloadShape(Class<?> type, List<Slot> slots, PayloadConverter converter) {
+  /** A field, its names in JSON, and its value when the JSON lacks it. */
+  record Slot(Field field, Set<String> names, @Nullable Object empty, boolean isIgnored) {
+    boolean isFilled(Set<String> given, @Nullable Object value) {
+      return !Collections.disjoint(names, given)
+          || (value != null && !Objects.deepEquals(ReflectionUtils.getField(field, value), empty));
+    }
+  }
+
+  /** Returns null if the class's fields are not accessible. */
+  static @Nullable PayloadShape of(Type type, PayloadConverter converter) {
+    boolean isJackson = converter instanceof JsonConverters.Json;
+    Class<?> raw = ResolvableType.forType(type).toClass();
+    Object blank = isJackson ? tryReadBlank(type, converter) : null;
+    List<Slot> slots = new ArrayList<>();
+    try {
+      ReflectionUtils.doWithFields(
+          raw, field -> slots.add(slotOf(field, blank, isJackson)), PayloadShape::isData);
+    } catch (RuntimeException e) {
+      return null; // A module does not open the class or a superclass.
+    }
+    return new PayloadShape(raw, slots, converter);
+  }
+
+  private static @Nullable Object tryReadBlank(Type type, PayloadConverter converter) {
+    try {
+      return converter.read(new byte[] {'{', '}'}, type);
+    } catch (IOException | RuntimeException e) {
+      return null; // The class requires some field.
+    }
+  }
+
+  private static Slot slotOf(Field field, @Nullable Object blank, boolean isJackson)
+      throws IllegalAccessException {
+    field.setAccessible(true);
+    List<String> names = new ArrayList<>(List.of(field.getName()));
+    // With a custom converter, Jackson's annotations may not be on the class path.
+    JsonProperty property = isJackson ? field.getAnnotation(JsonProperty.class) : null;
+    if (property != null) {
+      names.add(property.value());
+    }
+    JsonAlias alias = isJackson ? field.getAnnotation(JsonAlias.class) : null;
+    if (alias != null) {
+      names.addAll(List.of(alias.value()));
+    }
+    Object zero = Array.get(Array.newInstance(field.getType(), 1), 0);
+    return new Slot(
+        field,
+        normalized(names),
+        blank == null ? zero : field.get(blank),
+        isJackson && field.isAnnotationPresent(JsonIgnore.class));
+  }
+
+  /** Makes the names of all of Jackson's naming strategies equal. */
+  private static Set<String> normalized(Collection<?> names) {
+    return names.stream()
+        .map(name -> name.toString().replace("_", "").replace("-", "").replace(".", ""))
+        .map(name -> name.toLowerCase(Locale.ROOT))
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Whether a record lacks at least half of the fields. Values alone cannot tell, since a field may
+   * have its default. Names alone cannot either, since a setter may fill a field of any name.
+   *
+   * @param value what was read from the record; null if that has failed
+   */
+  boolean isMostlyMissingFrom(LogRecord record, @Nullable Object value) {
+    if (slots.isEmpty() || !(converter instanceof JsonConverters.Json)) {
+      return false;
+    }
+    try {
+      Set<String> given = namesIn(record.payloadBytes());
+      long filled = slots.stream().filter(slot -> slot.isFilled(given, value)).count();
+      if (2 * filled > slots.size()) {
+        return false;
+      }
+      if (value == null) {
+        return true;
+      }
+      // A field that the mapper itself leaves out, such as a null, is not missing.
+      Set<String> written = namesIn(converter.write(value));
+      filled = Math.max(filled, written.stream().filter(given::contains).count());
+      return value.getClass() == type && 2 * filled <= Math.min(slots.size(), written.size());
+    } catch (IOException | RuntimeException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Whether a record provides every field. A class without fields is not a view of any other class.
+   *
+   * @param value what was read from the record; null if that failed
+   * @param source the record's own class. Its fields count as provided, since a writer may omit
+   *     nulls and defaults
+   */
+  boolean isCompleteIn(LogRecord record, @Nullable Object value, Class<?> source) {
+    List<String> names = new ArrayList<>();
+    ReflectionUtils.doWithFields(source, field -> names.add(field.getName()), PayloadShape::isData);
+    if (converter instanceof JsonConverters.Json) {
+      try {
+        names.addAll(namesIn(record.payloadBytes()));
+      } catch (IOException | RuntimeException e) {
+        return value != null; // The payload is not a JSON object, so it has no fields to compare.
+      }
+    }
+    Set<String> given = normalized(names);
+    return !slots.isEmpty()
+        && slots.stream().allMatch(slot -> slot.isIgnored() || slot.isFilled(given, value));
+  }
+
+  private static boolean isData(Field field) {
+    return (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0;
+  }
+
+  private Set<String> namesIn(byte[] json) throws IOException {
+    return normalized(
+        ((Map<?, ?>) Objects.requireNonNull(converter.read(json, Map.class))).keySet());
+  }
+}

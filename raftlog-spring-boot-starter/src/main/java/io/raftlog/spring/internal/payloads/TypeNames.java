@@ -1,0 +1,76 @@
+package io.raftlog.spring.internal.payloads;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftlog.LogRecord;
+import io.raftlog.Message;
+import io.raftlog.spring.RaftLogType;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.util.ClassUtils;
+
+/** The names of payload classes in the type header. They are stored, so the rules never change. */
+public final class TypeNames {
+  private static final ClassValue<List<String>> NAMES =
+      new ClassValue<>() {
+        @Override
+        protected List<String> computeValue(Class<?> type) {
+          return find(type);
+        }
+      };
+
+  private TypeNames() {}
+
+  /**
+   * Returns the names to read. The first is written. Containers and the JDK's classes have none.
+   */
+  public static List<String> of(Class<?> type) {
+    return NAMES.get(type);
+  }
+
+  static boolean isDeclared(Class<?> type) {
+    return annotationOf(type).isPresent();
+  }
+
+  private static MergedAnnotation<RaftLogType> annotationOf(Class<?> type) {
+    return MergedAnnotations.from(type, SearchStrategy.TYPE_HIERARCHY).get(RaftLogType.class);
+  }
+
+  private static List<String> find(Class<?> type) {
+    MergedAnnotation<RaftLogType> declared = annotationOf(type);
+    if (declared.isPresent() && declared.getSource() instanceof Class<?> annotated) {
+      RaftLogType annotation = declared.synthesize();
+      List<String> names = new ArrayList<>(List.of(annotation.aliases()));
+      names.add(0, annotation.value().isEmpty() ? annotated.getSimpleName() : annotation.value());
+      names.add(type.getSimpleName());
+      return List.copyOf(names);
+    }
+    boolean isContainer =
+        type.isArray() || Iterable.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
+    return isContainer
+            || type.isPrimitive()
+            || type.isAnonymousClass()
+            || type.getName().startsWith("java.")
+        ? List.of()
+        : List.of(ClassUtils.getUserClass(type).getSimpleName());
+  }
+
+  public static Message withTypeOf(Object value, Message message) {
+    List<String> names =
+        of(value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass());
+    return names.isEmpty()
+        ? message
+        : message.withHeader(RaftLogType.HEADER, names.get(0).getBytes(UTF_8));
+  }
+
+  public static @Nullable String in(LogRecord record) {
+    ByteBuffer name = Payloads.header(record, RaftLogType.HEADER);
+    return name == null ? null : UTF_8.decode(name).toString();
+  }
+}

@@ -1,0 +1,91 @@
+package io.raftlog.spring.internal.properties;
+
+import io.raftlog.spring.RaftLogListener.UnknownTypes;
+import io.raftlog.spring.RaftLogProperties;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.Assert;
+
+/**
+ * The properties under {@code raftlog} that are not in {@link RaftLogProperties}. A public record
+ * cannot gain a component compatibly, so new properties go into this internal record.
+ *
+ * @param listener Settings of all listeners.
+ * @param client Settings that apply if this process is a client.
+ * @param serve Endpoint on which a member accepts clients.
+ * @param jdbc Tables of the outbox and of transactional listeners.
+ * @param outbox Settings of the RaftLogOutbox.
+ */
+@ConfigurationProperties(prefix = "raftlog")
+public record AddedProperties(
+    @DefaultValue Listener listener,
+    @DefaultValue Client client,
+    @DefaultValue Serve serve,
+    @DefaultValue Jdbc jdbc,
+    @DefaultValue Outbox outbox) {
+  /**
+   * Settings of all listeners.
+   *
+   * @param unknownTypes What a listener does with a record whose type no listener on that log
+   *     accepts: fail, skip or convert. By default the record is converted if its JSON has more
+   *     than half of the parameter's fields.
+   */
+  public record Listener(@DefaultValue("default") UnknownTypes unknownTypes) {}
+
+  /**
+   * Settings that apply if this process is a client.
+   *
+   * @param closeTimeout Maximum time that closing the client waits for unacknowledged appends and
+   *     commands. Defaults to raftlog.shutdown-timeout.
+   */
+  public record Client(@Nullable Duration closeTimeout) {}
+
+  /**
+   * Endpoint on which a member accepts clients.
+   *
+   * @param scopedRequestIds Whether the request ids of every principal are separate from those of
+   *     other principals, regardless of the ACL. Members cannot be downgraded once such an id is
+   *     stored.
+   */
+  public record Serve(@DefaultValue("false") boolean scopedRequestIds) {}
+
+  /**
+   * Tables of the outbox and of transactional listeners.
+   *
+   * @param initializeSchema When to create missing tables: embedded (only in an embedded H2
+   *     database), always or never.
+   * @param idleTimeout How long a transaction of a listener or relay may be idle before PostgreSQL
+   *     ends it.
+   * @param listenerThreads Maximum number of concurrent transactions of each transactional listener
+   *     on this instance.
+   */
+  public record Jdbc(
+      @DefaultValue("embedded") InitializeSchema initializeSchema,
+      @DefaultValue("30s") Duration idleTimeout,
+      @DefaultValue("4") int listenerThreads) {
+    public Jdbc {
+      Assert.isTrue(
+          listenerThreads >= 1, "listener-threads must be at least 1, but was " + listenerThreads);
+    }
+  }
+
+  /** Spring Boot 4 has its equivalent enum in an optional module. */
+  public enum InitializeSchema {
+    EMBEDDED,
+    ALWAYS,
+    NEVER
+  }
+
+  /**
+   * Settings of the RaftLogOutbox.
+   *
+   * @param name Name of the outbox, which must be the same on all instances that share a database,
+   *     and different for each database. Defaults to spring.application.name, or else to
+   *     "application".
+   * @param pollInterval How often an idle relay looks for delayed rows and for rows of other
+   *     instances.
+   */
+  public record Outbox(@Nullable String name, @DefaultValue("100ms") Duration pollInterval) {}
+}

@@ -1,0 +1,83 @@
+package io.raftlog.spring.internal.properties;
+
+import java.util.List;
+import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
+import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/** Chooses the beans of a member or a client. Spring Boot shows the reason for a missing bean. */
+public final class Conditions {
+  private Conditions() {}
+
+  private abstract static class OfProperties extends SpringBootCondition {
+    abstract ConditionOutcome outcome(Binder properties);
+
+    @Override
+    public ConditionOutcome getMatchOutcome(
+        ConditionContext context, AnnotatedTypeMetadata metadata) {
+      return outcome(Binder.get(context.getEnvironment()));
+    }
+  }
+
+  public static final class Member extends OfProperties {
+    @Override
+    ConditionOutcome outcome(Binder properties) {
+      return isClient(properties)
+          ? ConditionOutcome.noMatch(
+              "raftlog.servers makes this instance a client. Inject RaftLogs instead of"
+                  + " RaftLogNode, or add @ConditionalOnRaftLogMember to your bean")
+          : ConditionOutcome.match();
+    }
+  }
+
+  public static final class Client extends OfProperties {
+    @Override
+    ConditionOutcome outcome(Binder properties) {
+      return isClient(properties)
+          ? ConditionOutcome.match()
+          : ConditionOutcome.noMatch(
+              "this instance is a member. Inject RaftLogs instead of RaftLogClient");
+    }
+  }
+
+  public static final class Admin extends OfProperties {
+    @Override
+    ConditionOutcome outcome(Binder properties) {
+      return mayListen(properties, "raftlog.admin.address");
+    }
+  }
+
+  public static final class Serve extends OfProperties {
+    @Override
+    ConditionOutcome outcome(Binder properties) {
+      return text(properties, "raftlog.serve.address").isEmpty()
+          ? ConditionOutcome.noMatch("raftlog.serve.address is not set")
+          : mayListen(properties, "raftlog.serve.address");
+    }
+  }
+
+  private static boolean isClient(Binder properties) {
+    List<String> servers =
+        properties.bind("raftlog.servers", Bindable.listOf(String.class)).orElse(List.of());
+    return !isInMemory(properties) && !String.join("", servers).isBlank();
+  }
+
+  /** A node in memory takes no fixed port: Spring keeps several contexts of tests open at once. */
+  private static ConditionOutcome mayListen(Binder properties, String address) {
+    return isInMemory(properties) && !text(properties, address).endsWith(":0")
+        ? ConditionOutcome.noMatch(
+            "raftlog.in-memory is true, and the port of " + address + " is not 0")
+        : ConditionOutcome.match();
+  }
+
+  private static boolean isInMemory(Binder properties) {
+    return properties.bind("raftlog.in-memory", Boolean.class).orElse(false);
+  }
+
+  private static String text(Binder properties, String name) {
+    return properties.bind(name, String.class).orElse("").strip();
+  }
+}

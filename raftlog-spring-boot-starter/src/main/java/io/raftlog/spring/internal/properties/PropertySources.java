@@ -1,0 +1,286 @@
+package io.raftlog.spring.internal.properties;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PlaceholdersResolver;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
+import org.springframework.boot.origin.OriginTrackedValue;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.util.Assert;
+
+/**
+ * Prepares the application's property sources for the binder. They are ordered by precedence, the
+ * highest first. Owned by the thread that binds.
+ *
+ * <ol>
+ *   <li>Variables get the names of their properties, see {@link VariableNames}.
+ *   <li>The members are collected. A text with all members replaces those of lower sources.
+ *   <li>A retention's word and its options replace each other.
+ * </ol>
+ */
+final class PropertySources {
+  static final ConfigurationPropertyName MEMBERS = ConfigurationPropertyName.of("raftlog.members");
+
+  private static final String VARIABLES = "variables";
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^:}$]+)");
+
+  private final List<ConfigurationPropertySource> sources = new ArrayList<>();
+  private final PlaceholdersResolver placeholders;
+  private final List<String> ignored = new ArrayList<>();
+  private final List<String> doubts = new ArrayList<>();
+
+  PropertySources(Iterable<ConfigurationPropertySource> given, PlaceholdersResolver placeholders) {
+    this.placeholders = placeholders;
+    given.forEach(sources::add);
+    String nodeId = new Binder(sources, placeholders).bind("raftlog.id", String.class).orElse("");
+    VariableNames names = variableNames(nodeId);
+    for (int i = 0; i < sources.size(); i++) {
+      ConfigurationPropertySource source = sources.get(i);
+      if (isEnvironment(source)) {
+        sources.set(i, translate(source, names));
+      } else if (isSystemProperties(source)) {
+        findIgnoredIn(source, names);
+      }
+    }
+    collectMembers(nodeId);
+    separateRetentions();
+  }
+
+  List<ConfigurationPropertySource> prepared() {
+    return sources;
+  }
+
+  /**
+   * The origins of variables and system properties that have no effect. Spring refuses only other
+   * unknown properties.
+   */
+  List<String> ignored() {
+    return ignored;
+  }
+
+  /** Warnings about values that are valid, but probably not what their author meant. */
+  List<String> doubts() {
+    return doubts;
+  }
+
+  private static boolean isEnvironment(ConfigurationPropertySource source) {
+    return source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource
+        && source instanceof IterableConfigurationPropertySource;
+  }
+
+  private static boolean isSystemProperties(ConfigurationPropertySource source) {
+    return source.getUnderlyingSource() instanceof PropertySource<?> named
+        && named.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
+  }
+
+  private static List<ConfigurationProperty> propertiesOf(ConfigurationPropertySource source) {
+    return source instanceof IterableConfigurationPropertySource iterable
+        ? iterable.stream()
+            .filter(VariableNames::isOurs)
+            .map(source::getConfigurationProperty)
+            .filter(Objects::nonNull)
+            .toList()
+        : List.of();
+  }
+
+  private VariableNames variableNames(String nodeId) {
+    Binder binder = new Binder(sources, placeholders);
+    VariableNames names =
+        new VariableNames(
+            nodeId, binder.bind("raftlog.logs", Bindable.setOf(String.class)).orElse(Set.of()));
+    for (ConfigurationPropertySource source : sources) {
+      ConfigurationProperty text = source.getConfigurationProperty(MEMBERS);
+      if (text != null) {
+        membersIn(text).keySet().forEach(names::addMember);
+      }
+      if (!isEnvironment(source)) {
+        entriesIn(source).keySet().forEach(names::addMember);
+        propertiesOf(source).forEach(property -> names.addSpelling(property.getName()));
+      }
+    }
+    return names;
+  }
+
+  private ConfigurationPropertySource translate(
+      ConfigurationPropertySource environment, VariableNames names) {
+    Map<String, Object> translated = new LinkedHashMap<>();
+    for (ConfigurationProperty variable : propertiesOf(environment)) {
+      if (!VariableNames.isOfAnotherProgram(variable)) {
+        names
+            .propertyOf(variable.getName())
+            .ifPresentOrElse(
+                name ->
+                    translated.put(
+                        name, OriginTrackedValue.of(textOf(variable, name), variable.getOrigin())),
+                () -> ignore(variable));
+      }
+    }
+    return Objects.requireNonNull(
+        ConfigurationPropertySource.from(
+            new OriginTrackedMapPropertySource(VARIABLES, translated)));
+  }
+
+  /** A file of variables that was saved on Windows leaves a carriage return in each value. */
+  private static String textOf(ConfigurationProperty variable, String property) {
+    String text = variable.getValue().toString().replaceFirst("[\r\n]+$", "");
+    // A template that lacks a value leaves such a variable. It must not drop an age or TLS.
+    Assert.isTrue(
+        !text.isBlank() || !(property.contains(".retention") || property.endsWith(".bundle")),
+        variable.getOrigin() + " is empty; give it a value, or remove it");
+    return text;
+  }
+
+  private void findIgnoredIn(ConfigurationPropertySource source, VariableNames names) {
+    propertiesOf(source).stream()
+        .filter(property -> !names.isProperty(property.getName()))
+        .forEach(this::ignore);
+  }
+
+  private void ignore(ConfigurationProperty property) {
+    String name = VariableNames.squash(property.getName().toString());
+    boolean isInPlaceholder =
+        sources.stream()
+            .flatMap(source -> propertiesOf(source).stream())
+            .flatMap(other -> PLACEHOLDER.matcher(other.getValue().toString()).results())
+            .anyMatch(placeholder -> VariableNames.squash(placeholder.group(1)).equals(name));
+    if (!isInPlaceholder) {
+      ignored.add(String.valueOf(property.getOrigin()));
+    }
+  }
+
+  private void collectMembers(String nodeId) {
+    Map<String, String> members = new LinkedHashMap<>();
+    for (int i = sources.size() - 1; i >= 0; i--) {
+      ConfigurationProperty text = sources.get(i).getConfigurationProperty(MEMBERS);
+      if (text != null) {
+        members.clear();
+        members.putAll(membersIn(text));
+      }
+      Map<String, String> entries = entriesIn(sources.get(i));
+      if (sources.get(i).getUnderlyingSource() instanceof PropertySource<?> named
+          && named.getName().equals(VARIABLES)) {
+        findDoubts(nodeId, entries.keySet(), members.keySet(), text == null);
+      }
+      members.putAll(entries);
+      hide(i, name -> MEMBERS.equals(name) || MEMBERS.isAncestorOf(name));
+    }
+    MapConfigurationPropertySource collected = new MapConfigurationPropertySource();
+    members.forEach((id, address) -> collected.put(MEMBERS + "[" + id + "]", address));
+    sources.add(collected);
+  }
+
+  private void findDoubts(
+      String nodeId, Set<String> named, Set<String> known, boolean areOfLowerSource) {
+    List<String> added = named.stream().filter(id -> !known.contains(id)).toList();
+    List<String> kept =
+        known.stream().filter(id -> !named.contains(id) && !id.equals(nodeId)).toList();
+    if (areOfLowerSource && !added.isEmpty() && !kept.isEmpty()) {
+      doubts.add(
+          "environment variables add the members %s, and the members %s from the configuration file remain; to replace them, set RAFTLOG_MEMBERS=id=host:port,..."
+              .formatted(added, kept));
+    }
+    List<String> guessed = added.stream().filter(id -> !id.equals(nodeId)).toList();
+    if (!guessed.isEmpty() && nodeId.chars().anyMatch(Character::isUpperCase)) {
+      doubts.add(
+          "environment variables define the members %s in lower case, unlike raftlog.id=%s; to preserve upper case, set RAFTLOG_MEMBERS=id=host:port,..."
+              .formatted(guessed, nodeId));
+    }
+  }
+
+  private Map<String, String> membersIn(ConfigurationProperty text) {
+    return PropertyValues.members(valueOf(text));
+  }
+
+  private Map<String, String> entriesIn(ConfigurationPropertySource source) {
+    Map<String, String> entries = new LinkedHashMap<>();
+    new Binder(List.of(source.filter(MEMBERS::isAncestorOf)), placeholders)
+        .bind(MEMBERS, Bindable.mapOf(String.class, String.class))
+        .orElse(Map.of())
+        .forEach(
+            (key, value) -> {
+              boolean isOfList = key.matches("[0-9]+") && value.contains("=");
+              entries.putAll(isOfList ? PropertyValues.members(value) : Map.of(key, value));
+            });
+    return entries;
+  }
+
+  private void separateRetentions() {
+    for (int i = 0; i < sources.size(); i++) {
+      for (ConfigurationProperty property : propertiesOf(sources.get(i))) {
+        ConfigurationPropertyName name = property.getName();
+        if (lastElement(name).equals("retention")) {
+          separate(i, name);
+        } else if (isOfRetention(name)) {
+          String value = valueOf(property).strip();
+          PropertyValues.checkRetention(name.toString(), lastElement(name), value);
+          if (lastElement(name).endsWith("bytes") && PropertyValues.isSmallUnitlessSize(value)) {
+            doubts.add(
+                "%s=%s has no unit and means %s bytes, so almost all records may be trimmed; add a unit, such as MB or GB, or B if bytes are intended"
+                    .formatted(name, value, value));
+          }
+        }
+      }
+    }
+  }
+
+  /**
+   * Only an age or a floor replaces the word. After a limit alone, a log that was to be kept
+   * forever would get the default age.
+   */
+  private void separate(int position, ConfigurationPropertyName word) {
+    List<ConfigurationProperty> options =
+        sources.subList(0, position + 1).stream()
+            .flatMap(source -> propertiesOf(source).stream())
+            .filter(option -> word.isAncestorOf(option.getName()))
+            .toList();
+    if (options.isEmpty()) {
+      for (int lower = position + 1; lower < sources.size(); lower++) {
+        hide(lower, word::isAncestorOf);
+      }
+      return;
+    }
+    Assert.isTrue(
+        sources.get(position).containsDescendantOf(word) != ConfigurationPropertyState.PRESENT
+            && options.stream().anyMatch(this::isFloor),
+        "%s is set to forever or needed, and also has the option %s; set age or min-bytes instead of forever or needed"
+            .formatted(word, options.get(0).getName()));
+    hide(position, word::equals);
+  }
+
+  private boolean isFloor(ConfigurationProperty option) {
+    return Set.of("age", "bytes", "minbytes").contains(lastElement(option.getName()))
+        && !valueOf(option).isBlank();
+  }
+
+  private static boolean isOfRetention(ConfigurationPropertyName name) {
+    return lastElement(name.getParent()).equals("retention");
+  }
+
+  private static String lastElement(ConfigurationPropertyName name) {
+    return name.getLastElement(ConfigurationPropertyName.Form.UNIFORM);
+  }
+
+  private String valueOf(ConfigurationProperty property) {
+    return String.valueOf(placeholders.resolvePlaceholders(property.getValue()));
+  }
+
+  private void hide(int position, Predicate<ConfigurationPropertyName> hidden) {
+    sources.set(position, sources.get(position).filter(hidden.negate()));
+  }
+}

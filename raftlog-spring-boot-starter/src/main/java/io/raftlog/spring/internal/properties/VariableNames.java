@@ -1,0 +1,170 @@
+package io.raftlog.spring.internal.properties;
+
+import io.raftlog.spring.RaftLogProperties;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.util.Assert;
+
+/**
+ * Finds the property that an environment variable means. Spring takes each underscore for a dot, so
+ * it cannot name the member {@code orders-0} or the log {@code order-events}. This class compares
+ * letters and digits with those of all properties that exist. Owned by the thread that binds.
+ */
+final class VariableNames {
+  private static final String ROOT = "raftlog";
+  private static final ConfigurationPropertyName LOGS =
+      ConfigurationPropertyName.of("raftlog.logs");
+  private static final ConfigurationPropertyName OPTIONS =
+      ConfigurationPropertyName.of("raftlog.options");
+  private static final Set<String> OF_COMMAND_LINE =
+      Set.of("raftlog.nodes", "raftlog.token", "raftlog.token.file", "raftlog.ca", "raftlog.lib");
+
+  /** Kubernetes sets these for each service whose name begins with "raftlog". */
+  private static final Pattern OF_KUBERNETES =
+      Pattern.compile(
+          ".*\\.(service\\.(host|port(\\..*)?)|port\\.[0-9]+\\.(tcp|udp|sctp)(\\..*)?)");
+
+  private final String nodeId;
+  private final Set<String> logs;
+  private final Set<String> members = new TreeSet<>();
+
+  /** Spring takes {@code options.a-b} and {@code options[a-b]} for different names. */
+  private final Map<String, String> spellings = new HashMap<>();
+
+  VariableNames(String nodeId, Set<String> logs) {
+    this.nodeId = nodeId;
+    this.logs = logs;
+    if (!nodeId.isEmpty()) {
+      members.add(nodeId);
+    }
+  }
+
+  static boolean isOurs(ConfigurationPropertyName name) {
+    return !name.isEmpty() && name.getElement(0, Form.ORIGINAL).matches("(?i)raftlog(\\..*)?");
+  }
+
+  static boolean isOfAnotherProgram(ConfigurationProperty variable) {
+    String name = join(variable.getName(), 0, ".");
+    return OF_COMMAND_LINE.contains(name)
+        || OF_KUBERNETES.matcher(name).matches()
+        || (name.endsWith(".port")
+            && variable.getValue().toString().matches("(tcp|udp|sctp)://.*"));
+  }
+
+  static String squash(String name) {
+    return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
+  }
+
+  void addMember(String id) {
+    members.add(id);
+  }
+
+  /** Notes how another source writes the id of a log. */
+  void addSpelling(ConfigurationPropertyName name) {
+    if (OPTIONS.isAncestorOf(name) && !name.chop(3).isLastElementIndexed()) {
+      String id = name.getElement(2, Form.ORIGINAL);
+      spellings.put(id, "." + id);
+    }
+  }
+
+  /** Whether Spring binds this name as it is. */
+  boolean isProperty(ConfigurationPropertyName name) {
+    return isElement(name)
+        || properties().stream()
+            .anyMatch(property -> ConfigurationPropertyName.adapt(property, '.').equals(name));
+  }
+
+  private static boolean isElement(ConfigurationPropertyName name) {
+    return PropertySources.MEMBERS.isAncestorOf(name)
+        || (LOGS.isParentOf(name) && name.isNumericIndex(2));
+  }
+
+  Optional<String> propertyOf(ConfigurationPropertyName variable) {
+    String given = join(variable, 0, ".");
+    String letters = squash(given);
+    List<String> found =
+        properties().stream().filter(property -> squash(property).equals(letters)).toList();
+    if (found.size() > 1) {
+      List<String> exact =
+          found.stream().filter(property -> words(property).equals(words(given))).toList();
+      Assert.isTrue(
+          exact.size() == 1,
+          "the environment variable %s may mean any of %s; set the property by its exact name instead"
+              .formatted(words(given), found));
+      return Optional.of(exact.get(0));
+    }
+    if (!found.isEmpty() || !isElement(variable)) {
+      return found.stream().findFirst();
+    }
+    return Optional.of(variable.chop(2) + "[" + join(variable, 2, separator()) + "]");
+  }
+
+  private static String words(String name) {
+    return name.replaceAll("([a-z])([A-Z])", "$1_$2")
+        .replace("]", "")
+        .replaceAll("[-.\\[]", "_")
+        .toUpperCase(Locale.ROOT);
+  }
+
+  /** The members of a cluster have ids of one form. */
+  private String separator() {
+    Matcher separator = Pattern.compile("[-_.]").matcher(nodeId);
+    return separator.find() ? separator.group() : ".";
+  }
+
+  private static String join(ConfigurationPropertyName name, int from, String separator) {
+    return IntStream.range(from, name.getNumberOfElements())
+        .mapToObj(i -> name.getElement(i, Form.ORIGINAL))
+        .collect(Collectors.joining(separator));
+  }
+
+  private List<String> properties() {
+    List<String> all = new ArrayList<>();
+    addProperties(ROOT, RaftLogProperties.class, all);
+    addProperties(ROOT, AddedProperties.class, all);
+    logs.forEach(
+        id ->
+            addProperties(
+                OPTIONS + spellings.getOrDefault(id, "[" + id + "]"),
+                RaftLogProperties.Log.class,
+                all));
+    members.forEach(id -> all.add(PropertySources.MEMBERS + "[" + id + "]"));
+    all.remove(OPTIONS.toString());
+    return all;
+  }
+
+  /** Returns the names of all {@link AddedProperties}. */
+  static List<ConfigurationPropertyName> addedProperties() {
+    List<String> names = new ArrayList<>();
+    addProperties(ROOT, AddedProperties.class, names);
+    return names.stream().map(name -> ConfigurationPropertyName.adapt(name, '.')).toList();
+  }
+
+  private static void addProperties(String prefix, Class<?> type, List<String> all) {
+    for (RecordComponent component : type.getRecordComponents()) {
+      String name =
+          prefix + "." + component.getName().replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT);
+      if (!component.getType().isRecord()
+          || component.getType() == RaftLogProperties.Log.Retention.class) {
+        all.add(name);
+      }
+      if (component.getType().isRecord()) {
+        addProperties(name, component.getType(), all);
+      }
+    }
+  }
+}

@@ -1,0 +1,385 @@
+package io.raftlog.spring.internal.template;
+
+import io.raftlog.AccessRefusedException;
+import io.raftlog.AppendOutcomeUnknownException;
+import io.raftlog.AppendResult;
+import io.raftlog.BackpressureException;
+import io.raftlog.Failure;
+import io.raftlog.Header;
+import io.raftlog.LogStatus;
+import io.raftlog.Message;
+import io.raftlog.NoLeaderException;
+import io.raftlog.NodeClosedException;
+import io.raftlog.Producer;
+import io.raftlog.ProducerFencedException;
+import io.raftlog.RaftLog;
+import io.raftlog.RaftLogException;
+import io.raftlog.UnknownProducerException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Registers a producer when an append needs one, and queues appends meanwhile. Guarded by its lock;
+ * futures complete outside of it.
+ *
+ * <p>A producer that has ended is replaced only when all its appends have an outcome, so that
+ * repeated appends keep their order.
+ *
+ * <p>A producer cannot take an append back. So an append with a time limit stays in the queue while
+ * no leader is known: from there it can be withdrawn.
+ *
+ * <p>Clients on one host have the same default id. The one that is fenced takes the next of {@code
+ * id/2}, {@code id/3} and so on, and repeats its appends. So each ends up with an id of its own. An
+ * append that may be in the log is not repeated: the log would not know it under another id.
+ */
+public final class LazyProducer {
+  private static final Logger LOG = LoggerFactory.getLogger(LazyProducer.class);
+
+  /** The window of a producer, so that it can take the whole queue at once. */
+  public static final int MAX_QUEUED_APPENDS = 16_384;
+
+  /** Half of the least that a log takes in flight by default: records have an overhead there. */
+  public static final long MAX_QUEUED_BYTES = 8L << 20;
+
+  private static final long RETRY_MILLIS = 100;
+
+  private record Append(
+      long number,
+      List<Message> messages,
+      long bytes,
+      boolean hasLimit,
+      AtomicBoolean hasOutcome,
+      CompletableFuture<AppendResult> result) {}
+
+  private final RaftLog log;
+  private final String firstId;
+  private final boolean mayChangeId;
+  private final AppendFailures failures;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final NavigableSet<Append> queue =
+      new TreeSet<>(Comparator.comparingLong(Append::number));
+  private final List<Runnable> afterUnlock = new ArrayList<>();
+  private @Nullable Producer producer;
+  private @Nullable CompletableFuture<Void> idle;
+  private long nextNumber;
+  private long idNumber = 1;
+  private long queuedBytes;
+
+  /** Appends that the producer has, without an outcome yet. */
+  private int inFlight;
+
+  /** Whether a registration has no outcome yet. A close does not wait for that alone. */
+  private boolean isRegistering;
+
+  /**
+   * Whether the producer has ended with unknown outcomes, which hide the reason. It is kept until
+   * it has refused the next append, since that refusal tells whether it was fenced.
+   */
+  private boolean hasEnded;
+
+  /** Whether the queue waits for a timer, which looks for a leader again. */
+  private boolean paused;
+
+  /** Whether another client has taken the present id. */
+  private boolean isIdTaken;
+
+  private boolean closed;
+
+  public LazyProducer(RaftLog log, String firstId, boolean mayChangeId, AppendFailures failures) {
+    this.failures = failures;
+    this.log = log;
+    this.firstId = firstId;
+    this.mayChangeId = mayChangeId;
+  }
+
+  public RaftLog log() {
+    return log;
+  }
+
+  public CompletableFuture<AppendResult> append(List<Message> messages, @Nullable Duration limit) {
+    CompletableFuture<AppendResult> result = new CompletableFuture<>();
+    long bytes = messages.stream().mapToLong(LazyProducer::bytes).sum();
+    update(
+        () -> {
+          Append append =
+              new Append(nextNumber++, messages, bytes, limit != null, new AtomicBoolean(), result);
+          if (queue.isEmpty()
+              || (queue.size() < MAX_QUEUED_APPENDS && queuedBytes + bytes <= MAX_QUEUED_BYTES)) {
+            enqueue(append);
+            if (limit != null) {
+              afterUnlock.add(() -> expireAfter(limit, append));
+            }
+          } else {
+            fail(
+                append,
+                new BackpressureException(
+                    "log \"%s\": the template's queue is full (%s appends of %s bytes are waiting for a leader); nothing was appended, retry later"
+                        .formatted(log.id(), queue.size(), queuedBytes)));
+          }
+        });
+    return result;
+  }
+
+  private void expireAfter(Duration limit, Append append) {
+    // Unlike a delayed executor, this timer releases the append as soon as it has an outcome.
+    CompletableFuture<Boolean> due =
+        new CompletableFuture<Boolean>()
+            .completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
+    var unusedExpiry = due.thenRunAsync(() -> update(() -> expire(append, limit)));
+    var unusedRelease = append.result().whenComplete((result, failure) -> due.cancel(false));
+  }
+
+  private void expire(Append append, Duration limit) {
+    if (dequeue(append)) {
+      fail(
+          append,
+          new NoLeaderException(
+              "log \"%s\": no leader within %s ms; nothing was appended, so it is safe to retry"
+                  .formatted(log.id(), limit.toMillis())));
+    } else {
+      fail(
+          append,
+          new AppendOutcomeUnknownException(
+              "log \"%s\": no acknowledgement within %s ms; the template keeps trying, so a retry may append the record twice"
+                  .formatted(log.id(), limit.toMillis())));
+    }
+  }
+
+  private static long bytes(Message message) {
+    ByteBuffer key = message.key();
+    long bytes = 1L + message.payload().remaining() + (key == null ? 0 : key.remaining());
+    for (Header header : message.headers()) {
+      bytes += header.name().length() + (long) header.value().remaining();
+    }
+    return bytes;
+  }
+
+  private void enqueue(Append append) {
+    queue.add(append);
+    queuedBytes += append.bytes();
+  }
+
+  private boolean dequeue(Append append) {
+    boolean wasQueued = queue.remove(append);
+    if (wasQueued) {
+      queuedBytes -= append.bytes();
+    }
+    return wasQueued;
+  }
+
+  private void failQueue(Throwable failure) {
+    queue.forEach(append -> fail(append, failure));
+    queue.clear();
+    queuedBytes = 0;
+  }
+
+  /**
+   * Changes the state, starts what the new state allows, and then runs callbacks without the lock.
+   */
+  private void update(Runnable change) {
+    List<Runnable> actions;
+    lock.lock();
+    try {
+      change.run();
+      advance();
+      actions = List.copyOf(afterUnlock);
+      afterUnlock.clear();
+    } finally {
+      lock.unlock();
+    }
+    actions.forEach(Runnable::run);
+  }
+
+  private void advance() {
+    if (closed) {
+      dropProducer();
+      failQueue(
+          new NodeClosedException(
+              NodeClosedException.Reason.HANDLE_CLOSED,
+              "the RaftLogTemplate is closed; nothing was appended"));
+    }
+    Producer current = producer;
+    if (current != null) {
+      sendQueue(current);
+    } else if (inFlight == 0 && !isRegistering && !paused && !queue.isEmpty()) {
+      register();
+    }
+    CompletableFuture<Void> waiter = idle;
+    if (waiter != null && inFlight == 0 && queue.isEmpty()) {
+      afterUnlock.add(() -> waiter.complete(null));
+    }
+  }
+
+  private void register() {
+    if (isIdTaken) {
+      isIdTaken = false;
+      String taken = id();
+      idNumber++;
+      LOG.warn(
+          "log={} another client has taken the producer id {}, so this client continues as {}. Give"
+              + " each client on a host its own raftlog.client.id",
+          log.id(),
+          taken,
+          id());
+    }
+    isRegistering = true;
+    follow(() -> log.producer(id()), this::registered);
+  }
+
+  private String id() {
+    return idNumber == 1 ? firstId : firstId + "/" + idNumber;
+  }
+
+  private void sendQueue(Producer current) {
+    while (!queue.isEmpty()) {
+      Append append = queue.first();
+      if (append.hasLimit() && waitsForLeader()) {
+        pause();
+        return;
+      }
+      dequeue(append);
+      send(current, append);
+    }
+  }
+
+  private boolean waitsForLeader() {
+    LogStatus status = log.status();
+    return status.isAlive() && status.leader().isEmpty();
+  }
+
+  private void pause() {
+    if (!paused) {
+      paused = true;
+      CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS)
+          .execute(() -> update(() -> paused = false));
+    }
+  }
+
+  /** Makes a call, and later handles its outcome under the lock. */
+  private <T> void follow(
+      Supplier<CompletableFuture<T>> call, BiConsumer<T, @Nullable Throwable> handler) {
+    CompletableFuture<T> outcome = callOrFail(call);
+    afterUnlock.add(
+        () -> {
+          var unused =
+              outcome.whenComplete(
+                  (value, failure) -> update(() -> handler.accept(value, failure)));
+        });
+  }
+
+  private static <T> CompletableFuture<T> callOrFail(Supplier<CompletableFuture<T>> call) {
+    try {
+      return call.get();
+    } catch (RuntimeException | OutOfMemoryError e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private void registered(Producer registered, @Nullable Throwable failure) {
+    isRegistering = false;
+    if (failure == null) {
+      producer = registered;
+      hasEnded = false;
+    } else if (Failure.of(failure).retry() == Failure.Retry.LATER) {
+      pause();
+    } else {
+      failQueue(failure);
+    }
+  }
+
+  private void send(Producer current, Append append) {
+    boolean isAfterEnd = hasEnded;
+    inFlight++;
+    follow(
+        () -> current.appendMessages(append.messages()),
+        (result, failure) -> {
+          inFlight--;
+          if (failure == null) {
+            append.hasOutcome().set(true);
+            afterUnlock.add(() -> append.result().complete(result));
+          } else {
+            failed(append, failure, isAfterEnd);
+          }
+        });
+  }
+
+  private void failed(Append append, Throwable failure, boolean isAfterEnd) {
+    if (failure instanceof AppendOutcomeUnknownException) {
+      hasEnded = true;
+      fail(append, failure, true);
+      return;
+    }
+    boolean isDenied = failure instanceof AccessRefusedException;
+    if (isDenied
+        || (failure instanceof RaftLogException && !(failure instanceof BackpressureException))) {
+      producer = null; // It has ended, and fails its other appends.
+    }
+    boolean yieldsId = mayChangeId && failure instanceof ProducerFencedException;
+    isIdTaken |= yieldsId;
+    boolean wasOnlyLate = isAfterEnd && (isDenied || failure instanceof RaftLogException);
+    if (yieldsId || wasOnlyLate || failure instanceof UnknownProducerException) {
+      enqueue(append);
+    } else {
+      fail(append, failure, failure instanceof RaftLogException);
+    }
+  }
+
+  private void fail(Append append, Throwable failure) {
+    fail(append, failure, false);
+  }
+
+  /**
+   * Reports an append once, even if it fails again after its timeout, or its future was cancelled.
+   */
+  private void fail(Append append, Throwable failure, boolean isCountedByLog) {
+    if (!append.hasOutcome().getAndSet(true)) {
+      afterUnlock.add(
+          () -> {
+            failures.add(log.id(), failure, isCountedByLog);
+            append.result().completeExceptionally(failure);
+          });
+    }
+  }
+
+  private void dropProducer() {
+    if (producer != null) {
+      afterUnlock.add(producer::close);
+      producer = null;
+    }
+  }
+
+  /** Completes when all appends have an outcome. For one caller. */
+  public CompletableFuture<Void> whenIdle() {
+    CompletableFuture<Void> waiter = new CompletableFuture<>();
+    update(() -> idle = waiter);
+    return waiter;
+  }
+
+  /** Returns the number of appends that are queued or in flight. */
+  public int pending() {
+    lock.lock();
+    try {
+      return queue.size() + inFlight;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  public void close() {
+    update(() -> closed = true);
+  }
+}

@@ -1,0 +1,79 @@
+package io.raftlog.spring.internal.template;
+
+import io.raftlog.AppendResult;
+import io.raftlog.Failure;
+import io.raftlog.Header;
+import io.raftlog.LogRecord;
+import io.raftlog.Message;
+import io.raftlog.OffsetTrimmedException;
+import io.raftlog.RaftLog;
+import io.raftlog.ReadOptions;
+import io.raftlog.SequenceReusedException;
+import io.raftlog.spring.RaftLogTemplate;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/**
+ * One call of {@link RaftLogTemplate#appendOnce}. The log takes a retry with other trace headers
+ * for a reused sequence number, so this class compares the records without those headers.
+ *
+ * @param message the message without trace headers
+ */
+public record NumberedAppend(
+    RaftLog log, String producerId, long sequence, Message message, AppendFailures failures) {
+  public CompletableFuture<AppendResult> send(Message traced) {
+    CompletableFuture<AppendResult> result = new CompletableFuture<>();
+    boolean isTraced = traced.headers().size() > message.headers().size();
+    var unused =
+        CompletableFuture.completedFuture(traced)
+            .thenCompose(same -> log.append(producerId, sequence, same))
+            .exceptionallyCompose(
+                thrown ->
+                    isTraced && Failure.of(thrown).cause() instanceof SequenceReusedException reused
+                        ? compare(reused)
+                        : CompletableFuture.failedFuture(thrown))
+            .whenComplete(
+                (appended, thrown) -> {
+                  if (thrown == null) {
+                    result.complete(appended);
+                  } else {
+                    Throwable cause = Failure.of(thrown).cause();
+                    failures.add(log.id(), cause, true);
+                    result.completeExceptionally(cause);
+                  }
+                });
+    return result;
+  }
+
+  private CompletableFuture<AppendResult> compare(SequenceReusedException reused) {
+    long offset = reused.offset();
+    return log.read(offset, ReadOptions.DEFAULT.withMaxRecords(1).withAtLeast(offset + 1))
+        .handle(
+            (found, thrown) -> {
+              if (thrown == null) {
+                LogRecord stored = found.records().get(0);
+                if (!matches(stored)) {
+                  throw reused;
+                }
+                return new AppendResult(offset, stored.timestamp(), AppendResult.Outcome.DUPLICATE);
+              }
+              Throwable cause = Failure.of(thrown).cause();
+              if (cause instanceof OffsetTrimmedException) {
+                // The log gives the same result for a sequence number that is too old to compare.
+                return new AppendResult(
+                    AppendResult.OFFSET_UNKNOWN, 0, AppendResult.Outcome.DUPLICATE);
+              }
+              throw new CompletionException(cause);
+            });
+  }
+
+  /** Trace headers follow the message's own headers. */
+  private boolean matches(LogRecord stored) {
+    List<Header> own = message.headers();
+    return stored.payload().equals(message.payload())
+        && Objects.equals(stored.key(), message.key())
+        && stored.headers().stream().limit(own.size()).toList().equals(own);
+  }
+}

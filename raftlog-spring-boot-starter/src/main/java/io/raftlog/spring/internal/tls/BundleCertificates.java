@@ -1,0 +1,59 @@
+package io.raftlog.spring.internal.tls;
+
+import io.raftlog.tls.Certificates;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.boot.autoconfigure.ssl.SslProperties;
+import org.springframework.boot.io.ApplicationResourceLoader;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.core.io.ResourceLoader;
+import org.springframework.util.Assert;
+
+/**
+ * Has one {@link Certificates} for each SSL bundle, so that the transport and the admin endpoint
+ * take or refuse a renewal together. Thread-safe.
+ */
+public final class BundleCertificates {
+  private final BeanFactory beans;
+  private final ResourceLoader resources;
+  private final Map<String, Certificates> byBundle = new ConcurrentHashMap<>();
+
+  public BundleCertificates(BeanFactory beans, ResourceLoader resources) {
+    this.beans = beans;
+    // As in Spring's SslAutoConfiguration: a location without a prefix is a file.
+    this.resources = ApplicationResourceLoader.get(resources, true);
+  }
+
+  public SslBundle bundle(String name) {
+    return beans.getBean(SslBundles.class).getBundle(name);
+  }
+
+  public Certificates of(String name) {
+    return byBundle.computeIfAbsent(name, this::follow);
+  }
+
+  /** The authorities of a client, which has no certificate of its own. */
+  public BundleTrust trust(String name) {
+    BundleKeys keys = keys(name);
+    Assert.notNull(
+        keys.get().trusted(),
+        "the SSL bundle \"%s\" of a client needs a truststore with the members' CA certificate"
+            .formatted(name));
+    beans.getBean(SslBundles.class).addBundleUpdateHandler(name, bundle -> {}); // see follow
+    return new BundleTrust(keys);
+  }
+
+  private BundleKeys keys(String name) {
+    SslProperties ssl = beans.getBeanProvider(SslProperties.class).getIfUnique(SslProperties::new);
+    return new BundleKeys(name, beans.getBean(SslBundles.class), ssl.getBundle(), resources);
+  }
+
+  private Certificates follow(String name) {
+    Certificates certificates = Certificates.of(name, keys(name));
+    // Without a handler Spring warns that the bundle's user may not support reloading.
+    beans.getBean(SslBundles.class).addBundleUpdateHandler(name, bundle -> certificates.check());
+    return certificates;
+  }
+}

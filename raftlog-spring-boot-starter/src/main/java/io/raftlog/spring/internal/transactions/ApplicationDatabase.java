@@ -1,0 +1,126 @@
+package io.raftlog.spring.internal.transactions;
+
+import io.raftlog.jdbc.Database;
+import io.raftlog.spring.internal.StartFailure;
+import io.raftlog.spring.internal.properties.AddedProperties;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.RowMapper;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Checks the application's database and creates raftlog's tables on first use. Thread-safe. */
+public final class ApplicationDatabase implements SmartInitializingSingleton {
+  private static final Logger LOG = LoggerFactory.getLogger(ApplicationDatabase.class);
+
+  /** The row that an outbox would relay next to a log. */
+  record FirstRow(String log, String outbox, boolean isOverdue) {}
+
+  private final DataSource dataSource;
+  private final AddedProperties.Jdbc settings;
+  private final SingletonSupplier<Database> database = SingletonSupplier.of(this::initialize);
+
+  public ApplicationDatabase(DataSource dataSource, AddedProperties.Jdbc settings) {
+    // Transaction managers bind their connection to the target of this proxy.
+    this.dataSource =
+        dataSource instanceof TransactionAwareDataSourceProxy proxy
+            ? Objects.requireNonNull(proxy.getTargetDataSource())
+            : dataSource;
+    this.settings = settings;
+  }
+
+  @Override
+  public void afterSingletonsInstantiated() {
+    if (settings.initializeSchema() == AddedProperties.InitializeSchema.ALWAYS) {
+      open();
+    }
+  }
+
+  public DataSource dataSource() {
+    return dataSource;
+  }
+
+  public Database open() {
+    return database.obtain();
+  }
+
+  private Database initialize() {
+    Database opened = Database.of(dataSource).withIdleTimeout(settings.idleTimeout());
+    boolean createsTables =
+        switch (settings.initializeSchema()) {
+          case ALWAYS -> true;
+          case EMBEDDED -> isEmbedded();
+          case NEVER -> false;
+        };
+    if (createsTables) {
+      try {
+        opened.createTables();
+      } catch (SQLException e) {
+        throw new StartFailure(
+            "cannot create raftlog's tables: " + e.getMessage(),
+            "Check the database, or create the tables yourself and set"
+                + " raftlog.jdbc.initialize-schema=never.",
+            e);
+      }
+    }
+    return opened;
+  }
+
+  private boolean isEmbedded() {
+    try (Connection connection = dataSource.getConnection()) {
+      return String.valueOf(connection.getMetaData().getURL()).matches("jdbc:h2:(?!tcp:|ssl:).*");
+    } catch (SQLException e) {
+      LOG.debug("the database is unreachable, so it is not treated as embedded", e);
+      return false;
+    }
+  }
+
+  /** Reads only metadata, so it works on any database. */
+  boolean hasOutboxTable() throws SQLException {
+    try (Connection connection = dataSource.getConnection()) {
+      DatabaseMetaData metadata = connection.getMetaData();
+      String table = metadata.storesUpperCaseIdentifiers() ? "RAFTLOG_OUTBOX" : "raftlog_outbox";
+      try (ResultSet tables = metadata.getTables(connection.getCatalog(), null, table, null)) {
+        return tables.next();
+      }
+    }
+  }
+
+  /** Returns the first row of each outbox and log. Unlike GROUP BY, this skips over a backlog. */
+  List<FirstRow> firstRows() {
+    JdbcTemplate jdbc = new JdbcTemplate(dataSource);
+    String select =
+        "SELECT log, name, GREATEST(added, due) < CURRENT_TIMESTAMP - INTERVAL '30' SECOND FROM"
+            + " raftlog_outbox";
+    String first = " ORDER BY log, name, due, n FETCH FIRST ROW ONLY";
+    String nextName = select + " WHERE log = ? AND name > ?" + first;
+    String nextLog = select + " WHERE log > ?" + first;
+    RowMapper<FirstRow> mapper =
+        (row, index) -> new FirstRow(row.getString(1), row.getString(2), row.getBoolean(3));
+    List<FirstRow> rows = new ArrayList<>(jdbc.query(nextLog, mapper, ""));
+    for (int i = 0; i < rows.size(); i++) {
+      FirstRow last = rows.get(i);
+      if (!rows.addAll(jdbc.query(nextName, mapper, last.log(), last.outbox()))) {
+        rows.addAll(jdbc.query(nextLog, mapper, last.log()));
+      }
+    }
+    return rows;
+  }
+
+  /** Returns the logs to which an outbox has relayed before. */
+  List<String> relayedLogs(String outbox) {
+    return new JdbcTemplate(dataSource)
+        .queryForList(
+            "SELECT log FROM raftlog_mark WHERE name = ?", String.class, "outbox/" + outbox);
+  }
+}

@@ -1,0 +1,349 @@
+package io.raftlog.spring.internal.properties;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlog.Compression;
+import io.raftlog.RaftLogNode;
+import io.raftlog.Retention;
+import io.raftlog.spring.Contexts;
+import io.raftlog.spring.LogLines;
+import io.raftlog.spring.RaftLogProperties;
+import io.raftlog.spring.internal.node.NodeBuilders;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.core.env.StandardEnvironment;
+
+class PropertiesBindingTest {
+  private static final Duration WEEK = Duration.ofDays(7);
+
+  private static RaftLogProperties bind(String... settings) {
+    StandardEnvironment environment = Contexts.environment(settings);
+    return new Binder(
+            ConfigurationPropertySources.from(environment.getPropertySources()),
+            new PropertySourcesPlaceholdersResolver(environment))
+        .bindOrCreate(
+            "raftlog",
+            Bindable.of(RaftLogProperties.class),
+            new PropertiesBinding(
+                new NoUnboundElementsBindHandler(BindHandler.DEFAULT), environment));
+  }
+
+  private static List<String> ignored(String... settings) {
+    StandardEnvironment environment = Contexts.environment(settings);
+    return new PropertySources(
+            ConfigurationPropertySources.from(environment.getPropertySources()),
+            new PropertySourcesPlaceholdersResolver(environment))
+        .ignored();
+  }
+
+  private static Retention retention(String... settings) {
+    String[] all =
+        Stream.concat(Stream.of("in-memory=true", "logs=a"), Stream.of(settings))
+            .toArray(String[]::new);
+    try (RaftLogNode node = NodeBuilders.from(bind(all), null, null).start()) {
+      return node.log("a").retention();
+    }
+  }
+
+  @Test
+  void shouldBindVariablesInAContext() {
+    try (var context =
+        Contexts.start(
+            "RAFTLOG_IN_MEMORY=true",
+            "logs=order-events",
+            "RAFTLOG_OPTIONS_ORDER_EVENTS_RETENTION_AGE=7d")) {
+      assertThat(context.getBean(RaftLogNode.class).log("order-events").retention())
+          .isEqualTo(Retention.ofAge(WEEK));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "defaults.retention.max-bytes=5000, 1",
+    "RAFTLOG_OPTIONS_A_RETENTION_MAX_BYTES=1048575, 1",
+    "defaults.retention.held-bytes=500, 1",
+    "defaults.retention.max-bytes=1048576, 0",
+    "defaults.retention.max-bytes=5000B, 0",
+    "defaults.retention.min-bytes=0, 0"
+  })
+  void shouldWarnAboutASmallRetentionSizeWithoutAUnit(String setting, int warnings) {
+    try (LogLines lines = new LogLines()) {
+      bind("logs=a", setting);
+      assertThat(lines.warnings())
+          .filteredOn(line -> line.matches(".*-bytes=[0-9]+ has no unit.*"))
+          .hasSize(warnings);
+    }
+  }
+
+  @Test
+  void shouldTakeVariablesWithALineEnd() {
+    assertThat(retention("RAFTLOG_OPTIONS_A_RETENTION_AGE=7d\r")).isEqualTo(Retention.ofAge(WEEK));
+  }
+
+  @Test
+  void shouldRefuseAnUnknownPropertyInAFile() {
+    assertThatThrownBy(() -> Contexts.start("in-memory=true", "tls.bundel=nodes"))
+        .rootCause()
+        .hasMessageContaining("raftlog.tls.bundel");
+  }
+
+  @Test
+  void shouldReplaceLowerMembersByATextAndAmendItByHigherOnes() {
+    assertThat(
+            bind(
+                    "members.n1=h:1",
+                    "RAFTLOG_MEMBERS=a-0=h:2, B=${PEER}",
+                    "PEER=h:3",
+                    "--members.a-0=h:4")
+                .members())
+        .isEqualTo(Map.of("a-0", "h:4", "B", "h:3"));
+    assertThat(bind("members=a.b=h:1,c=h:2", "RAFTLOG_MEMBERS_A_B=h:3").members())
+        .isEqualTo(Map.of("a.b", "h:3", "c", "h:2"));
+  }
+
+  @Test
+  void shouldTakeOneMemberALine() {
+    assertThat(bind("RAFTLOG_MEMBERS=a=h:1\r\nb=h:2,\n c=h:3\n").members())
+        .isEqualTo(Map.of("a", "h:1", "b", "h:2", "c", "h:3"));
+  }
+
+  @Test
+  void shouldWarnOfMembersThatVariablesMayNotMean() {
+    assertThat(doubts("members.dev=h:1", "RAFTLOG_ID=a", "RAFTLOG_MEMBERS_A=h:2"))
+        .singleElement()
+        .asString()
+        .contains("[dev] from the configuration file remain");
+    assertThat(
+            doubts(
+                "RAFTLOG_ID=Orders-A",
+                "RAFTLOG_MEMBERS_ORDERS_A=h:1",
+                "RAFTLOG_MEMBERS_ORDERS_B=h:2"))
+        .singleElement()
+        .asString()
+        .contains("[orders-b] in lower case");
+    assertThat(doubts("members=A=h:1,B=h:2,C=h:3", "id=A", "RAFTLOG_MEMBERS_B=h:4")).isEmpty();
+  }
+
+  private static List<String> doubts(String... settings) {
+    StandardEnvironment environment = Contexts.environment(settings);
+    return new PropertySources(
+            ConfigurationPropertySources.from(environment.getPropertySources()),
+            new PropertySourcesPlaceholdersResolver(environment))
+        .doubts();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"h:1", "a=h:1,a=h:2", "a=h:1,"})
+  void shouldRefuseAMalformedTextOfMembers(String text) {
+    assertThatThrownBy(() -> bind("RAFTLOG_MEMBERS=" + text))
+        .rootCause()
+        .hasMessageContaining("raftlog.members");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-", ".", "_"})
+  void shouldNameMembersInTheFormOfTheOwnId(String separator) {
+    String own = "orders" + separator + "0";
+
+    assertThat(
+            bind("RAFTLOG_ID=" + own, "RAFTLOG_MEMBERS_ORDERS0=h:1", "RAFTLOG_MEMBERS_ORDERS_1=h:2")
+                .members())
+        .isEqualTo(Map.of(own, "h:1", "orders" + separator + "1", "h:2"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {".order-events", "[order-events]"})
+  void shouldMergeAVariableWithTheFilesOptionsOfALog(String spelling) {
+    var log =
+        bind(
+                "RAFTLOG_LOGS_0=order-events",
+                "options" + spelling + ".append-timeout=1s",
+                "options" + spelling + ".max-producers=5",
+                "RAFTLOG_OPTIONS_ORDER_EVENTS_APPEND_TIMEOUT=2s")
+            .options()
+            .get("order-events");
+
+    assertThat(log.appendTimeout()).hasSeconds(2);
+    assertThat(log.maxProducers()).isEqualTo(5);
+  }
+
+  @Test
+  void shouldNotGuessBetweenTwoLogs() {
+    assertThat(bind("logs=a-b,ab", "RAFTLOG_OPTIONS_A_B_MAX_PRODUCERS=5").options())
+        .containsOnlyKeys("a-b");
+    assertThatThrownBy(() -> bind("logs=a-b,a.b", "RAFTLOG_OPTIONS_A_B_MAX_PRODUCERS=5"))
+        .rootCause()
+        .hasMessageContaining("may mean any of");
+  }
+
+  @Test
+  void shouldNameVariablesAndSystemPropertiesWithoutAnEffect() {
+    assertThat(
+            ignored(
+                "RAFTLOG_TLS_BUNDEL=secret",
+                "RAFTLOG_OPTIONS_OTHER_RETENTION_AGE=1",
+                "-Dtls.bundel=secret",
+                "-Din-memory=true",
+                "RAFTLOG_ID=a"))
+        .hasSize(3)
+        .asString()
+        .contains("RAFTLOG_TLS_BUNDEL", "RAFTLOG_OPTIONS_OTHER_RETENTION_AGE", "raftlog.tls.bundel")
+        .doesNotContain("secret");
+  }
+
+  @Test
+  void shouldLeaveVariablesOfOtherProgramsAndOfPlaceholdersAlone() {
+    String[] settings = {
+      "RAFTLOG_NODES=h", "RAFTLOG_TOKEN_FILE=f", "RAFTLOG_SERVICE_PORT_RAFT=1",
+          "RAFTLOG_PORT_7400_TCP_ADDR=h",
+      "RAFTLOG_MEMBERS_SERVICE_HOST=h", "RAFTLOG_MEMBERS_PORT=tcp://h:1", "RAFTLOG_SECRET=s",
+          "admin.token=${RAFTLOG_SECRET}"
+    };
+
+    assertThat(ignored(settings)).isEmpty();
+    assertThat(bind(settings).members()).isEmpty();
+    assertThat(bind(settings).admin().token()).isEqualTo("s");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10GB, 10240",
+    "10GiB, 10240",
+    "10 gib, 10240",
+    "10Gi, 10240",
+    "10G, 10240",
+    "1.5GB, 1536",
+    "1048576, 1"
+  })
+  void shouldReadSizesAsPeopleTypeThem(String size, long mebibytes) {
+    assertThat(bind("storage.disk-reserve-bytes=" + size).storage().diskReserveBytes().toBytes())
+        .isEqualTo(mebibytes << 20);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"10 gigs", "1,5GB", "1.5"})
+  void shouldShowTheFormOfASize(String size) {
+    assertThatThrownBy(() -> bind("defaults.cache-bytes=" + size))
+        .rootCause()
+        .hasMessageContaining("such as 500MB");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "defaults.retention.age=6M, minutes",
+    "options.a.retention.age=forever, retention=forever",
+    "RAFTLOG_DEFAULTS_RETENTION_MAX_BYTES=50, add a unit",
+    "RAFTLOG_OPTIONS_A_RETENTION_AGE=, is empty",
+    "RAFTLOG_TLS_BUNDLE=, is empty"
+  })
+  void shouldRefuseAValueThatCannotBeMeant(String setting, String advice) {
+    assertThatThrownBy(() -> retention(setting)).rootCause().hasMessageContaining(advice);
+  }
+
+  /** YAML reads a bare off as false, and on as true. */
+  @ParameterizedTest
+  @CsvSource({
+    "defaults.compression=off, OFF",
+    "defaults.compression=false, OFF",
+    "options.a.compression=true, ON",
+    "RAFTLOG_OPTIONS_A_COMPRESSION=on, ON",
+    "options.b.compression=off, AUTO"
+  })
+  void shouldTakeTheCompression(String setting, Compression expected) {
+    RaftLogProperties properties = bind("logs=a", setting);
+
+    assertThat(NodeBuilders.options("a", properties).compression()).isEqualTo(expected);
+  }
+
+  @Test
+  void shouldTakeMembersAsAList() {
+    assertThat(bind("members[0]=a=h:1", "members[1]=b=h:2").members())
+        .isEqualTo(Map.of("a", "h:1", "b", "h:2"));
+  }
+
+  @Test
+  void shouldKeepAllThatFitsWhenAFloorIsAddedToACeiling() {
+    assertThat(retention("defaults.retention.max-bytes=1GB", "options.a.retention.min-bytes=1KB"))
+        .returns(Retention.FOREVER.age(), Retention::age)
+        .returns(1L << 30, Retention::maxBytes);
+  }
+
+  @Test
+  void shouldMergeARetentionOptionByOption() {
+    assertThat(
+            retention(
+                "defaults.retention.age=7d",
+                "defaults.retention.held-bytes=5",
+                "options.a.retention.bytes=1KB"))
+        .isEqualTo(new Retention(WEEK, 1024, 5));
+    assertThat(retention("defaults.retention=needed", "options.a.retention.held-bytes=5"))
+        .isEqualTo(Retention.NEEDED.withHeldBytes(5));
+    assertThatThrownBy(() -> retention("defaults.retention.held-bytes=5"))
+        .hasMessageContaining("needs age");
+  }
+
+  @Test
+  void shouldLetARetentionsWordAndItsOptionsReplaceEachOther() {
+    assertThat(retention("defaults.retention.age=7d", "options.a.retention=forever"))
+        .isEqualTo(Retention.FOREVER);
+    assertThat(retention("defaults.retention=FOREVER", "options.a.retention.age=7d"))
+        .isEqualTo(Retention.ofAge(WEEK));
+    assertThat(retention("options.a.retention.age=7d", "RAFTLOG_OPTIONS_A_RETENTION=needed"))
+        .isEqualTo(Retention.NEEDED);
+    assertThat(retention("defaults.retention=forever", "RAFTLOG_DEFAULTS_RETENTION_AGE=7"))
+        .isEqualTo(Retention.ofAge(WEEK));
+    assertThatThrownBy(() -> retention("defaults.retention=7d"))
+        .rootCause()
+        .hasMessageContaining("retention.age=7d");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "RAFTLOG_OPTIONS_A_RETENTION_MAX_BYTES=1GB",
+        "--options.a.retention.age=",
+        "options.a.retention.age=1d"
+      })
+  void shouldNotEndForeverByAccident(String option) {
+    assertThatThrownBy(
+            () -> retention("defaults.retention.age=7d", "options.a.retention=forever", option))
+        .rootCause()
+        .hasMessageContaining("forever or needed, and also has");
+  }
+
+  @Test
+  void shouldTellACeilingFromAFloor() {
+    assertThat(retention("defaults.retention.age=7d", "options.a.retention.max-bytes=50GB"))
+        .isEqualTo(Retention.ofAge(WEEK).withMaxBytes(50L << 30));
+    assertThat(retention("defaults.retention.max-bytes=1KB")).isEqualTo(Retention.ofMaxBytes(1024));
+    assertThat(retention("defaults.retention.max-bytes=1KB", "options.a.retention=forever"))
+        .isEqualTo(Retention.FOREVER);
+    assertThat(retention("defaults.retention.bytes=2KB", "options.a.retention.min-bytes=1KB"))
+        .isEqualTo(Retention.ofMinBytes(1024));
+    assertThatThrownBy(
+            () -> retention("defaults.retention.bytes=2KB", "defaults.retention.min-bytes=1KB"))
+        .rootCause()
+        .hasMessageContaining("older name");
+  }
+
+  @Test
+  void shouldPassOnThatANodeLeadsOnlyIfItMust() {
+    RaftLogNode.Builder builder =
+        NodeBuilders.from(bind("in-memory=true", "RAFTLOG_LEADS_ONLY_IF_IT_MUST=true"), null, null);
+
+    assertThat(builder).hasFieldOrPropertyWithValue("leadsOnlyIfItMust", true);
+  }
+}
