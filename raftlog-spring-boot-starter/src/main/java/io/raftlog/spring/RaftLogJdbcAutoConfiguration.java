@@ -45,6 +45,7 @@ public final class RaftLogJdbcAutoConfiguration {
 
   @Bean
   @Lazy(false)
+  @DependsOnDatabaseInitialization // Otherwise a lazy Flyway would find our tables in its schema.
   ApplicationDatabase raftLogApplicationDatabase(DataSource dataSource, AddedProperties added) {
     return new ApplicationDatabase(dataSource, added.jdbc());
   }

@@ -1,5 +1,8 @@
 package io.raftlog.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import jakarta.persistence.PostUpdate;
+import org.junit.jupiter.api.Test;
 import io.raftlog.junit.RaftLogCluster;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
@@ -23,6 +26,12 @@ class JpaListenerTest extends TransactionalListenerTest {
   static class Invoice {
     @Id UUID id = UUID.randomUUID();
     String item;
+    transient Runnable onUpdate = () -> {};
+
+    @PostUpdate
+    void updated() {
+      onUpdate.run();
+    }
   }
 
   private final LocalContainerEntityManagerFactoryBean factory =
@@ -47,5 +56,26 @@ class JpaListenerTest extends TransactionalListenerTest {
     Invoice invoice = new Invoice();
     invoice.item = item;
     SharedEntityManagerCreator.createSharedEntityManager(factory.getObject()).persist(invoice);
+  }
+
+
+  @Test
+  void shouldAddToTheOutboxFromACallbackOfTheFlushInTheCommit() {
+    try (var context = database.start(cluster.leader(), new Object())) {
+      RaftLogOutbox outbox = context.getBean(RaftLogOutbox.class);
+      var entities = SharedEntityManagerCreator.createSharedEntityManager(factory.getObject());
+      Invoice created = new Invoice();
+      database.commit(() -> entities.persist(created));
+
+      database.commit(
+          () -> {
+            Invoice invoice = entities.find(Invoice.class, created.id);
+            invoice.item = "tea";
+            invoice.onUpdate = () -> outbox.add("billed", invoice.item);
+          });
+
+      awaitRecords("billed", "tea");
+      assertThat(database.items()).containsExactly("tea");
+    }
   }
 }

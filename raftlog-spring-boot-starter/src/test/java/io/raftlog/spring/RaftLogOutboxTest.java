@@ -1,5 +1,16 @@
 package io.raftlog.spring;
 
+import static org.assertj.core.api.Assertions.catchThrowable;
+import java.util.concurrent.atomic.AtomicReference;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.boot.jdbc.init.DataSourceScriptDatabaseInitializer;
+import org.springframework.boot.sql.init.DatabaseInitializationSettings;
+import org.springframework.boot.sql.init.dependency.DatabaseInitializationDependencyConfigurer;
+import org.springframework.context.annotation.Import;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -161,4 +172,95 @@ class RaftLogOutboxTest {
     start("jdbc.initialize-schema=always").close();
     assertThat(database.jdbc.queryForList(tables)).isNotEmpty();
   }
+
+
+  @Test
+  void shouldRejectATransactionOfAnotherDataSourceThatHasReadThePrimaryOne() {
+    try (var archive = new TestDatabase();
+        var context = start()) {
+      RaftLogOutbox outbox = context.getBean(RaftLogOutbox.class);
+      Runnable lookUpAndAdd =
+          () -> {
+            database.items();
+            outbox.add("test", "a");
+          };
+      assertThatThrownBy(() -> archive.commit(lookUpAndAdd))
+          .hasMessageContaining("without a transaction on the primary DataSource");
+
+      database.commit(() -> archive.commit(lookUpAndAdd));
+      awaitRecords("test", "a");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldRejectACompletedTransactionAroundOneOfAnotherDataSource(boolean rollsBack) {
+    try (var archive = new TestDatabase();
+        var context = start()) {
+      RaftLogOutbox outbox = context.getBean(RaftLogOutbox.class);
+      AtomicReference<Throwable> thrown = new AtomicReference<>();
+      TransactionSynchronization eventListener =
+          new TransactionSynchronization() {
+            @Override
+            public void afterCompletion(int status) {
+              thrown.set(catchThrowable(() -> archive.commit(() -> outbox.add("test", "lost"))));
+            }
+          };
+      new TransactionTemplate(database.manager)
+          .executeWithoutResult(
+              status -> {
+                TransactionSynchronizationManager.registerSynchronization(eventListener);
+                if (rollsBack) {
+                  status.setRollbackOnly();
+                }
+              });
+
+      assertThat(thrown.get()).hasMessageContaining("has completed");
+      assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+    }
+  }
+
+  @Test
+  void shouldAcceptANewTransactionAfterTheCommit() {
+    try (var context = start()) {
+      RaftLogOutbox outbox = context.getBean(RaftLogOutbox.class);
+      TransactionTemplate separate = new TransactionTemplate(database.manager);
+      separate.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+      database.commit(
+          () ->
+              TestDatabase.afterCommit(
+                  () -> separate.executeWithoutResult(status -> outbox.add("test", "a"))));
+
+      awaitRecords("test", "a");
+    }
+  }
+
+  @Test
+  void shouldCreateTablesAfterALazyMigration() {
+    var migration =
+        new DataSourceScriptDatabaseInitializer(database, new DatabaseInitializationSettings()) {
+          @Override
+          public boolean initializeDatabase() {
+            database.jdbc.execute(
+                "CREATE TABLE earlier AS SELECT table_name FROM information_schema.tables WHERE table_name LIKE 'RAFTLOG%'");
+            return true;
+          }
+        };
+    Contexts.start(
+            context -> {
+              context.getBeanFactory().registerSingleton("node", cluster.leader());
+              context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor());
+              context.registerBean(DataSourceScriptDatabaseInitializer.class, () -> migration);
+              context.register(Migrations.class);
+              database.addTo(context);
+            },
+            "jdbc.initialize-schema=always")
+        .close();
+
+    assertThat(database.jdbc.queryForList("SELECT * FROM earlier")).isEmpty();
+    assertThat(database.jdbc.queryForList("SELECT * FROM raftlog_outbox")).isEmpty();
+  }
+
+  @Import(DatabaseInitializationDependencyConfigurer.class)
+  static class Migrations {}
 }

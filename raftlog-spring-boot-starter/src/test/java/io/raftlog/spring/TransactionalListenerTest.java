@@ -33,7 +33,7 @@ import org.springframework.util.Assert;
 class TransactionalListenerTest {
   private final Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
   final TestDatabase database = new TestDatabase();
-  private TestCluster cluster;
+  TestCluster cluster;
 
   @BeforeEach
   void useCluster(TestCluster started) {
@@ -45,7 +45,7 @@ class TransactionalListenerTest {
     database.close();
   }
 
-  private void awaitRecords(String log, String... texts) {
+  void awaitRecords(String log, String... texts) {
     cluster.awaitAsserted(
         () -> assertThat(Application.texts(cluster.records(log))).containsExactly(texts));
   }

@@ -1,5 +1,8 @@
 package io.raftlog.spring.internal.transactions;
 
+import org.springframework.core.PriorityOrdered;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import io.raftlog.Message;
 import io.raftlog.jdbc.Outbox;
 import java.time.Instant;
@@ -28,53 +31,117 @@ public final class CurrentTransaction {
     }
   }
 
+  /** A thread-bound resource that marks a connection whose transaction has ended. */
+  private record Completed(Object connectionHolder) {}
+
   /**
-   * Marks a transaction whose commit has begun. In an afterCommit callback, Spring still reports an
-   * active transaction, although it will not commit again.
+   * Sets the {@link Completed} mark before any other callback runs. The mark must not be set
+   * earlier, because JPA flushes inside the commit and its entity callbacks may add rows.
    */
-  private enum CommitMarker implements TransactionExecutionListener, TransactionSynchronization {
-    INSTANCE;
+  private record MarkCompleted(TransactionExecution transaction, Completed mark)
+      implements TransactionSynchronization, PriorityOrdered {
+    @Override
+    public int getOrder() {
+      return HIGHEST_PRECEDENCE;
+    }
 
     @Override
-    public void beforeCommit(TransactionExecution transaction) {
-      if (transaction.isNewTransaction()
-          && TransactionSynchronizationManager.isSynchronizationActive()) {
-        TransactionSynchronizationManager.registerSynchronization(this);
+    public void afterCommit() {
+      TransactionSynchronizationManager.bindResource(transaction, mark);
+    }
+
+    @Override
+    public void afterCompletion(int status) {
+      if (!TransactionSynchronizationManager.hasResource(transaction)) {
+        TransactionSynchronizationManager.bindResource(transaction, mark);
       }
+    }
+  }
+
+  /**
+   * Marks the connection while the callbacks of a completed transaction run. During that time
+   * Spring still reports an active transaction, although it will not commit again.
+   */
+  private record CompletionListener(DataSource dataSource) implements TransactionExecutionListener {
+    @Override
+    public void beforeCommit(TransactionExecution transaction) {
+      Object holder = TransactionSynchronizationManager.getResource(dataSource);
+      if (holder != null
+          && transaction.isNewTransaction()
+          && TransactionSynchronizationManager.isSynchronizationActive()) {
+        TransactionSynchronizationManager.registerSynchronization(
+            new MarkCompleted(transaction, new Completed(holder)));
+      }
+    }
+
+    @Override
+    public void beforeRollback(TransactionExecution transaction) {
+      beforeCommit(transaction);
+    }
+
+    @Override
+    public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+      TransactionSynchronizationManager.unbindResourceIfPossible(transaction);
+    }
+
+    @Override
+    public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
+      afterCommit(transaction, failure);
+    }
+  }
+
+  /** Exposes Spring's protected test for a JDBC transaction on a data source. */
+  private static final class JdbcTransactions extends DataSourceTransactionManager {
+    private static final long serialVersionUID = 1;
+
+    JdbcTransactions(DataSource dataSource) {
+      super(dataSource);
+    }
+
+    boolean isActive() {
+      return isExistingTransaction(doGetTransaction());
     }
   }
 
   private final DataSource dataSource;
   private final JdbcTemplate jdbc;
+  private final JdbcTransactions jdbcTransactions;
 
   public CurrentTransaction(DataSource dataSource, Iterable<PlatformTransactionManager> managers) {
     this.dataSource = dataSource;
     jdbc = new JdbcTemplate(dataSource);
+ jdbcTransactions = new JdbcTransactions(dataSource);
     for (PlatformTransactionManager manager : managers) {
       if (manager instanceof ConfigurableTransactionManager configurable) {
         // Copy the list, because running transactions may be iterating over it.
         var listeners = new ArrayList<>(configurable.getTransactionExecutionListeners());
-        listeners.add(CommitMarker.INSTANCE);
+        listeners.add(0, new CompletionListener(dataSource));
         configurable.setTransactionExecutionListeners(listeners);
       }
     }
   }
 
   public void checkWritable() {
-    Assert.state(
-        TransactionSynchronizationManager.isActualTransactionActive()
-            && TransactionSynchronizationManager.hasResource(dataSource),
-        "cannot add to the outbox without a transaction on the primary DataSource; call it from a"
-            + " @Transactional method, or use the RaftLogTemplate");
+    Object holder = TransactionSynchronizationManager.getResource(dataSource);
+    Assert.state(TransactionSynchronizationManager.isActualTransactionActive() && isTransactional(holder),
+        "cannot add to the outbox without a transaction on the primary DataSource; call it from a @Transactional method that uses the transaction manager of that DataSource, or use the RaftLogTemplate");
     Assert.state(
         TransactionSynchronizationManager.isSynchronizationActive()
-            && !TransactionSynchronizationManager.getSynchronizations()
-                .contains(CommitMarker.INSTANCE),
-        "cannot add to the outbox after the transaction has completed; add the message before the"
-            + " commit, for example in TransactionPhase.BEFORE_COMMIT");
+            && !TransactionSynchronizationManager.getResourceMap().containsValue(new Completed(holder)),
+        "cannot add to the outbox after the transaction has completed; add the message before the commit, for example in TransactionPhase.BEFORE_COMMIT");
     Assert.state(
         !TransactionSynchronizationManager.isCurrentTransactionReadOnly(),
         "cannot add to the outbox in a read-only transaction; remove readOnly = true");
+  }
+
+  /**
+   * A bound connection does not prove a transaction. In a transaction of another data source, a
+   * JdbcTemplate binds the connection that it has used, and nothing ever commits it. Spring flags
+   * such a connection as synchronized, which the JPA and Hibernate managers do not.
+   */
+  private boolean isTransactional(@Nullable Object holder) {
+    return holder instanceof ConnectionHolder connection
+        && (!connection.isSynchronizedWithTransaction() || jdbcTransactions.isActive());
   }
 
   public UUID add(Outbox outbox, Message message, @Nullable Instant due) {
