@@ -112,8 +112,7 @@ public final class RaftLogAutoConfiguration {
         () -> {
           Assert.isTrue(
               context.getBeanNamesForType(RaftLogNode.class, true, false).length == 0,
-              "raftlog.servers makes this instance a client, but it has a RaftLogNode bean; add"
-                  + " @ConditionalOnRaftLogMember to that bean");
+              "raftlog.servers makes this instance a client, but it has a RaftLogNode bean; add @ConditionalOnRaftLogMember to that bean");
           return ClientBuilders.start(
               properties, added.client(), context.getEnvironment(), bundles);
         });
@@ -248,8 +247,7 @@ public final class RaftLogAutoConfiguration {
       RaftLogs logs, RaftLogProperties properties, BundleCertificates bundles) {
     if (!(logs instanceof RaftLogNode node)) {
       LOG.info(
-          "client={} ignores raftlog.admin.enabled=true, because only members have an admin"
-              + " endpoint",
+          "client={} ignores raftlog.admin.enabled=true, because only members have an admin endpoint",
           logs.id());
       return null;
     }

@@ -251,8 +251,7 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
         beans.getBeanProvider(ListenerTransactions.class).getIfAvailable();
     if (transactions == null) {
       throw new IllegalStateException(
-          "transactional needs spring-jdbc and a single or primary DataSource; add"
-              + " spring-boot-starter-jdbc or spring-boot-starter-data-jpa");
+          "transactional needs spring-jdbc and a single or primary DataSource; add spring-boot-starter-jdbc or spring-boot-starter-data-jpa");
     }
     return transactions;
   }

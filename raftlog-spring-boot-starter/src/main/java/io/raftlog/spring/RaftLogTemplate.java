@@ -297,9 +297,7 @@ public final class RaftLogTemplate implements AutoCloseable {
           int pending = producer.pending();
           if (pending > 0) {
             LOG.warn(
-                "node={} log={} the RaftLogTemplate is closing with {} unacknowledged append(s),"
-                    + " whose records may be lost; to wait longer than {} ms, raise"
-                    + " raftlog.shutdown-timeout",
+                "node={} log={} the RaftLogTemplate is closing with {} unacknowledged append(s), whose records may be lost; to wait longer than {} ms, raise raftlog.shutdown-timeout",
                 node.id(),
                 logId,
                 pending,

@@ -42,11 +42,9 @@ public final class StartFailureAnalyzer implements FailureAnalyzer {
     return switch (reason) {
       case BAD_ADDRESS, MEMBERS_DIFFER -> "Check raftlog.members.";
       case ADDRESS_IN_USE ->
-          "Check raftlog.id, raftlog.members and raftlog.transport.bind-address, or stop the"
-              + " process that is using the address. In a test, set raftlog.in-memory=true.";
+          "Check raftlog.id, raftlog.members and raftlog.transport.bind-address, or stop the process that is using the address. In a test, set raftlog.in-memory=true.";
       case DIRECTORY_LOCKED ->
-          "Give each node its own raftlog.data, or stop the other process. In a test, set"
-              + " raftlog.in-memory=true.";
+          "Give each node its own raftlog.data, or stop the other process. In a test, set raftlog.in-memory=true.";
       case WRONG_NODE -> "Check raftlog.id and raftlog.data.";
       case WRONG_CLUSTER ->
           "Check raftlog.data and raftlog.cluster, which defaults to spring.application.name.";

@@ -91,8 +91,7 @@ final class ListenerArguments {
     }
     Assert.isTrue(
         !readers.isEmpty() && payloads <= 1,
-        "it must take a payload, a LogRecord, or both; other parameters need @RaftLogKey or"
-            + " @RaftLogHeader");
+        "it must take a payload, a LogRecord, or both; other parameters need @RaftLogKey or @RaftLogHeader");
   }
 
   boolean takesBatch() {

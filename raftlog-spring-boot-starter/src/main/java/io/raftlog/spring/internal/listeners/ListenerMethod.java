@@ -67,8 +67,7 @@ public record ListenerMethod(
     Assert.isTrue(
         CompletionStage.class.isAssignableFrom(method.getReturnType())
             || (method.getReturnType() == void.class && !isAsync(method, type)),
-        "it must return a CompletionStage, or be void and not @Async: a record is committed when"
-            + " the method is done");
+        "it must return a CompletionStage, or be void and not @Async: a record is committed when the method is done");
     String log = names.apply(annotation.log());
     String deadLetterLog = names.apply(annotation.deadLetterLog());
     TypeRules rules =
@@ -156,8 +155,7 @@ public record ListenerMethod(
       Assert.isTrue(!subscription.isEmpty(), "transactional needs a subscription");
       Assert.isTrue(
           method.getReturnType() == void.class,
-          "a transactional listener must be void, because work on another thread is outside its"
-              + " transaction");
+          "a transactional listener must be void, because work on another thread is outside its transaction");
     }
     if (concurrency > 1) {
       Assert.isTrue(!subscription.isEmpty(), "concurrency needs a subscription");
@@ -171,8 +169,7 @@ public record ListenerMethod(
           annotation.attempts() == 0
               && annotation.retryOn().length == 0
               && annotation.noRetryOn().length == 0,
-          "each of attempts, retryOn and noRetryOn needs a deadLetterLog: without one, a record is"
-              + " retried indefinitely");
+          "each of attempts, retryOn and noRetryOn needs a deadLetterLog: without one, a record is retried indefinitely");
     } else {
       Names.checkLog("deadLetterLog", deadLetterLog);
       Assert.isTrue(!subscription.isEmpty(), "deadLetterLog needs a subscription");

@@ -172,8 +172,7 @@ public final class ListenerSearch {
       }
     } catch (IOException e) {
       LOG.warn(
-          "cannot search {} for listeners; the listener of a lazy bean will start only when that"
-              + " bean is created",
+          "cannot search {} for listeners; the listener of a lazy bean will start only when that bean is created",
           files,
           e);
     }

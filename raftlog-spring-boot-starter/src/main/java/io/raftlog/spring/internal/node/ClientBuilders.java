@@ -134,8 +134,7 @@ public final class ClientBuilders {
   public static ClientAccess access(RaftLogProperties.Serve serve, @Nullable ClientAccess bean) {
     Assert.isTrue(
         countSet(serve.rulesFile(), serve.token(), serve.tokenFile()) == (bean == null ? 1 : 0),
-        "raftlog.serve.address needs exactly one of raftlog.serve.rules-file, raftlog.serve.token,"
-            + " raftlog.serve.token-file and a ClientAccess bean");
+        "raftlog.serve.address needs exactly one of raftlog.serve.rules-file, raftlog.serve.token, raftlog.serve.token-file and a ClientAccess bean");
     if (bean != null) {
       return bean;
     }

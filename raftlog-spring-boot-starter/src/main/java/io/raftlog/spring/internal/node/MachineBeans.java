@@ -44,8 +44,7 @@ public final class MachineBeans implements BeanFactoryPostProcessor {
         check(
             state.isPrototype(),
             name,
-            "it must be a prototype bean, because the node needs a new instance for each empty"
-                + " state");
+            "it must be a prototype bean, because the node needs a new instance for each empty state");
         state.setAutowireCandidate(false); // An injected instance would stay empty for ever.
         ((BeanDefinitionRegistry) beans)
             .registerBeanDefinition(name + ".replicated", definition(beans, name, type));

@@ -57,8 +57,7 @@ public final class NodeBuilders {
       Assert.isTrue(
           Stream.of("io.raftlog.rocksdb.RocksDbStorage", "org.rocksdb.RocksDB")
               .allMatch(name -> ClassUtils.isPresent(name, NodeBuilders.class.getClassLoader())),
-          "a member needs raftlog-storage-rocksdb and RocksDB, which this application excludes; add"
-              + " them, or set raftlog.servers in place of raftlog.id");
+          "a member needs raftlog-storage-rocksdb and RocksDB, which this application excludes; add them, or set raftlog.servers in place of raftlog.id");
       node = RaftLogNode.builder(id).cluster(cluster);
       properties.members().forEach(node::member);
       node.transport(transport(properties, bundles))
@@ -126,9 +125,7 @@ public final class NodeBuilders {
       set(kept, given -> options.retention(retention(given)));
       if (kept != null && Duration.ZERO.equals(kept.age()) && kept.minBytes() == null) {
         LOG.warn(
-            "log={} has a retention with an age of 0, so it keeps only what durable subscriptions"
-                + " need. Set retention=forever for no limit, or retention=needed if this is"
-                + " intended",
+            "log={} has a retention with an age of 0, so it keeps only what durable subscriptions need. Set retention=forever for no limit, or retention=needed if this is intended",
             log);
       }
       return options.build();

@@ -231,9 +231,7 @@ public final class PayloadReader {
     }
     if (rules.unknown() == UnknownTypes.DEFAULT && isFirst(name)) {
       LOG.warn(
-          "a listener for {} receives records of the different type {}; set"
-              + " raftlog.listener.unknown-types, or list the accepted types in @RaftLogType on the"
-              + " class",
+          "a listener for {} receives records of the different type {}; set raftlog.listener.unknown-types, or list the accepted types in @RaftLogType on the class",
           type.getTypeName(),
           cut(name));
     }

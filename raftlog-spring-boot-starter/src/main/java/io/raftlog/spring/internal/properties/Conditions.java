@@ -27,8 +27,7 @@ public final class Conditions {
     ConditionOutcome outcome(Binder properties) {
       return isClient(properties)
           ? ConditionOutcome.noMatch(
-              "raftlog.servers makes this instance a client. Inject RaftLogs instead of"
-                  + " RaftLogNode, or add @ConditionalOnRaftLogMember to your bean")
+              "raftlog.servers makes this instance a client. Inject RaftLogs instead of RaftLogNode, or add @ConditionalOnRaftLogMember to your bean")
           : ConditionOutcome.match();
     }
   }

@@ -62,8 +62,7 @@ public final class PropertiesBinding extends AbstractBindHandler {
     if (!isAdded(target)) {
       for (String origin : sources.ignored()) {
         LOG.warn(
-            "{} is ignored: it is not a raftlog property, or refers to a log that is not in"
-                + " raftlog.logs",
+            "{} is ignored: it is not a raftlog property, or refers to a log that is not in raftlog.logs",
             origin);
       }
       sources.doubts().forEach(LOG::warn);

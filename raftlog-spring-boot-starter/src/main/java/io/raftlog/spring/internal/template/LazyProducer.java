@@ -230,8 +230,7 @@ public final class LazyProducer {
       String taken = id();
       idNumber++;
       LOG.warn(
-          "log={} another client has taken the producer id {}, so this client continues as {}. Give"
-              + " each client on a host its own raftlog.client.id",
+          "log={} another client has taken the producer id {}, so this client continues as {}. Give each client on a host its own raftlog.client.id",
           log.id(),
           taken,
           id());

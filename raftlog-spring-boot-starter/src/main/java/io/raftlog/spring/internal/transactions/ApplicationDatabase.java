@@ -68,8 +68,7 @@ public final class ApplicationDatabase implements SmartInitializingSingleton {
       } catch (SQLException e) {
         throw new StartFailure(
             "cannot create raftlog's tables: " + e.getMessage(),
-            "Check the database, or create the tables yourself and set"
-                + " raftlog.jdbc.initialize-schema=never.",
+            "Check the database, or create the tables yourself and set raftlog.jdbc.initialize-schema=never.",
             e);
       }
     }
@@ -100,8 +99,7 @@ public final class ApplicationDatabase implements SmartInitializingSingleton {
   List<FirstRow> firstRows() {
     JdbcTemplate jdbc = new JdbcTemplate(dataSource);
     String select =
-        "SELECT log, name, GREATEST(added, due) < CURRENT_TIMESTAMP - INTERVAL '30' SECOND FROM"
-            + " raftlog_outbox";
+        "SELECT log, name, GREATEST(added, due) < CURRENT_TIMESTAMP - INTERVAL '30' SECOND FROM raftlog_outbox";
     String first = " ORDER BY log, name, due, n FETCH FIRST ROW ONLY";
     String nextName = select + " WHERE log = ? AND name > ?" + first;
     String nextLog = select + " WHERE log > ?" + first;

@@ -83,12 +83,10 @@ public final class SpringTransactions implements ListenerTransactions {
     }
     Assert.isTrue(
         !ESCAPING_PROPAGATIONS.contains(declared.getPropagationBehavior()),
-        "@Transactional with REQUIRES_NEW, NOT_SUPPORTED or NEVER leaves the listener's"
-            + " transaction; use the default propagation");
+        "@Transactional with REQUIRES_NEW, NOT_SUPPORTED or NEVER leaves the listener's transaction; use the default propagation");
     Assert.isTrue(
         declared.getIsolationLevel() <= TransactionDefinition.ISOLATION_READ_COMMITTED,
-        "a transactional listener runs at READ_COMMITTED; remove the isolation level from"
-            + " @Transactional, and lock rows instead");
+        "a transactional listener runs at READ_COMMITTED; remove the isolation level from @Transactional, and lock rows instead");
     String qualifier = Objects.requireNonNullElse(declared.getQualifier(), "");
     Assert.isTrue(
         qualifier.isEmpty()
