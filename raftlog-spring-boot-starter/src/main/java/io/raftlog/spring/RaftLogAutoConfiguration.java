@@ -175,7 +175,7 @@ public final class RaftLogAutoConfiguration {
       Environment environment,
       Observations observations) {
     boolean isClient = node instanceof RaftLogClient;
-    // No member's id has an "@", so a client never fences the member on its host.
+    // Member ids cannot contain "@", so a client never fences the producer of a member on its host.
     String application =
         isClient ? environment.getProperty("spring.application.name", "client") + "@" : "";
     String producerId =

@@ -179,8 +179,7 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
     for (String name : names) {
       addBean(name, () -> beans.getBean(name), search.listenersOf(name));
     }
-    // For lazy beans that the search has missed. Added last, so it gets the proxy of a bean that
-    // has one.
+    // This post-processor finds the listeners of lazy beans that the search has missed. It is added last, so that it receives a bean's proxy instead of its target.
     beans.addBeanPostProcessor(
         new BeanPostProcessor() {
           @Override

@@ -36,8 +36,7 @@ final class NodeReport {
   private final @Nullable OutboxReports outbox;
 
   /**
-   * The logs that a client's application has opened. A report must open no other: that one would
-   * count for the client's readiness from then on.
+   * The logs that a client's application has opened. A report must not open another log, because every open log affects the client's readiness.
    */
   private final Map<String, RaftLog> openedLogs = new ConcurrentHashMap<>();
 
@@ -51,7 +50,7 @@ final class NodeReport {
     this.listeners = listeners;
     this.outbox = outbox;
     if (!(node instanceof RaftLogNode)) {
-      var unused = node.observe((log, usage) -> opened(log)); // ends with the client
+      var unused = node.observe((log, usage) -> opened(log)); // Closed with the client.
     }
   }
 
@@ -65,7 +64,7 @@ final class NodeReport {
     };
   }
 
-  /** Takes the status from the details, so that the two agree. */
+  /** Derives the health status from the details, so that both describe the same moment. */
   <H> H health(BiFunction<String, Map<String, Object>, H> builder) {
     Map<String, Object> details = describe(log -> summaryOf(log.id(), log.status()));
     if (Objects.equals(details.get("alive"), false)) {
@@ -124,7 +123,7 @@ final class NodeReport {
     return node instanceof RaftLogNode;
   }
 
-  /** A log may be deleted at any time. */
+  /** Finds a log without opening it on a client. Empty if the log has just been deleted. */
   Optional<RaftLog> findLog(String id) {
     if (isMember()) {
       return node.findLog(id);

@@ -21,8 +21,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
  * Decides whether the instance is alive and ready, for the probes, the health component, the
  * metrics and the log. Thread-safe.
  *
- * <p>A member answers for itself. A client does not know which logs its application needs, so the
- * {@link RaftLog} beans count too.
+ * <p>A member's health is that of its node. A client does not know which logs its application needs, so this class also checks the logs of the {@link RaftLog} beans.
  */
 public final class InstanceHealth implements SmartInitializingSingleton {
   private static final Logger LOG = LoggerFactory.getLogger(InstanceHealth.class);
@@ -50,7 +49,7 @@ public final class InstanceHealth implements SmartInitializingSingleton {
     }
   }
 
-  /** Logs each new fault, until the client is closed. No event tells that a log is absent. */
+  /** Logs each new problem until the client is closed. Polls, because no event reports a missing log. */
   private void watch(List<String> logged) {
     List<String> ended = endedLogs();
     List<String> faults = ended.isEmpty() ? absentLogs() : ended;
@@ -71,7 +70,7 @@ public final class InstanceHealth implements SmartInitializingSingleton {
         .execute(() -> watch(faults));
   }
 
-  /** A client outlives a cluster that is formed anew or restored, but its injected logs do not. */
+  /** A client reconnects to a cluster that was bootstrapped again or restored, but its RaftLog beans fail permanently. */
   private List<String> endedLogs() {
     return neededLogs.stream()
         .flatMap(log -> log.status().failure().stream())
@@ -79,7 +78,7 @@ public final class InstanceHealth implements SmartInitializingSingleton {
         .toList();
   }
 
-  /** A log that is served is present: the member's list of names may be a moment behind. */
+  /** A ready log exists even if it is not listed yet, because the member's list of logs may be stale. */
   private List<String> absentLogs() {
     if (!(node instanceof RaftLogClient client) || client.member().isEmpty()) {
       return List.of();
@@ -119,7 +118,7 @@ public final class InstanceHealth implements SmartInitializingSingleton {
         .or(() -> absentLogs().stream().findFirst());
   }
 
-  /** {@return the node, or the client with the answers of this class} */
+  /** {@return the node, or a view of the client that reports the liveness and readiness of this class} */
   public RaftLogs forMetrics() {
     return node instanceof RaftLogClient ? new JudgedClient() : node;
   }

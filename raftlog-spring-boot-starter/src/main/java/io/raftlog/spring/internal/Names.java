@@ -2,7 +2,7 @@ package io.raftlog.spring.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** Checks the names of logs, producers and subscriptions at the start, before their first use. */
+/** Checks the names of logs, producers and subscriptions at startup, before their first use. */
 public final class Names {
   private static final int MAX_BYTES = 255;
 

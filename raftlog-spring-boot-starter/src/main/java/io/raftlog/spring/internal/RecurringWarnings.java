@@ -31,7 +31,7 @@ public final class RecurringWarnings {
     this.afterInterval = afterInterval;
   }
 
-  /** Adds an event. The line receives the number of events that it reports. */
+  /** Adds an event. {@code line} writes the log line, given the number of events that it covers. */
   public void add(Object kind, LongConsumer line) {
     add(kind, 1, line);
   }

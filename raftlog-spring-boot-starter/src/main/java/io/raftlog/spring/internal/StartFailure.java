@@ -20,8 +20,7 @@ public final class StartFailure extends IllegalStateException {
   }
 
   /**
-   * Runs a step that is built from properties. It must not call the application's code, whose stack
-   * trace is needed.
+   * Runs a startup step, and reports its failure as a mistake in the properties. The step must not call application code, because the report hides the stack trace.
    */
   public static <T> T ofProperties(Supplier<T> step) {
     try {

@@ -8,7 +8,7 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.diagnostics.FailureAnalyzer;
 
 /**
- * Reports a failed start by its cause and remedy. Spring Boot then logs the stack trace only at
+ * Reports a failed startup with its cause and the action to take. Spring Boot then logs the stack trace only at
  * DEBUG.
  */
 public final class StartFailureAnalyzer implements FailureAnalyzer {

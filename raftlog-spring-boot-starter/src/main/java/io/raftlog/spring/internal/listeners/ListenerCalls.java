@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Calls a listener's method, counts the outcomes, and knows the calls in progress. Any thread. */
+/** Calls a listener's method, counts the results, and tracks the calls in flight. Thread-safe. */
 public final class ListenerCalls {
   private static final Logger LOG = LoggerFactory.getLogger(ListenerCalls.class);
 
@@ -139,7 +139,7 @@ public final class ListenerCalls {
     return failures.get();
   }
 
-  /** Describes the failure at an offset, of which the caller knows only the class. */
+  /** Describes the failure at an offset, adding the reason if the record could not be converted. */
   String problemAt(long offset, String failure) {
     UnconvertibleException last = lastUnconvertible;
     if (last != null && last.offset == offset && failure.equals(last.getClass().getName())) {
@@ -156,7 +156,7 @@ public final class ListenerCalls {
     return callers.containsKey(Thread.currentThread());
   }
 
-  /** Atomic with the end of a call: afterwards the node's thread does other work. */
+  /** Interrupts the calls in flight. A thread is never interrupted after its call has ended, because the node reuses it for other work. */
   public void interrupt() {
     for (Thread caller : callers.keySet()) {
       callers.computeIfPresent(

@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one listener on its log, which may be created later, or deleted and created again. With a
+ * Keeps one listener consuming its log, which may be created later, or deleted and created again. With a
  * subscription, {@link RaftLog#consume} calls the method; without one, this loop does. Owned by the
  * thread in {@link #run}; any thread may stop it or ask for its status.
  */
@@ -49,10 +49,10 @@ public final class ListenerLoop implements Runnable {
   private static final Duration POLL = Duration.ofMillis(100);
   private static final long POLLS_PER_WARNING = 600;
 
-  /** A client knows no log until it has reached a member, which is no reason for a warning. */
+  /** Delays a client's first warning, because a client knows no logs until it has connected. */
   private static final long POLLS_TO_CONNECT = 100;
 
-  /** A cluster that works commits much sooner; one that does not must not delay a shutdown. */
+  /** Limits the wait for the last commit, so that an unavailable cluster cannot delay a shutdown. */
   private static final int POLLS_FOR_LAST_COMMIT = 20;
 
   /** Unwinds the thread after a stop. */
@@ -77,7 +77,7 @@ public final class ListenerLoop implements Runnable {
   private @Nullable RaftLog lastLog;
   private long failedStarts;
 
-  /** The next record of a listener without a subscription; -1 for the earliest that is retained. */
+  /** The next offset of a listener without a subscription, or -1 for the first retained record. */
   private long offset;
 
   public ListenerLoop(
@@ -186,7 +186,7 @@ public final class ListenerLoop implements Runnable {
     }
   }
 
-  /** Attaches the listener if this is its log. Any thread. */
+  /** Attaches the listener if it consumes the given log. May be called on any thread. */
   public void attach(RaftLog log) {
     try {
       if (log.id().equals(listener.log())) {
@@ -370,7 +370,7 @@ public final class ListenerLoop implements Runnable {
     }
   }
 
-  /** Returns when the method has handled the records. After a failure they come one by one. */
+  /** Retries until the method has handled the records. A failed batch is redelivered one record at a time. */
   private void deliver(List<LogRecord> batch) throws Stopped {
     long at = batch.get(0).offset();
     for (long attempt = 1; ; attempt++) {
@@ -405,7 +405,7 @@ public final class ListenerLoop implements Runnable {
         }
         postpone(batch.get(0).offset(), later.get());
       } finally {
-        Thread.interrupted(); // A flag that the method has left would fail its next call.
+        Thread.interrupted(); // A leftover interrupt would fail the method's next call.
       }
     }
   }

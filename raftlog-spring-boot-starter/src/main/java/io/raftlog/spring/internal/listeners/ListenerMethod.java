@@ -34,7 +34,7 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
 
-/** A checked method with {@link RaftLogListener}, with its names resolved. Immutable. */
+/** A validated {@link RaftLogListener} method, with its placeholders resolved. Immutable. */
 public record ListenerMethod(
     String name,
     Object bean,
@@ -49,7 +49,7 @@ public record ListenerMethod(
 
   private static final int MAX_SHARED_NAME_BYTES = 240;
 
-  /** A chain of causes may be a cycle. */
+  /** Bounds the search through an exception's causes, which may form a cycle. */
   private static final int MAX_CAUSES = 100;
 
   public static ListenerMethod of(
@@ -197,7 +197,7 @@ public record ListenerMethod(
     return annotation.start() == RaftLogListener.Start.LATEST;
   }
 
-  /** The most records in one call. */
+  /** Returns the maximum number of records in one call. */
   int maxRecords() {
     if (!annotation.batch()) {
       return 1;

@@ -53,8 +53,7 @@ public final class ListenerSearch {
   }
 
   /**
-   * Creates a lazy bean that may have listeners. That can create others, so call this for all beans
-   * first.
+   * Creates a lazy bean if it may have listeners. That can create further beans, so call this for all beans before the first call of {@link #listenersOf}.
    */
   public void createIfItMayListen(String beanName) {
     if (beans.containsSingleton(beanName) || !beans.containsBeanDefinition(beanName)) {
@@ -80,11 +79,11 @@ public final class ListenerSearch {
           ? null
           : AutoProxyUtils.determineTargetClass(beans, beanName);
     } catch (CannotLoadBeanClassException e) {
-      return null; // A lazy bean of an absent library.
+      return null; // A lazy bean whose library is not on the class path.
     }
   }
 
-  /** Any thread. */
+  /** Returns the listener methods of a class. May be called on any thread. */
   public Map<Method, RaftLogListener> listenersIn(String beanName, Class<?> type) {
     RaftLogListener shared =
         AnnotatedElementUtils.findMergedAnnotation(type, RaftLogListener.class);
@@ -110,7 +109,7 @@ public final class ListenerSearch {
     try {
       return MethodIntrospector.selectMethods(type, lookup);
     } catch (IllegalStateException | LinkageError e) {
-      // A method names an absent type, so reflection lists none. The class file still does.
+      // Reflection cannot list the methods if one refers to a missing class, so read the class file.
       for (Class<?> part = type; part != null; part = part.getSuperclass()) {
         if (declaresListener(part)) {
           throw StartFailure.ofListener(

@@ -7,7 +7,7 @@ import io.raftlog.RaftLog;
 import java.util.List;
 
 /**
- * Runs listeners in database transactions. Names no class of spring-jdbc, which is optional.
+ * Runs listeners in database transactions. Refers to no class of spring-jdbc, which is optional.
  * Thread-safe.
  */
 public interface ListenerTransactions {

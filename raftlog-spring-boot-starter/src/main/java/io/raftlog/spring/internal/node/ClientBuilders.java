@@ -83,7 +83,7 @@ public final class ClientBuilders {
     }
   }
 
-  /** Containers have their name in a variable. The JDK also resolves the name, which may fail. */
+  /** Prefers the HOSTNAME variable of containers, because the JDK's lookup needs DNS and may fail. */
   private static String hostName(Environment environment) {
     String name = environment.getProperty("HOSTNAME", "").strip();
     if (name.isEmpty()) {
@@ -160,7 +160,7 @@ public final class ClientBuilders {
         own != null || withoutTls || properties.inMemory() ? own : properties.tls().bundle());
   }
 
-  /** A file is read now, so that a mistake fails the start, and again at each call. */
+  /** A token file is read immediately, so that a mistake fails the startup, and again at each call of the supplier. */
   private static Supplier<String> token(
       String prefix, @Nullable String token, @Nullable String file) {
     if (token != null && !token.isBlank()) {

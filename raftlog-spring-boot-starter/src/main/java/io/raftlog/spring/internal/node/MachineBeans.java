@@ -26,7 +26,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
-/** Registers the running machine of each class with {@link RaftLogStateMachine} as a bean. */
+/** Registers a {@link Replicated} bean for each class with {@link RaftLogStateMachine}. */
 public final class MachineBeans implements BeanFactoryPostProcessor {
   private final Environment environment;
 
@@ -45,7 +45,7 @@ public final class MachineBeans implements BeanFactoryPostProcessor {
             state.isPrototype(),
             name,
             "it must be a prototype bean, because the node needs a new instance for each empty state");
-        state.setAutowireCandidate(false); // An injected instance would stay empty for ever.
+        state.setAutowireCandidate(false); // An injected instance would never receive commands.
         ((BeanDefinitionRegistry) beans)
             .registerBeanDefinition(name + ".replicated", definition(beans, name, type));
       }
@@ -86,7 +86,7 @@ public final class MachineBeans implements BeanFactoryPostProcessor {
     // Spring cannot generate code for a supplier, so this class registers the bean again at run
     // time.
     definition.setAttribute(BeanRegistrationAotProcessor.IGNORE_REGISTRATION_ATTRIBUTE, true);
-    definition.setLazyInit(false); // Readiness and timers need the machine, also without a caller.
+    definition.setLazyInit(false); // Readiness and timers need it even if no bean injects it.
     return definition;
   }
 
@@ -112,8 +112,7 @@ public final class MachineBeans implements BeanFactoryPostProcessor {
         annotation.options().isEmpty()
             ? StateOptions.DEFAULT
             : beans.getBean(annotation.options(), StateOptions.class);
-    // Creates the state's dependencies here, where a missing one fails the start. The machine is
-    // then closed before them, and before the node.
+    // Create the state machine's dependencies now, so that a missing bean fails the startup. Spring then closes the state machine before those beans and before the node.
     Object empty = beans.getBean(name);
     beans.registerDependentBean(name, name + ".replicated");
     beans.registerDependentBean(holder.getBeanName(), name + ".replicated");

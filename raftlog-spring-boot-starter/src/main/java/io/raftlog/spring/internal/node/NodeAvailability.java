@@ -11,7 +11,7 @@ import org.springframework.boot.availability.ReadinessState;
 
 /**
  * Reports the application as live or ready only while its node is too. Publishes no events, so it
- * never overrides the application's own refusal of traffic. Thread-safe.
+ * never overrides the application's own REFUSING_TRAFFIC state. Thread-safe.
  */
 public final class NodeAvailability extends ApplicationAvailabilityBean {
   private final ObjectProvider<InstanceHealth> health;

@@ -82,8 +82,7 @@ public final class NodeBuilders {
   }
 
   /**
-   * Spring leaves a placeholder that it cannot resolve in the value. It must not name a directory
-   * or cluster.
+   * Adds the property to {@code missing} if it is blank or has an unresolved placeholder. Spring leaves such a placeholder in the value, where it would become the name of a directory or cluster.
    */
   static String required(@Nullable String value, String name, List<String> missing) {
     if (value == null || value.isBlank()) {
@@ -159,7 +158,7 @@ public final class NodeBuilders {
   }
 
   private static Retention retention(RaftLogProperties.Log.Retention kept) {
-    // Otherwise the log would keep nothing, by omission.
+    // Without any of these options, the log would retain nothing by accident.
     boolean hasFloor = kept.age() != null || kept.minBytes() != null;
     Assert.isTrue(
         hasFloor || kept.maxBytes() != null, "a retention needs age, min-bytes or max-bytes");
@@ -190,7 +189,7 @@ public final class NodeBuilders {
   private static void encrypt(
       NettyTransport.Builder transport, String name, BundleCertificates bundles) {
     SslBundle bundle = bundles.bundle(name);
-    // Without a trust store, every holder of a public authority's certificate could be a member.
+    // Without a trust store, anyone with a certificate from a public CA could act as a member.
     Assert.isTrue(
         bundle.getStores().getKeyStore() != null && bundle.getStores().getTrustStore() != null,
         "raftlog.tls.bundle \"%s\" needs a keystore and a truststore".formatted(name));

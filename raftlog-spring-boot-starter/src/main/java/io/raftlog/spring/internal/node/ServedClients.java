@@ -13,7 +13,7 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Serves clients while the context runs. Spring starts it when all singletons exist, so after the
- * state machines, and stops it before it closes them. Any thread may ask.
+ * state machines, and stops it before it closes them. Thread-safe.
  */
 public final class ServedClients implements ClientEndpoint, SmartLifecycle {
   private final RaftLogNode node;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 
-/** Times appends and listeners, and carries a trace between them in headers. Any thread. */
+/** Times appends and listeners, and carries a trace between them in record headers. Thread-safe. */
 public final class MicrometerObservations implements Observations, SmartInitializingSingleton {
   private final BeanFactory beans;
   private volatile ObservationRegistry registry = ObservationRegistry.NOOP;
@@ -31,7 +31,7 @@ public final class MicrometerObservations implements Observations, SmartInitiali
     this.beans = beans;
   }
 
-  /** Not earlier: the registry depends on meter binders, which may depend on the template. */
+  /** Looks up the registry late, because it depends on meter binders, which may depend on the template. */
   @Override
   public void afterSingletonsInstantiated() {
     registry =

@@ -9,13 +9,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Wraps appends and calls of listeners. Names no class of Micrometer, which is optional. Any
- * thread.
+ * Wraps appends and listener calls for timing and tracing. Refers to no Micrometer class, because Micrometer is optional. Thread-safe.
  */
 public interface Observations {
   Observations NONE = new Observations() {};
 
-  /** Sends the messages, perhaps with more headers. */
+  /** Sends the messages, with trace headers if tracing is enabled. */
   default CompletableFuture<AppendResult> append(
       String logId,
       List<Message> messages,
@@ -23,7 +22,7 @@ public interface Observations {
     return send.apply(messages);
   }
 
-  /** Adds a message to an outbox, perhaps with more headers. */
+  /** Adds a message to an outbox, with trace headers if tracing is enabled. */
   default <T> T add(String logId, Message message, Function<Message, T> insert) {
     return insert.apply(message);
   }

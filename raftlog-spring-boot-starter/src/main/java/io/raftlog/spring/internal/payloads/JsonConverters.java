@@ -14,8 +14,7 @@ import org.springframework.util.ClassUtils;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Finds the application's Jackson. Each version has its own class, which is loaded only with that
- * version.
+ * Finds the application's Jackson mapper. Jackson 2 and 3 each have a converter class, which is loaded only if that version is present.
  */
 public final class JsonConverters {
   /** One of the starter's own converters. */
@@ -27,8 +26,7 @@ public final class JsonConverters {
   private JsonConverters() {}
 
   /**
-   * Reads an empty object. Jackson tells a fault of the type from a fault of the input by the
-   * exception, for which the function returns the faulty class.
+   * Checks that Jackson can instantiate a type, by reading an empty JSON object. {@code faultyClass} returns the class that an exception blames, or null if the exception blames the input.
    */
   private static void probe(
       Json converter, Type type, Function<Exception, @Nullable Class<?>> faultyClass) {

@@ -86,8 +86,7 @@ record PayloadShape(Class<?> type, List<Slot> slots, PayloadConverter converter)
   }
 
   /**
-   * Whether a record lacks at least half of the fields. Values alone cannot tell, since a field may
-   * have its default. Names alone cannot either, since a setter may fill a field of any name.
+   * Whether a record lacks at least half of the class's fields. Checks both JSON names and field values, because a field may be set to its default value, and a setter may fill a field with another name.
    *
    * @param value what was read from the record; null if that has failed
    */

@@ -69,7 +69,7 @@ public final class Payloads {
   }
 
   /**
-   * Refuses a listener's parameter that no payload can become: every record would be a dead letter.
+   * Rejects a parameter type that no payload can be converted to, because every record would go to the dead-letter log.
    */
   static void checkReadable(Type type, PayloadConverter converter) {
     if (UNCONVERTED.contains(type)) {

@@ -1,12 +1,12 @@
 package io.raftlog.spring.internal.payloads;
 
-/** A record cannot become a listener's arguments. Another attempt would fail too. */
+/** A record cannot be converted to a listener's arguments. Retrying would not help. */
 public final class UnconvertibleException extends Exception {
   private static final long serialVersionUID = 1;
 
   public final long offset;
 
-  /** For health checks, which must not show a foreign message: it may quote the payload. */
+  /** The text for health checks. It omits the converter's message, which may quote the payload. */
   public final String problem;
 
   public UnconvertibleException(long offset, Exception cause) {
@@ -18,7 +18,7 @@ public final class UnconvertibleException extends Exception {
             : cause.getClass().getName();
   }
 
-  /** A dead letter's header has this text, and must name the converter's exception. */
+  /** This text goes into a dead-letter header, which should name the converter's exception. */
   @Override
   @SuppressWarnings("OverrideThrowableToString") // getMessage cannot drop this class's name.
   public String toString() {

@@ -22,8 +22,7 @@ import org.springframework.core.env.PropertySource;
  * Binds {@link RaftLogProperties} and {@link AddedProperties} from {@link PropertySources} and with
  * {@link PropertyValues}, and leaves the application's other properties alone. Stateless.
  *
- * <p>Spring's binder is told to skip the root. It then creates a default, which {@link #onCreate}
- * replaces.
+ * <p>{@link #onStart} makes Spring's binder skip these two records. The binder then creates a default instance, which {@link #onCreate} replaces with the bound one.
  */
 public final class PropertiesBinding extends AbstractBindHandler {
   private static final Logger LOG = LoggerFactory.getLogger(PropertiesBinding.class);
@@ -78,8 +77,7 @@ public final class PropertiesBinding extends AbstractBindHandler {
   }
 
   /**
-   * The environment has the relaxed names; the binder may have further sources, of a placeholder
-   * configurer.
+   * Resolves placeholders against the environment, which supports relaxed names, and then against the binder's additional sources, such as those of a placeholder configurer.
    */
   private PlaceholdersResolver placeholders(BindContext context) {
     List<PropertySource<?>> sources = new ArrayList<>();

@@ -29,9 +29,9 @@ import org.springframework.util.Assert;
  * highest first. Owned by the thread that binds.
  *
  * <ol>
- *   <li>Variables get the names of their properties, see {@link VariableNames}.
- *   <li>The members are collected. A text with all members replaces those of lower sources.
- *   <li>A retention's word and its options replace each other.
+ *   <li>Environment variables are renamed to the properties that they set; see {@link VariableNames}.
+ *   <li>The members of all sources are merged. A single string that lists all members replaces the members of sources with a lower precedence.
+ *   <li>A retention keyword (forever or needed) and nested retention options override each other by precedence.
  * </ol>
  */
 final class PropertySources {
@@ -67,8 +67,7 @@ final class PropertySources {
   }
 
   /**
-   * The origins of variables and system properties that have no effect. Spring refuses only other
-   * unknown properties.
+   * Returns the origins of the unknown environment variables and system properties. Spring rejects unknown properties only if they come from other sources.
    */
   List<String> ignored() {
     return ignored;
@@ -139,7 +138,7 @@ final class PropertySources {
   /** A file of variables that was saved on Windows leaves a carriage return in each value. */
   private static String textOf(ConfigurationProperty variable, String property) {
     String text = variable.getValue().toString().replaceFirst("[\r\n]+$", "");
-    // A template that lacks a value leaves such a variable. It must not drop an age or TLS.
+    // A deployment template with a missing value yields an empty variable, which must not silently remove a retention setting or turn TLS off.
     Assert.isTrue(
         !text.isBlank() || !(property.contains(".retention") || property.endsWith(".bundle")),
         variable.getOrigin() + " is empty; give it a value, or remove it");
@@ -240,8 +239,7 @@ final class PropertySources {
   }
 
   /**
-   * Only an age or a floor replaces the word. After a limit alone, a log that was to be kept
-   * forever would get the default age.
+   * Chooses between a retention keyword and nested options. Only an age or a minimum size may override the keyword: with a maximum size alone, a log that was to be kept forever would inherit the default age.
    */
   private void separate(int position, ConfigurationPropertyName word) {
     List<ConfigurationProperty> options =

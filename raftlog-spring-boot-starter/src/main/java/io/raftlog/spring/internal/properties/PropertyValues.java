@@ -12,7 +12,7 @@ import org.springframework.core.convert.support.GenericConversionService;
 import org.springframework.util.Assert;
 import org.springframework.util.unit.DataSize;
 
-/** Parses the values that Spring does not. */
+/** Parses the property values that Spring cannot convert itself: sizes, retentions and members. */
 final class PropertyValues {
   private static final Pattern SIZE = Pattern.compile("([0-9]+(?:\\.[0-9]+)?) *(?:([KMGT])I?)?B?");
 
@@ -49,7 +49,7 @@ final class PropertyValues {
   }
 
   /**
-   * Refuses values of a retention that would delete more than their writer can have meant.
+   * Rejects retention values that are probably mistakes, and would delete more records than intended.
    *
    * @param option the last element of the property's name, in Spring's uniform form
    */
@@ -76,7 +76,7 @@ final class PropertyValues {
         && Long.parseLong(value) < DataSize.ofMegabytes(1).toBytes();
   }
 
-  /** Parses {@code a=host:port,b=host:port}, or one member a line. */
+  /** Parses {@code a=host:port,b=host:port}, or one member per line. */
   static Map<String, String> members(String text) {
     Map<String, String> members = new LinkedHashMap<>();
     for (String entry :

@@ -20,9 +20,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.util.Assert;
 
 /**
- * Finds the property that an environment variable means. Spring takes each underscore for a dot, so
- * it cannot name the member {@code orders-0} or the log {@code order-events}. This class compares
- * letters and digits with those of all properties that exist. Owned by the thread that binds.
+ * Finds the property that an environment variable sets. Spring reads each underscore as a dot, so a variable could not refer to the member {@code orders-0} or the log {@code order-events}. This class matches the variable's letters and digits against the names of all known properties. Owned by the thread that binds.
  */
 final class VariableNames {
   private static final String ROOT = "raftlog";
@@ -42,7 +40,7 @@ final class VariableNames {
   private final Set<String> logs;
   private final Set<String> members = new TreeSet<>();
 
-  /** Spring takes {@code options.a-b} and {@code options[a-b]} for different names. */
+  /** How other sources spell each log id. Spring treats {@code options.a-b} and {@code options[a-b]} as different names. */
   private final Map<String, String> spellings = new HashMap<>();
 
   VariableNames(String nodeId, Set<String> logs) {
@@ -73,7 +71,7 @@ final class VariableNames {
     members.add(id);
   }
 
-  /** Notes how another source writes the id of a log. */
+  /** Records how another source spells a log id in a property name. */
   void addSpelling(ConfigurationPropertyName name) {
     if (OPTIONS.isAncestorOf(name) && !name.chop(3).isLastElementIndexed()) {
       String id = name.getElement(2, Form.ORIGINAL);
@@ -120,7 +118,7 @@ final class VariableNames {
         .toUpperCase(Locale.ROOT);
   }
 
-  /** The members of a cluster have ids of one form. */
+  /** Returns the separator in this node's id, assuming that all member ids use the same one. */
   private String separator() {
     Matcher separator = Pattern.compile("[-_.]").matcher(nodeId);
     return separator.find() ? separator.group() : ".";

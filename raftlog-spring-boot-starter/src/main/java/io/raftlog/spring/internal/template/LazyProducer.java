@@ -33,26 +33,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers a producer when an append needs one, and queues appends meanwhile. Guarded by its lock;
- * futures complete outside of it.
+ * Registers a producer on the first append, and queues appends until it is registered. Thread-safe: a lock guards the state, and futures complete outside the lock.
  *
- * <p>A producer that has ended is replaced only when all its appends have an outcome, so that
- * repeated appends keep their order.
+ * <p>A producer that has failed is replaced only after all its appends have completed, so that retried appends keep their order.
  *
- * <p>A producer cannot take an append back. So an append with a time limit stays in the queue while
- * no leader is known: from there it can be withdrawn.
+ * <p>An append cannot be cancelled once the producer has it. An append with a timeout therefore stays in the queue while no leader is known, where it can still expire without any effect.
  *
- * <p>Clients on one host have the same default id. The one that is fenced takes the next of {@code
- * id/2}, {@code id/3} and so on, and repeats its appends. So each ends up with an id of its own. An
- * append that may be in the log is not repeated: the log would not know it under another id.
+ * <p>Clients on one host have the same default producer id. A fenced client switches to {@code id/2}, then {@code id/3} and so on, and retries its appends, until each client has its own id. An append that may already be in the log is not retried, because the log cannot deduplicate it under another id.
  */
 public final class LazyProducer {
   private static final Logger LOG = LoggerFactory.getLogger(LazyProducer.class);
 
-  /** The window of a producer, so that it can take the whole queue at once. */
+  /** Equals a producer's in-flight limit, so that a producer can accept the whole queue. */
   public static final int MAX_QUEUED_APPENDS = 16_384;
 
-  /** Half of the least that a log takes in flight by default: records have an overhead there. */
+  /** Half of a log's smallest default in-flight limit, which also counts overhead per record. */
   public static final long MAX_QUEUED_BYTES = 8L << 20;
 
   private static final long RETRY_MILLIS = 100;
@@ -79,22 +74,21 @@ public final class LazyProducer {
   private long idNumber = 1;
   private long queuedBytes;
 
-  /** Appends that the producer has, without an outcome yet. */
+  /** The number of appends that were passed to the producer and have not completed. */
   private int inFlight;
 
-  /** Whether a registration has no outcome yet. A close does not wait for that alone. */
+  /** Whether a registration is in flight. Closing the template waits only for appends. */
   private boolean isRegistering;
 
   /**
-   * Whether the producer has ended with unknown outcomes, which hide the reason. It is kept until
-   * it has refused the next append, since that refusal tells whether it was fenced.
+   * Whether the producer has failed with AppendOutcomeUnknownException, which hides the cause. The producer is kept until it rejects the next append, because that rejection tells whether it was fenced.
    */
   private boolean hasEnded;
 
-  /** Whether the queue waits for a timer, which looks for a leader again. */
+  /** Whether the queue is waiting for a timer before it checks for a leader again. */
   private boolean paused;
 
-  /** Whether another client has taken the present id. */
+  /** Whether another client has registered the current producer id. */
   private boolean isIdTaken;
 
   private boolean closed;
@@ -268,7 +262,7 @@ public final class LazyProducer {
     }
   }
 
-  /** Makes a call, and later handles its outcome under the lock. */
+  /** Starts an asynchronous call, and passes its result to the handler under the lock. */
   private <T> void follow(
       Supplier<CompletableFuture<T>> call, BiConsumer<T, @Nullable Throwable> handler) {
     CompletableFuture<T> outcome = callOrFail(call);
@@ -325,7 +319,7 @@ public final class LazyProducer {
     boolean isDenied = failure instanceof AccessRefusedException;
     if (isDenied
         || (failure instanceof RaftLogException && !(failure instanceof BackpressureException))) {
-      producer = null; // It has ended, and fails its other appends.
+      producer = null; // The producer has failed, and fails its other appends too.
     }
     boolean yieldsId = mayChangeId && failure instanceof ProducerFencedException;
     isIdTaken |= yieldsId;
@@ -361,7 +355,7 @@ public final class LazyProducer {
     }
   }
 
-  /** Completes when all appends have an outcome. For one caller. */
+  /** Returns a future that completes when no append is pending. Supports only one caller. */
   public CompletableFuture<Void> whenIdle() {
     CompletableFuture<Void> waiter = new CompletableFuture<>();
     update(() -> idle = waiter);

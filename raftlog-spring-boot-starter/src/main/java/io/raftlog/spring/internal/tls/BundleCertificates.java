@@ -12,8 +12,7 @@ import org.springframework.core.io.ResourceLoader;
 import org.springframework.util.Assert;
 
 /**
- * Has one {@link Certificates} for each SSL bundle, so that the transport and the admin endpoint
- * take or refuse a renewal together. Thread-safe.
+ * Caches one {@link Certificates} for each SSL bundle, so that the transport and the admin endpoint accept or reject a renewed certificate together. Thread-safe.
  */
 public final class BundleCertificates {
   private final BeanFactory beans;
@@ -34,14 +33,14 @@ public final class BundleCertificates {
     return byBundle.computeIfAbsent(name, this::follow);
   }
 
-  /** The authorities of a client, which has no certificate of its own. */
+  /** Returns the trust manager for a client, which has no certificate of its own. */
   public BundleTrust trust(String name) {
     BundleKeys keys = keys(name);
     Assert.notNull(
         keys.get().trusted(),
         "the SSL bundle \"%s\" of a client needs a truststore with the members' CA certificate"
             .formatted(name));
-    beans.getBean(SslBundles.class).addBundleUpdateHandler(name, bundle -> {}); // see follow
+    beans.getBean(SslBundles.class).addBundleUpdateHandler(name, bundle -> {}); // Silences Spring's warning that reloading is unsupported.
     return new BundleTrust(keys);
   }
 

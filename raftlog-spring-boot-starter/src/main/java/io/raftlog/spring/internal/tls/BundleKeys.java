@@ -21,11 +21,9 @@ import org.springframework.core.io.ResourceLoader;
 import org.springframework.util.Assert;
 
 /**
- * Gives the present keys of an SSL bundle. One thread at a time.
+ * Supplies the current keys of an SSL bundle. Not thread-safe.
  *
- * <p>For a bundle from properties it compares the files' contents, as {@code Certificates.ofPem}
- * does: Spring's watcher is off by default, and misses a folder that was replaced. Spring still
- * parses the files, since it knows more forms of keys.
+ * <p>For a bundle that is defined by properties, this class detects changes by comparing the files' contents, as {@code Certificates.ofPem} does. Spring's file watcher is off by default, and misses a replaced directory. Spring still parses the files, because it supports more key formats.
  */
 final class BundleKeys implements Supplier<TlsKeys> {
   /** The start of a certificate that is not commented out. */
@@ -94,7 +92,7 @@ final class BundleKeys implements Supplier<TlsKeys> {
     return List.of(read(jks.getKeystore().getLocation()), read(jks.getTruststore().getLocation()));
   }
 
-  /** Spring skips a certificate that is half written, which would drop an authority. */
+  /** Rejects a partly written certificate. Spring would skip it, and so stop trusting that CA. */
   private String certificatesIn(PemSslBundleProperties.Store store) {
     String text = read(store.getCertificate());
     long begun = BEGIN.matcher(text).results().count();
@@ -106,7 +104,7 @@ final class BundleKeys implements Supplier<TlsKeys> {
     return text;
   }
 
-  /** Empty for a property that is not set, or has the PEM text itself. */
+  /** Returns a file's content, or an empty string if the property is unset or is inline PEM text. */
   private String read(@Nullable String location) {
     if (location == null || location.isBlank() || PemContent.isPresentInText(location)) {
       return "";

@@ -10,8 +10,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Checks a member by the present authorities of a bundle, so that a client follows a change of the
- * authority without a restart. Called by the one thread of the client's dialer.
+ * Verifies a member against the bundle's current CA certificates, so that the CA can be rotated without restarting the client. Called only by the thread of the client's dialer.
  */
 final class BundleTrust extends X509ExtendedTrustManager {
   private final Supplier<TlsKeys> keys;
