@@ -11,10 +11,10 @@ import io.raftlog.spring.internal.StartFailure;
 import io.raftlog.spring.internal.node.ClientBuilders;
 import io.raftlog.spring.internal.node.KeepAlive;
 import io.raftlog.spring.internal.node.LogBeans;
-import io.raftlog.spring.internal.node.MachineBeans;
 import io.raftlog.spring.internal.node.NodeAvailability;
 import io.raftlog.spring.internal.node.NodeBuilders;
 import io.raftlog.spring.internal.node.ServedClients;
+import io.raftlog.spring.internal.node.StateMachineBeans;
 import io.raftlog.spring.internal.observation.MicrometerObservations;
 import io.raftlog.spring.internal.observation.Observations;
 import io.raftlog.spring.internal.payloads.JsonConverters;
@@ -72,8 +72,8 @@ public final class RaftLogAutoConfiguration {
   }
 
   @Bean
-  static MachineBeans raftLogMachineBeans(Environment environment) {
-    return new MachineBeans(environment);
+  static StateMachineBeans raftLogMachineBeans(Environment environment) {
+    return new StateMachineBeans(environment);
   }
 
   @Bean

@@ -179,7 +179,8 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
     for (String name : names) {
       addBean(name, () -> beans.getBean(name), search.listenersOf(name));
     }
-    // This post-processor finds the listeners of lazy beans that the search has missed. It is added last, so that it receives a bean's proxy instead of its target.
+    // This post-processor finds the listeners of lazy beans that the search has missed. It is added
+    // last, so that it receives a bean's proxy instead of its target.
     beans.addBeanPostProcessor(
         new BeanPostProcessor() {
           @Override

@@ -1,15 +1,16 @@
 package io.raftlog.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import jakarta.persistence.PostUpdate;
-import org.junit.jupiter.api.Test;
+
 import io.raftlog.junit.RaftLogCluster;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
+import jakarta.persistence.PostUpdate;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
@@ -57,7 +58,6 @@ class JpaListenerTest extends TransactionalListenerTest {
     invoice.item = item;
     SharedEntityManagerCreator.createSharedEntityManager(factory.getObject()).persist(invoice);
   }
-
 
   @Test
   void shouldAddToTheOutboxFromACallbackOfTheFlushInTheCommit() {

@@ -36,7 +36,8 @@ final class NodeReport {
   private final @Nullable OutboxReports outbox;
 
   /**
-   * The logs that a client's application has opened. A report must not open another log, because every open log affects the client's readiness.
+   * The logs that a client's application has opened. A report must not open another log, because
+   * every open log affects the client's readiness.
    */
   private final Map<String, RaftLog> openedLogs = new ConcurrentHashMap<>();
 
@@ -135,13 +136,13 @@ final class NodeReport {
   }
 
   private Map<String, Object> summaryOf(String logId, LogStatus status) {
-    Optional<StateStatus> machine =
+    Optional<StateStatus> stateMachine =
         node instanceof RaftLogNode member ? member.stateStatus(logId) : Optional.empty();
     Map<String, Object> report = new LinkedHashMap<>();
     report.put("role", isMember() ? status.role() : "CLIENT");
     status.leader().ifPresent(leader -> report.put("leader", leader.value()));
     report.put("formed", status.formed());
-    report.put("ready", status.isReady() && machine.map(StateStatus::isReady).orElse(true));
+    report.put("ready", status.isReady() && stateMachine.map(StateStatus::isReady).orElse(true));
     if (isMember()) {
       report.put(
           "unreachable",
@@ -151,11 +152,11 @@ final class NodeReport {
               .toList());
     }
     status.failure().ifPresent(failure -> report.put("failure", failure));
-    machine.ifPresent(state -> report.put("stateMachine", describeMachine(state)));
+    stateMachine.ifPresent(state -> report.put("stateMachine", describeStateMachine(state)));
     return report;
   }
 
-  private static Map<String, Object> describeMachine(StateStatus state) {
+  private static Map<String, Object> describeStateMachine(StateStatus state) {
     Map<String, Object> report = new LinkedHashMap<>();
     report.put("phase", state.phase());
     report.put("nextOffset", state.nextOffset());

@@ -21,7 +21,8 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
  * Decides whether the instance is alive and ready, for the probes, the health component, the
  * metrics and the log. Thread-safe.
  *
- * <p>A member's health is that of its node. A client does not know which logs its application needs, so this class also checks the logs of the {@link RaftLog} beans.
+ * <p>A member's health is that of its node. A client does not know which logs its application
+ * needs, so this class also checks the logs of the {@link RaftLog} beans.
  */
 public final class InstanceHealth implements SmartInitializingSingleton {
   private static final Logger LOG = LoggerFactory.getLogger(InstanceHealth.class);
@@ -49,37 +50,46 @@ public final class InstanceHealth implements SmartInitializingSingleton {
     }
   }
 
-  /** Logs each new problem until the client is closed. Polls, because no event reports a missing log. */
+  /**
+   * Logs each new problem until the client is closed. Polls, because no event reports a missing
+   * log.
+   */
   private void watch(List<String> logged) {
-    List<String> ended = endedLogs();
-    List<String> faults = ended.isEmpty() ? absentLogs() : ended;
+    List<String> failed = failedLogs();
+    List<String> problems = failed.isEmpty() ? missingLogs() : failed;
     if (!node.isAlive()) {
       return;
     }
-    for (String fault : faults) {
-      if (logged.contains(fault)) {
+    for (String problem : problems) {
+      if (logged.contains(problem)) {
         continue;
       }
-      if (ended.isEmpty()) {
-        LOG.warn("client={} is not ready: {}", node.id(), fault);
+      if (failed.isEmpty()) {
+        LOG.warn("client={} is not ready: {}", node.id(), problem);
       } else {
-        LOG.error("client={} is not alive: {}", node.id(), fault);
+        LOG.error("client={} is not alive: {}", node.id(), problem);
       }
     }
     CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run)
-        .execute(() -> watch(faults));
+        .execute(() -> watch(problems));
   }
 
-  /** A client reconnects to a cluster that was bootstrapped again or restored, but its RaftLog beans fail permanently. */
-  private List<String> endedLogs() {
+  /**
+   * A client reconnects to a cluster that was bootstrapped again or restored, but its RaftLog beans
+   * fail permanently.
+   */
+  private List<String> failedLogs() {
     return neededLogs.stream()
         .flatMap(log -> log.status().failure().stream())
         .map(failure -> failure + "; restart the application to replace its RaftLog bean")
         .toList();
   }
 
-  /** A ready log exists even if it is not listed yet, because the member's list of logs may be stale. */
-  private List<String> absentLogs() {
+  /**
+   * A ready log exists even if it is not listed yet, because the member's list of logs may be
+   * stale.
+   */
+  private List<String> missingLogs() {
     if (!(node instanceof RaftLogClient client) || client.member().isEmpty()) {
       return List.of();
     }
@@ -99,7 +109,7 @@ public final class InstanceHealth implements SmartInitializingSingleton {
 
   /** {@return whether the instance works without a restart} */
   public boolean isAlive() {
-    return node.isAlive() && endedLogs().isEmpty();
+    return node.isAlive() && failedLogs().isEmpty();
   }
 
   /** {@return whether the instance can serve its logs now} */
@@ -112,18 +122,21 @@ public final class InstanceHealth implements SmartInitializingSingleton {
     if (!(node instanceof RaftLogClient client)) {
       return Optional.empty();
     }
-    return endedLogs().stream()
+    return failedLogs().stream()
         .findFirst()
         .or(client::problem)
-        .or(() -> absentLogs().stream().findFirst());
+        .or(() -> missingLogs().stream().findFirst());
   }
 
-  /** {@return the node, or a view of the client that reports the liveness and readiness of this class} */
+  /**
+   * {@return the node, or a view of the client that reports the liveness and readiness of this
+   * class}
+   */
   public RaftLogs forMetrics() {
-    return node instanceof RaftLogClient ? new JudgedClient() : node;
+    return node instanceof RaftLogClient ? new ClientWithHealth() : node;
   }
 
-  private final class JudgedClient implements RaftLogs {
+  private final class ClientWithHealth implements RaftLogs {
     @Override
     public boolean isAlive() {
       return InstanceHealth.this.isAlive();

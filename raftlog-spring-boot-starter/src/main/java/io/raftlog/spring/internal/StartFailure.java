@@ -20,7 +20,8 @@ public final class StartFailure extends IllegalStateException {
   }
 
   /**
-   * Runs a startup step, and reports its failure as a mistake in the properties. The step must not call application code, because the report hides the stack trace.
+   * Runs a startup step, and reports its failure as a mistake in the properties. The step must not
+   * call application code, because the report hides the stack trace.
    */
   public static <T> T ofProperties(Supplier<T> step) {
     try {

@@ -8,8 +8,8 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.diagnostics.FailureAnalyzer;
 
 /**
- * Reports a failed startup with its cause and the action to take. Spring Boot then logs the stack trace only at
- * DEBUG.
+ * Reports a failed startup with its cause and the action to take. Spring Boot then logs the stack
+ * trace only at DEBUG.
  */
 public final class StartFailureAnalyzer implements FailureAnalyzer {
   @Override
@@ -18,9 +18,9 @@ public final class StartFailureAnalyzer implements FailureAnalyzer {
       if (cause instanceof StartFailure mistake) {
         return new FailureAnalysis(describe(mistake), mistake.action, mistake);
       }
-      if (cause instanceof NodeStartException refusal
-          && refusal.reason() != NodeStartException.Reason.OTHER) {
-        return new FailureAnalysis(describe(refusal), action(refusal.reason()), refusal);
+      if (cause instanceof NodeStartException rejection
+          && rejection.reason() != NodeStartException.Reason.OTHER) {
+        return new FailureAnalysis(describe(rejection), action(rejection.reason()), rejection);
       }
     }
     return null;

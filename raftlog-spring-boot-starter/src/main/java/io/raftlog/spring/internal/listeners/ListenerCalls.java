@@ -28,7 +28,7 @@ public final class ListenerCalls {
   private final AtomicLong failures = new AtomicLong();
   private final AtomicLong skipped = new AtomicLong();
   private final RecurringWarnings warnings = new RecurringWarnings();
-  private volatile PayloadReader.@Nullable Skipped lastGuess;
+  private volatile PayloadReader.@Nullable Skipped lastUnconfiguredSkip;
   private volatile @Nullable UnconvertibleException lastUnconvertible;
 
   public ListenerCalls(
@@ -102,7 +102,7 @@ public final class ListenerCalls {
   private void skip(PayloadReader.Skipped record) {
     skipped.incrementAndGet();
     if (record.isGuess()) {
-      lastGuess = record;
+      lastUnconfiguredSkip = record;
       warnings.add(
           listener.name(),
           count ->
@@ -116,7 +116,7 @@ public final class ListenerCalls {
    * none.
    */
   String skipProblem() {
-    PayloadReader.Skipped last = lastGuess;
+    PayloadReader.Skipped last = lastUnconfiguredSkip;
     return last == null
         ? ""
         : "skipped %s record(s) of unknown types, most recently %s at offset %s; add a listener or a @RaftLogType alias for that type, or set raftlog.listener.unknown-types"
@@ -156,7 +156,10 @@ public final class ListenerCalls {
     return callers.containsKey(Thread.currentThread());
   }
 
-  /** Interrupts the calls in flight. A thread is never interrupted after its call has ended, because the node reuses it for other work. */
+  /**
+   * Interrupts the calls in flight. A thread is never interrupted after its call has ended, because
+   * the node reuses it for other work.
+   */
   public void interrupt() {
     for (Thread caller : callers.keySet()) {
       callers.computeIfPresent(

@@ -34,9 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one listener consuming its log, which may be created later, or deleted and created again. With a
- * subscription, {@link RaftLog#consume} calls the method; without one, this loop does. Owned by the
- * thread in {@link #run}; any thread may stop it or ask for its status.
+ * Keeps one listener consuming its log, which may be created later, or deleted and created again.
+ * With a subscription, {@link RaftLog#consume} calls the method; without one, this loop does. Owned
+ * by the thread in {@link #run}; any thread may stop it or ask for its status.
  */
 public final class ListenerLoop implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(ListenerLoop.class);
@@ -52,7 +52,9 @@ public final class ListenerLoop implements Runnable {
   /** Delays a client's first warning, because a client knows no logs until it has connected. */
   private static final long POLLS_TO_CONNECT = 100;
 
-  /** Limits the wait for the last commit, so that an unavailable cluster cannot delay a shutdown. */
+  /**
+   * Limits the wait for the last commit, so that an unavailable cluster cannot delay a shutdown.
+   */
   private static final int POLLS_FOR_LAST_COMMIT = 20;
 
   /** Unwinds the thread after a stop. */
@@ -231,7 +233,7 @@ public final class ListenerLoop implements Runnable {
   private void serve() throws Stopped {
     if (failedStarts > 0) {
       awaitConsumerEnd();
-      pause(backoffAfter(failedStarts));
+      sleep(backoffAfter(failedStarts));
     }
     ListenerAttachment.Attached attached = awaitAttachment();
     RaftLog log = attached.log();
@@ -258,7 +260,7 @@ public final class ListenerLoop implements Runnable {
         if (polls % POLLS_PER_WARNING == (node instanceof RaftLogClient ? POLLS_TO_CONNECT : 0)) {
           missingLogProblem().ifPresent(this::warnOfMissingLog);
         }
-        pause(POLL);
+        sleep(POLL);
       }
       RaftLog log = node.log(listener.log());
       attachment.attach(log);
@@ -370,7 +372,10 @@ public final class ListenerLoop implements Runnable {
     }
   }
 
-  /** Retries until the method has handled the records. A failed batch is redelivered one record at a time. */
+  /**
+   * Retries until the method has handled the records. A failed batch is redelivered one record at a
+   * time.
+   */
   private void deliver(List<LogRecord> batch) throws Stopped {
     long at = batch.get(0).offset();
     for (long attempt = 1; ; attempt++) {
@@ -380,7 +385,7 @@ public final class ListenerLoop implements Runnable {
       }
       activity = new Activity(State.RETRYING, calls.problemAt(at, failure.getClass().getName()));
       LOG.warn("{} offset={} attempt {} failed", label, at, attempt, failure);
-      pause(backoffAfter(attempt));
+      sleep(backoffAfter(attempt));
       if (batch.size() > 1) {
         deliver(batch, 1);
         break;
@@ -414,7 +419,7 @@ public final class ListenerLoop implements Runnable {
     String problem = "retry later at offset %s: %s".formatted(at, later.getMessage());
     activity = new Activity(State.RETRYING, problem);
     postponements.add(label, count -> LOG.warn("{} {}", label, problem));
-    pause(Collections.max(List.of(POLL, ListenerMethod.atMostADay(later.delay()))));
+    sleep(Collections.max(List.of(POLL, ListenerMethod.atMostADay(later.delay()))));
   }
 
   private void enter(State state) {
@@ -434,7 +439,7 @@ public final class ListenerLoop implements Runnable {
     return Duration.ofMillis(Math.min(millis, retries.maxBackoff().toMillis()));
   }
 
-  private void pause(Duration time) throws Stopped {
+  private void sleep(Duration time) throws Stopped {
     await(after(time));
   }
 

@@ -242,8 +242,8 @@ public record ListenerMethod(
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES);
   }
 
-  static Duration atMostADay(Duration pause) {
-    return Collections.min(List.of(pause, Duration.ofDays(1)));
+  static Duration atMostADay(Duration backoff) {
+    return Collections.min(List.of(backoff, Duration.ofDays(1)));
   }
 
   /** Calls the method, waits until it is done, and throws its failure without a wrapper. */

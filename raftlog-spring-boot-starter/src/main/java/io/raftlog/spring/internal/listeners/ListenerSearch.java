@@ -53,7 +53,8 @@ public final class ListenerSearch {
   }
 
   /**
-   * Creates a lazy bean if it may have listeners. That can create further beans, so call this for all beans before the first call of {@link #listenersOf}.
+   * Creates a lazy bean if it may have listeners. That can create further beans, so call this for
+   * all beans before the first call of {@link #listenersOf}.
    */
   public void createIfItMayListen(String beanName) {
     if (beans.containsSingleton(beanName) || !beans.containsBeanDefinition(beanName)) {
@@ -109,7 +110,8 @@ public final class ListenerSearch {
     try {
       return MethodIntrospector.selectMethods(type, lookup);
     } catch (IllegalStateException | LinkageError e) {
-      // Reflection cannot list the methods if one refers to a missing class, so read the class file.
+      // Reflection cannot list the methods if one refers to a missing class, so read the class
+      // file.
       for (Class<?> part = type; part != null; part = part.getSuperclass()) {
         if (declaresListener(part)) {
           throw StartFailure.ofListener(

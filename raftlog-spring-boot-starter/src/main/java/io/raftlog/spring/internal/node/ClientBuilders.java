@@ -83,7 +83,9 @@ public final class ClientBuilders {
     }
   }
 
-  /** Prefers the HOSTNAME variable of containers, because the JDK's lookup needs DNS and may fail. */
+  /**
+   * Prefers the HOSTNAME variable of containers, because the JDK's lookup needs DNS and may fail.
+   */
   private static String hostName(Environment environment) {
     String name = environment.getProperty("HOSTNAME", "").strip();
     if (name.isEmpty()) {
@@ -160,7 +162,10 @@ public final class ClientBuilders {
         own != null || withoutTls || properties.inMemory() ? own : properties.tls().bundle());
   }
 
-  /** A token file is read immediately, so that a mistake fails the startup, and again at each call of the supplier. */
+  /**
+   * A token file is read immediately, so that a mistake fails the startup, and again at each call
+   * of the supplier.
+   */
   private static Supplier<String> token(
       String prefix, @Nullable String token, @Nullable String file) {
     if (token != null && !token.isBlank()) {

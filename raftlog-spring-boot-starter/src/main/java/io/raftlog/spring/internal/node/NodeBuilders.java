@@ -82,7 +82,9 @@ public final class NodeBuilders {
   }
 
   /**
-   * Adds the property to {@code missing} if it is blank or has an unresolved placeholder. Spring leaves such a placeholder in the value, where it would become the name of a directory or cluster.
+   * Adds the property to {@code missing} if it is blank or has an unresolved placeholder. Spring
+   * leaves such a placeholder in the value, where it would become the name of a directory or
+   * cluster.
    */
   static String required(@Nullable String value, String name, List<String> missing) {
     if (value == null || value.isBlank()) {
@@ -115,14 +117,19 @@ public final class NodeBuilders {
     try {
       LogOptions.Builder options = LogOptions.builder();
       apply(properties.defaults(), options);
-      RaftLogProperties.Log.Retention kept = properties.defaults().retention();
+      RaftLogProperties.Log.Retention configured = properties.defaults().retention();
       RaftLogProperties.Log own = properties.options().get(log);
       if (own != null) {
         apply(own, options);
-        kept = own.retention() == null ? kept : Retentions.withDefaults(own.retention(), kept);
+        configured =
+            own.retention() == null
+                ? configured
+                : Retentions.withDefaults(own.retention(), configured);
       }
-      set(kept, given -> options.retention(retention(given)));
-      if (kept != null && Duration.ZERO.equals(kept.age()) && kept.minBytes() == null) {
+      set(configured, given -> options.retention(retention(given)));
+      if (configured != null
+          && Duration.ZERO.equals(configured.age())
+          && configured.minBytes() == null) {
         LOG.warn(
             "log={} has a retention with an age of 0, so it keeps only what durable subscriptions need. Set retention=forever for no limit, or retention=needed if this is intended",
             log);
@@ -157,17 +164,18 @@ public final class NodeBuilders {
     return (int) bytes;
   }
 
-  private static Retention retention(RaftLogProperties.Log.Retention kept) {
+  private static Retention retention(RaftLogProperties.Log.Retention configured) {
     // Without any of these options, the log would retain nothing by accident.
-    boolean hasFloor = kept.age() != null || kept.minBytes() != null;
+    boolean hasAgeOrMinimum = configured.age() != null || configured.minBytes() != null;
     Assert.isTrue(
-        hasFloor || kept.maxBytes() != null, "a retention needs age, min-bytes or max-bytes");
-    Retention base = hasFloor ? Retention.NEEDED : Retention.FOREVER;
+        hasAgeOrMinimum || configured.maxBytes() != null,
+        "a retention needs age, min-bytes or max-bytes");
+    Retention base = hasAgeOrMinimum ? Retention.NEEDED : Retention.FOREVER;
     return new Retention(
-        Objects.requireNonNullElse(kept.age(), base.age()),
-        bytesOr(kept.minBytes(), base.minBytes()),
-        bytesOr(kept.heldBytes(), base.heldBytes()),
-        bytesOr(kept.maxBytes(), base.maxBytes()));
+        Objects.requireNonNullElse(configured.age(), base.age()),
+        bytesOr(configured.minBytes(), base.minBytes()),
+        bytesOr(configured.heldBytes(), base.heldBytes()),
+        bytesOr(configured.maxBytes(), base.maxBytes()));
   }
 
   private static long bytesOr(@Nullable DataSize size, long otherwise) {

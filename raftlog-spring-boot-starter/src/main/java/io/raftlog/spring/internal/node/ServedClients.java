@@ -44,10 +44,10 @@ public final class ServedClients implements ClientEndpoint, SmartLifecycle {
 
   @Override
   public void stop() {
-    ClientEndpoint present = endpoint;
+    ClientEndpoint current = endpoint;
     endpoint = null;
-    if (present != null) {
-      present.close();
+    if (current != null) {
+      current.close();
     }
   }
 
@@ -63,18 +63,18 @@ public final class ServedClients implements ClientEndpoint, SmartLifecycle {
 
   @Override
   public String address() {
-    ClientEndpoint present = endpoint;
-    if (present == null) {
+    ClientEndpoint current = endpoint;
+    if (current == null) {
       throw new IllegalStateException(
           "the client endpoint has no address, because the application context is not running");
     }
-    return present.address();
+    return current.address();
   }
 
   @Override
   public int connections() {
-    ClientEndpoint present = endpoint;
-    return present == null ? 0 : present.connections();
+    ClientEndpoint current = endpoint;
+    return current == null ? 0 : current.connections();
   }
 
   @Override

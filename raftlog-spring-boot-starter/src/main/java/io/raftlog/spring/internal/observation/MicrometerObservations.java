@@ -31,7 +31,10 @@ public final class MicrometerObservations implements Observations, SmartInitiali
     this.beans = beans;
   }
 
-  /** Looks up the registry late, because it depends on meter binders, which may depend on the template. */
+  /**
+   * Looks up the registry late, because it depends on meter binders, which may depend on the
+   * template.
+   */
   @Override
   public void afterSingletonsInstantiated() {
     registry =

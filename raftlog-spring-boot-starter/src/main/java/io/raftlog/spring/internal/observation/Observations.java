@@ -9,7 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Wraps appends and listener calls for timing and tracing. Refers to no Micrometer class, because Micrometer is optional. Thread-safe.
+ * Wraps appends and listener calls for timing and tracing. Refers to no Micrometer class, because
+ * Micrometer is optional. Thread-safe.
  */
 public interface Observations {
   Observations NONE = new Observations() {};

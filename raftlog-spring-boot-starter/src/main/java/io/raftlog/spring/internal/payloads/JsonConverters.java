@@ -14,7 +14,8 @@ import org.springframework.util.ClassUtils;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Finds the application's Jackson mapper. Jackson 2 and 3 each have a converter class, which is loaded only if that version is present.
+ * Finds the application's Jackson mapper. Jackson 2 and 3 each have a converter class, which is
+ * loaded only if that version is present.
  */
 public final class JsonConverters {
   /** One of the starter's own converters. */
@@ -26,7 +27,9 @@ public final class JsonConverters {
   private JsonConverters() {}
 
   /**
-   * Checks that Jackson can instantiate a type, by reading an empty JSON object. {@code faultyClass} returns the class that an exception blames, or null if the exception blames the input.
+   * Checks that Jackson can instantiate a type, by reading an empty JSON object. {@code
+   * faultyClass} returns the class that an exception blames, or null if the exception blames the
+   * input.
    */
   private static void probe(
       Json converter, Type type, Function<Exception, @Nullable Class<?>> faultyClass) {

@@ -37,7 +37,8 @@ public final class PayloadReader {
   public static final Object OTHER_TYPE = new Object();
 
   /**
-   * The result for a skipped record of an unknown type. {@code isGuess} is true if no setting asked for the skip, and the record's fields did not fit the parameter.
+   * The result for a skipped record of an unknown type. {@code isGuess} is true if no setting asked
+   * for the skip, and the record's fields did not fit the parameter.
    */
   public record Skipped(String type, long offset, boolean isGuess) {}
 
@@ -65,7 +66,10 @@ public final class PayloadReader {
 
   private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
-  /** With {@code getsRecord}, the listener also receives the raw record, so even a mostly empty payload object is delivered. */
+  /**
+   * With {@code getsRecord}, the listener also receives the raw record, so even a mostly empty
+   * payload object is delivered.
+   */
   public PayloadReader(Type type, PayloadConverter converter, boolean getsRecord, TypeRules rules) {
     this.rules = rules;
     this.getsRecord = getsRecord;
@@ -211,8 +215,8 @@ public final class PayloadReader {
   }
 
   /**
-   * Returns {@link #OTHER_TYPE} unless the record fits. The predicate receives null if the conversion
-   * failed.
+   * Returns {@link #OTHER_TYPE} unless the record fits. The predicate receives null if the
+   * conversion failed.
    */
   private @Nullable Object readIf(LogRecord record, String name, Predicate<@Nullable Object> fits)
       throws IOException {

@@ -24,9 +24,9 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
 
 /** Compares the fields of a class with the fields in a record's payload. Thread-safe. */
-record PayloadShape(Class<?> type, List<Slot> slots, PayloadConverter converter) {
+record PayloadShape(Class<?> type, List<DataField> fields, PayloadConverter converter) {
   /** A field, its names in JSON, and its value when the JSON lacks it. */
-  record Slot(Field field, Set<String> names, @Nullable Object empty, boolean isIgnored) {
+  record DataField(Field field, Set<String> names, @Nullable Object empty, boolean isIgnored) {
     boolean isFilled(Set<String> given, @Nullable Object value) {
       return !Collections.disjoint(names, given)
           || (value != null && !Objects.deepEquals(ReflectionUtils.getField(field, value), empty));
@@ -38,14 +38,14 @@ record PayloadShape(Class<?> type, List<Slot> slots, PayloadConverter converter)
     boolean isJackson = converter instanceof JsonConverters.Json;
     Class<?> raw = ResolvableType.forType(type).toClass();
     Object blank = isJackson ? tryReadBlank(type, converter) : null;
-    List<Slot> slots = new ArrayList<>();
+    List<DataField> fields = new ArrayList<>();
     try {
       ReflectionUtils.doWithFields(
-          raw, field -> slots.add(slotOf(field, blank, isJackson)), PayloadShape::isData);
+          raw, field -> fields.add(describe(field, blank, isJackson)), PayloadShape::isData);
     } catch (RuntimeException e) {
       return null; // A module does not open the class or a superclass.
     }
-    return new PayloadShape(raw, slots, converter);
+    return new PayloadShape(raw, fields, converter);
   }
 
   private static @Nullable Object tryReadBlank(Type type, PayloadConverter converter) {
@@ -56,7 +56,7 @@ record PayloadShape(Class<?> type, List<Slot> slots, PayloadConverter converter)
     }
   }
 
-  private static Slot slotOf(Field field, @Nullable Object blank, boolean isJackson)
+  private static DataField describe(Field field, @Nullable Object blank, boolean isJackson)
       throws IllegalAccessException {
     field.setAccessible(true);
     List<String> names = new ArrayList<>(List.of(field.getName()));
@@ -70,7 +70,7 @@ record PayloadShape(Class<?> type, List<Slot> slots, PayloadConverter converter)
       names.addAll(List.of(alias.value()));
     }
     Object zero = Array.get(Array.newInstance(field.getType(), 1), 0);
-    return new Slot(
+    return new DataField(
         field,
         normalized(names),
         blank == null ? zero : field.get(blank),
@@ -86,18 +86,20 @@ record PayloadShape(Class<?> type, List<Slot> slots, PayloadConverter converter)
   }
 
   /**
-   * Whether a record lacks at least half of the class's fields. Checks both JSON names and field values, because a field may be set to its default value, and a setter may fill a field with another name.
+   * Whether a record lacks at least half of the class's fields. Checks both JSON names and field
+   * values, because a field may be set to its default value, and a setter may fill a field with
+   * another name.
    *
    * @param value what was read from the record; null if that has failed
    */
   boolean isMostlyMissingFrom(LogRecord record, @Nullable Object value) {
-    if (slots.isEmpty() || !(converter instanceof JsonConverters.Json)) {
+    if (fields.isEmpty() || !(converter instanceof JsonConverters.Json)) {
       return false;
     }
     try {
       Set<String> given = namesIn(record.payloadBytes());
-      long filled = slots.stream().filter(slot -> slot.isFilled(given, value)).count();
-      if (2 * filled > slots.size()) {
+      long filled = fields.stream().filter(field -> field.isFilled(given, value)).count();
+      if (2 * filled > fields.size()) {
         return false;
       }
       if (value == null) {
@@ -106,7 +108,7 @@ record PayloadShape(Class<?> type, List<Slot> slots, PayloadConverter converter)
       // A field that the mapper itself leaves out, such as a null, is not missing.
       Set<String> written = namesIn(converter.write(value));
       filled = Math.max(filled, written.stream().filter(given::contains).count());
-      return value.getClass() == type && 2 * filled <= Math.min(slots.size(), written.size());
+      return value.getClass() == type && 2 * filled <= Math.min(fields.size(), written.size());
     } catch (IOException | RuntimeException e) {
       return false;
     }
@@ -130,8 +132,8 @@ record PayloadShape(Class<?> type, List<Slot> slots, PayloadConverter converter)
       }
     }
     Set<String> given = normalized(names);
-    return !slots.isEmpty()
-        && slots.stream().allMatch(slot -> slot.isIgnored() || slot.isFilled(given, value));
+    return !fields.isEmpty()
+        && fields.stream().allMatch(field -> field.isIgnored() || field.isFilled(given, value));
   }
 
   private static boolean isData(Field field) {

@@ -69,7 +69,8 @@ public final class Payloads {
   }
 
   /**
-   * Rejects a parameter type that no payload can be converted to, because every record would go to the dead-letter log.
+   * Rejects a parameter type that no payload can be converted to, because every record would go to
+   * the dead-letter log.
    */
   static void checkReadable(Type type, PayloadConverter converter) {
     if (UNCONVERTED.contains(type)) {

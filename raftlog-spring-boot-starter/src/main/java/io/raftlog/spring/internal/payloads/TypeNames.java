@@ -28,7 +28,8 @@ public final class TypeNames {
   private TypeNames() {}
 
   /**
-   * Returns the type names that a class accepts. The first name is the one that is written. Arrays, collections, maps and JDK classes have no name.
+   * Returns the type names that a class accepts. The first name is the one that is written. Arrays,
+   * collections, maps and JDK classes have no name.
    */
   public static List<String> of(Class<?> type) {
     return NAMES.get(type);

@@ -8,7 +8,10 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Chooses the beans of a member or a client. Spring Boot prints a condition's message when a required bean is missing. */
+/**
+ * Chooses the beans of a member or a client. Spring Boot prints a condition's message when a
+ * required bean is missing.
+ */
 public final class Conditions {
   private Conditions() {}
 
@@ -64,7 +67,10 @@ public final class Conditions {
     return !isInMemory(properties) && !String.join("", servers).isBlank();
   }
 
-  /** An in-memory node must not bind a fixed port, because Spring keeps several test contexts open concurrently. */
+  /**
+   * An in-memory node must not bind a fixed port, because Spring keeps several test contexts open
+   * concurrently.
+   */
   private static ConditionOutcome mayListen(Binder properties, String address) {
     return isInMemory(properties) && !text(properties, address).endsWith(":0")
         ? ConditionOutcome.noMatch(

@@ -22,17 +22,18 @@ import org.springframework.core.env.PropertySource;
  * Binds {@link RaftLogProperties} and {@link AddedProperties} from {@link PropertySources} and with
  * {@link PropertyValues}, and leaves the application's other properties alone. Stateless.
  *
- * <p>{@link #onStart} makes Spring's binder skip these two records. The binder then creates a default instance, which {@link #onCreate} replaces with the bound one.
+ * <p>{@link #onStart} makes Spring's binder skip these two records. The binder then creates a
+ * default instance, which {@link #onCreate} replaces with the bound one.
  */
 public final class PropertiesBinding extends AbstractBindHandler {
   private static final Logger LOG = LoggerFactory.getLogger(PropertiesBinding.class);
 
-  private final BindHandler springs;
+  private final BindHandler delegate;
   private final ConfigurableEnvironment environment;
 
-  public PropertiesBinding(BindHandler springs, ConfigurableEnvironment environment) {
-    super(springs);
-    this.springs = springs;
+  public PropertiesBinding(BindHandler delegate, ConfigurableEnvironment environment) {
+    super(delegate);
+    this.delegate = delegate;
     this.environment = environment;
   }
 
@@ -64,7 +65,7 @@ public final class PropertiesBinding extends AbstractBindHandler {
             "{} is ignored: it is not a raftlog property, or refers to a log that is not in raftlog.logs",
             origin);
       }
-      sources.doubts().forEach(LOG::warn);
+      sources.warnings().forEach(LOG::warn);
     }
     // Each record sees only its own properties, so that the other's are not rejected as unknown.
     List<ConfigurationPropertyName> added = VariableNames.addedProperties();
@@ -73,11 +74,12 @@ public final class PropertiesBinding extends AbstractBindHandler {
             .map(source -> source.filter(property -> added.contains(property) == isAdded(target)))
             .toList();
     return new Binder(own, placeholders, PropertyValues.conversions())
-        .bindOrCreate(name, target, springs);
+        .bindOrCreate(name, target, delegate);
   }
 
   /**
-   * Resolves placeholders against the environment, which supports relaxed names, and then against the binder's additional sources, such as those of a placeholder configurer.
+   * Resolves placeholders against the environment, which supports relaxed names, and then against
+   * the binder's additional sources, such as those of a placeholder configurer.
    */
   private PlaceholdersResolver placeholders(BindContext context) {
     List<PropertySource<?>> sources = new ArrayList<>();

@@ -29,9 +29,12 @@ import org.springframework.util.Assert;
  * highest first. Owned by the thread that binds.
  *
  * <ol>
- *   <li>Environment variables are renamed to the properties that they set; see {@link VariableNames}.
- *   <li>The members of all sources are merged. A single string that lists all members replaces the members of sources with a lower precedence.
- *   <li>A retention keyword (forever or needed) and nested retention options override each other by precedence.
+ *   <li>Environment variables are renamed to the properties that they set; see {@link
+ *       VariableNames}.
+ *   <li>The members of all sources are merged. A single string that lists all members replaces the
+ *       members of sources with a lower precedence.
+ *   <li>A retention keyword (forever or needed) and nested retention options override each other by
+ *       precedence.
  * </ol>
  */
 final class PropertySources {
@@ -43,7 +46,7 @@ final class PropertySources {
   private final List<ConfigurationPropertySource> sources = new ArrayList<>();
   private final PlaceholdersResolver placeholders;
   private final List<String> ignored = new ArrayList<>();
-  private final List<String> doubts = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
 
   PropertySources(Iterable<ConfigurationPropertySource> given, PlaceholdersResolver placeholders) {
     this.placeholders = placeholders;
@@ -59,7 +62,7 @@ final class PropertySources {
       }
     }
     collectMembers(nodeId);
-    separateRetentions();
+    resolveRetentions();
   }
 
   List<ConfigurationPropertySource> prepared() {
@@ -67,15 +70,16 @@ final class PropertySources {
   }
 
   /**
-   * Returns the origins of the unknown environment variables and system properties. Spring rejects unknown properties only if they come from other sources.
+   * Returns the origins of the unknown environment variables and system properties. Spring rejects
+   * unknown properties only if they come from other sources.
    */
   List<String> ignored() {
     return ignored;
   }
 
   /** Warnings about values that are valid, but probably not what their author meant. */
-  List<String> doubts() {
-    return doubts;
+  List<String> warnings() {
+    return warnings;
   }
 
   private static boolean isEnvironment(ConfigurationPropertySource source) {
@@ -138,7 +142,8 @@ final class PropertySources {
   /** A file of variables that was saved on Windows leaves a carriage return in each value. */
   private static String textOf(ConfigurationProperty variable, String property) {
     String text = variable.getValue().toString().replaceFirst("[\r\n]+$", "");
-    // A deployment template with a missing value yields an empty variable, which must not silently remove a retention setting or turn TLS off.
+    // A deployment template with a missing value yields an empty variable, which must not silently
+    // remove a retention setting or turn TLS off.
     Assert.isTrue(
         !text.isBlank() || !(property.contains(".retention") || property.endsWith(".bundle")),
         variable.getOrigin() + " is empty; give it a value, or remove it");
@@ -152,12 +157,13 @@ final class PropertySources {
   }
 
   private void ignore(ConfigurationProperty property) {
-    String name = VariableNames.squash(property.getName().toString());
+    String name = VariableNames.lettersAndDigits(property.getName().toString());
     boolean isInPlaceholder =
         sources.stream()
             .flatMap(source -> propertiesOf(source).stream())
             .flatMap(other -> PLACEHOLDER.matcher(other.getValue().toString()).results())
-            .anyMatch(placeholder -> VariableNames.squash(placeholder.group(1)).equals(name));
+            .anyMatch(
+                placeholder -> VariableNames.lettersAndDigits(placeholder.group(1)).equals(name));
     if (!isInPlaceholder) {
       ignored.add(String.valueOf(property.getOrigin()));
     }
@@ -174,7 +180,7 @@ final class PropertySources {
       Map<String, String> entries = entriesIn(sources.get(i));
       if (sources.get(i).getUnderlyingSource() instanceof PropertySource<?> named
           && named.getName().equals(VARIABLES)) {
-        findDoubts(nodeId, entries.keySet(), members.keySet(), text == null);
+        warnOfUnintendedMembers(nodeId, entries.keySet(), members.keySet(), text == null);
       }
       members.putAll(entries);
       hide(i, name -> MEMBERS.equals(name) || MEMBERS.isAncestorOf(name));
@@ -184,19 +190,19 @@ final class PropertySources {
     sources.add(collected);
   }
 
-  private void findDoubts(
+  private void warnOfUnintendedMembers(
       String nodeId, Set<String> named, Set<String> known, boolean areOfLowerSource) {
     List<String> added = named.stream().filter(id -> !known.contains(id)).toList();
     List<String> kept =
         known.stream().filter(id -> !named.contains(id) && !id.equals(nodeId)).toList();
     if (areOfLowerSource && !added.isEmpty() && !kept.isEmpty()) {
-      doubts.add(
+      warnings.add(
           "environment variables add the members %s, and the members %s from the configuration file remain; to replace them, set RAFTLOG_MEMBERS=id=host:port,..."
               .formatted(added, kept));
     }
     List<String> guessed = added.stream().filter(id -> !id.equals(nodeId)).toList();
     if (!guessed.isEmpty() && nodeId.chars().anyMatch(Character::isUpperCase)) {
-      doubts.add(
+      warnings.add(
           "environment variables define the members %s in lower case, unlike raftlog.id=%s; to preserve upper case, set RAFTLOG_MEMBERS=id=host:port,..."
               .formatted(guessed, nodeId));
     }
@@ -219,17 +225,17 @@ final class PropertySources {
     return entries;
   }
 
-  private void separateRetentions() {
+  private void resolveRetentions() {
     for (int i = 0; i < sources.size(); i++) {
       for (ConfigurationProperty property : propertiesOf(sources.get(i))) {
         ConfigurationPropertyName name = property.getName();
         if (lastElement(name).equals("retention")) {
-          separate(i, name);
+          resolveRetention(i, name);
         } else if (isOfRetention(name)) {
           String value = valueOf(property).strip();
           PropertyValues.checkRetention(name.toString(), lastElement(name), value);
           if (lastElement(name).endsWith("bytes") && PropertyValues.isSmallUnitlessSize(value)) {
-            doubts.add(
+            warnings.add(
                 "%s=%s has no unit and means %s bytes, so almost all records may be trimmed; add a unit, such as MB or GB, or B if bytes are intended"
                     .formatted(name, value, value));
           }
@@ -239,29 +245,31 @@ final class PropertySources {
   }
 
   /**
-   * Chooses between a retention keyword and nested options. Only an age or a minimum size may override the keyword: with a maximum size alone, a log that was to be kept forever would inherit the default age.
+   * Chooses between a retention keyword and nested options. Only an age or a minimum size may
+   * override the keyword: with a maximum size alone, a log that was to be kept forever would
+   * inherit the default age.
    */
-  private void separate(int position, ConfigurationPropertyName word) {
+  private void resolveRetention(int position, ConfigurationPropertyName keyword) {
     List<ConfigurationProperty> options =
         sources.subList(0, position + 1).stream()
             .flatMap(source -> propertiesOf(source).stream())
-            .filter(option -> word.isAncestorOf(option.getName()))
+            .filter(option -> keyword.isAncestorOf(option.getName()))
             .toList();
     if (options.isEmpty()) {
       for (int lower = position + 1; lower < sources.size(); lower++) {
-        hide(lower, word::isAncestorOf);
+        hide(lower, keyword::isAncestorOf);
       }
       return;
     }
     Assert.isTrue(
-        sources.get(position).containsDescendantOf(word) != ConfigurationPropertyState.PRESENT
-            && options.stream().anyMatch(this::isFloor),
+        sources.get(position).containsDescendantOf(keyword) != ConfigurationPropertyState.PRESENT
+            && options.stream().anyMatch(this::setsAgeOrMinimum),
         "%s is set to forever or needed, and also has the option %s; set age or min-bytes instead of forever or needed"
-            .formatted(word, options.get(0).getName()));
-    hide(position, word::equals);
+            .formatted(keyword, options.get(0).getName()));
+    hide(position, keyword::equals);
   }
 
-  private boolean isFloor(ConfigurationProperty option) {
+  private boolean setsAgeOrMinimum(ConfigurationProperty option) {
     return Set.of("age", "bytes", "minbytes").contains(lastElement(option.getName()))
         && !valueOf(option).isBlank();
   }

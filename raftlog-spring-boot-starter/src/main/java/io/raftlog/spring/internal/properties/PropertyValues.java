@@ -29,27 +29,28 @@ final class PropertyValues {
   /** All units are powers of 1,024, as in Spring. */
   private static DataSize size(String text) {
     Matcher parts = SIZE.matcher(text.strip().toUpperCase(Locale.ROOT));
-    String refusal = "\"" + text + "\" is not a size such as 500MB, 10GiB or 1.5G";
-    Assert.isTrue(parts.matches(), refusal);
+    String notASize = "\"" + text + "\" is not a size such as 500MB, 10GiB or 1.5G";
+    Assert.isTrue(parts.matches(), notASize);
     int power = parts.group(2) == null ? 0 : "KMGT".indexOf(parts.group(2)) + 1;
-    Assert.isTrue(power > 0 || !parts.group(1).contains("."), refusal);
+    Assert.isTrue(power > 0 || !parts.group(1).contains("."), notASize);
     BigDecimal bytes = new BigDecimal(parts.group(1)).multiply(BigDecimal.valueOf(1024).pow(power));
     return DataSize.ofBytes(bytes.toBigInteger().longValueExact());
   }
 
-  private static RaftLogProperties.Log.Retention retention(String word) {
-    return switch (word.strip().toLowerCase(Locale.ROOT)) {
+  private static RaftLogProperties.Log.Retention retention(String keyword) {
+    return switch (keyword.strip().toLowerCase(Locale.ROOT)) {
       case "forever" -> Retentions.FOREVER;
       case "needed" -> Retentions.NEEDED;
       default ->
           throw new IllegalArgumentException(
               "a retention must be forever or needed, or have options such as retention.age=7d, but was \"%s\""
-                  .formatted(word));
+                  .formatted(keyword));
     };
   }
 
   /**
-   * Rejects retention values that are probably mistakes, and would delete more records than intended.
+   * Rejects retention values that are probably mistakes, and would delete more records than
+   * intended.
    *
    * @param option the last element of the property's name, in Spring's uniform form
    */

@@ -20,7 +20,10 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.util.Assert;
 
 /**
- * Finds the property that an environment variable sets. Spring reads each underscore as a dot, so a variable could not refer to the member {@code orders-0} or the log {@code order-events}. This class matches the variable's letters and digits against the names of all known properties. Owned by the thread that binds.
+ * Finds the property that an environment variable sets. Spring reads each underscore as a dot, so a
+ * variable could not refer to the member {@code orders-0} or the log {@code order-events}. This
+ * class matches the variable's letters and digits against the names of all known properties. Owned
+ * by the thread that binds.
  */
 final class VariableNames {
   private static final String ROOT = "raftlog";
@@ -28,11 +31,11 @@ final class VariableNames {
       ConfigurationPropertyName.of("raftlog.logs");
   private static final ConfigurationPropertyName OPTIONS =
       ConfigurationPropertyName.of("raftlog.options");
-  private static final Set<String> OF_COMMAND_LINE =
+  private static final Set<String> CLI_VARIABLES =
       Set.of("raftlog.nodes", "raftlog.token", "raftlog.token.file", "raftlog.ca", "raftlog.lib");
 
   /** Kubernetes sets these for each service whose name begins with "raftlog". */
-  private static final Pattern OF_KUBERNETES =
+  private static final Pattern KUBERNETES_VARIABLES =
       Pattern.compile(
           ".*\\.(service\\.(host|port(\\..*)?)|port\\.[0-9]+\\.(tcp|udp|sctp)(\\..*)?)");
 
@@ -40,7 +43,10 @@ final class VariableNames {
   private final Set<String> logs;
   private final Set<String> members = new TreeSet<>();
 
-  /** How other sources spell each log id. Spring treats {@code options.a-b} and {@code options[a-b]} as different names. */
+  /**
+   * How other sources spell each log id. Spring treats {@code options.a-b} and {@code options[a-b]}
+   * as different names.
+   */
   private final Map<String, String> spellings = new HashMap<>();
 
   VariableNames(String nodeId, Set<String> logs) {
@@ -57,13 +63,13 @@ final class VariableNames {
 
   static boolean isOfAnotherProgram(ConfigurationProperty variable) {
     String name = join(variable.getName(), 0, ".");
-    return OF_COMMAND_LINE.contains(name)
-        || OF_KUBERNETES.matcher(name).matches()
+    return CLI_VARIABLES.contains(name)
+        || KUBERNETES_VARIABLES.matcher(name).matches()
         || (name.endsWith(".port")
             && variable.getValue().toString().matches("(tcp|udp|sctp)://.*"));
   }
 
-  static String squash(String name) {
+  static String lettersAndDigits(String name) {
     return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
   }
 
@@ -93,16 +99,20 @@ final class VariableNames {
 
   Optional<String> propertyOf(ConfigurationPropertyName variable) {
     String given = join(variable, 0, ".");
-    String letters = squash(given);
+    String letters = lettersAndDigits(given);
     List<String> found =
-        properties().stream().filter(property -> squash(property).equals(letters)).toList();
+        properties().stream()
+            .filter(property -> lettersAndDigits(property).equals(letters))
+            .toList();
     if (found.size() > 1) {
       List<String> exact =
-          found.stream().filter(property -> words(property).equals(words(given))).toList();
+          found.stream()
+              .filter(property -> asVariableName(property).equals(asVariableName(given)))
+              .toList();
       Assert.isTrue(
           exact.size() == 1,
           "the environment variable %s may mean any of %s; set the property by its exact name instead"
-              .formatted(words(given), found));
+              .formatted(asVariableName(given), found));
       return Optional.of(exact.get(0));
     }
     if (!found.isEmpty() || !isElement(variable)) {
@@ -111,7 +121,7 @@ final class VariableNames {
     return Optional.of(variable.chop(2) + "[" + join(variable, 2, separator()) + "]");
   }
 
-  private static String words(String name) {
+  private static String asVariableName(String name) {
     return name.replaceAll("([a-z])([A-Z])", "$1_$2")
         .replace("]", "")
         .replaceAll("[-.\\[]", "_")

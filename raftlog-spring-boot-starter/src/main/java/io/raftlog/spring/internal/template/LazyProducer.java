@@ -33,13 +33,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers a producer on the first append, and queues appends until it is registered. Thread-safe: a lock guards the state, and futures complete outside the lock.
+ * Registers a producer on the first append, and queues appends until it is registered. Thread-safe:
+ * a lock guards the state, and futures complete outside the lock.
  *
- * <p>A producer that has failed is replaced only after all its appends have completed, so that retried appends keep their order.
+ * <p>A producer that has failed is replaced only after all its appends have completed, so that
+ * retried appends keep their order.
  *
- * <p>An append cannot be cancelled once the producer has it. An append with a timeout therefore stays in the queue while no leader is known, where it can still expire without any effect.
+ * <p>An append cannot be cancelled once the producer has it. An append with a timeout therefore
+ * stays in the queue while no leader is known, where it can still expire without any effect.
  *
- * <p>Clients on one host have the same default producer id. A fenced client switches to {@code id/2}, then {@code id/3} and so on, and retries its appends, until each client has its own id. An append that may already be in the log is not retried, because the log cannot deduplicate it under another id.
+ * <p>Clients on one host have the same default producer id. A fenced client switches to {@code
+ * id/2}, then {@code id/3} and so on, and retries its appends, until each client has its own id. An
+ * append that may already be in the log is not retried, because the log cannot deduplicate it under
+ * another id.
  */
 public final class LazyProducer {
   private static final Logger LOG = LoggerFactory.getLogger(LazyProducer.class);
@@ -56,8 +62,8 @@ public final class LazyProducer {
       long number,
       List<Message> messages,
       long bytes,
-      boolean hasLimit,
-      AtomicBoolean hasOutcome,
+      boolean hasTimeout,
+      AtomicBoolean isReported,
       CompletableFuture<AppendResult> result) {}
 
   private final RaftLog log;
@@ -81,12 +87,14 @@ public final class LazyProducer {
   private boolean isRegistering;
 
   /**
-   * Whether the producer has failed with AppendOutcomeUnknownException, which hides the cause. The producer is kept until it rejects the next append, because that rejection tells whether it was fenced.
+   * Whether the producer has failed with AppendOutcomeUnknownException, which hides the cause. The
+   * producer is kept until it rejects the next append, because that rejection tells whether it was
+   * fenced.
    */
-  private boolean hasEnded;
+  private boolean hasFailed;
 
   /** Whether the queue is waiting for a timer before it checks for a leader again. */
-  private boolean paused;
+  private boolean isBackingOff;
 
   /** Whether another client has registered the current producer id. */
   private boolean isIdTaken;
@@ -104,18 +112,20 @@ public final class LazyProducer {
     return log;
   }
 
-  public CompletableFuture<AppendResult> append(List<Message> messages, @Nullable Duration limit) {
+  public CompletableFuture<AppendResult> append(
+      List<Message> messages, @Nullable Duration timeout) {
     CompletableFuture<AppendResult> result = new CompletableFuture<>();
     long bytes = messages.stream().mapToLong(LazyProducer::bytes).sum();
     update(
         () -> {
           Append append =
-              new Append(nextNumber++, messages, bytes, limit != null, new AtomicBoolean(), result);
+              new Append(
+                  nextNumber++, messages, bytes, timeout != null, new AtomicBoolean(), result);
           if (queue.isEmpty()
               || (queue.size() < MAX_QUEUED_APPENDS && queuedBytes + bytes <= MAX_QUEUED_BYTES)) {
             enqueue(append);
-            if (limit != null) {
-              afterUnlock.add(() -> expireAfter(limit, append));
+            if (timeout != null) {
+              afterUnlock.add(() -> expireAfter(timeout, append));
             }
           } else {
             fail(
@@ -128,28 +138,28 @@ public final class LazyProducer {
     return result;
   }
 
-  private void expireAfter(Duration limit, Append append) {
+  private void expireAfter(Duration timeout, Append append) {
     // Unlike a delayed executor, this timer releases the append as soon as it has an outcome.
     CompletableFuture<Boolean> due =
         new CompletableFuture<Boolean>()
-            .completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
-    var unusedExpiry = due.thenRunAsync(() -> update(() -> expire(append, limit)));
+            .completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+    var unusedExpiry = due.thenRunAsync(() -> update(() -> expire(append, timeout)));
     var unusedRelease = append.result().whenComplete((result, failure) -> due.cancel(false));
   }
 
-  private void expire(Append append, Duration limit) {
+  private void expire(Append append, Duration timeout) {
     if (dequeue(append)) {
       fail(
           append,
           new NoLeaderException(
               "log \"%s\": no leader within %s ms; nothing was appended, so it is safe to retry"
-                  .formatted(log.id(), limit.toMillis())));
+                  .formatted(log.id(), timeout.toMillis())));
     } else {
       fail(
           append,
           new AppendOutcomeUnknownException(
               "log \"%s\": no acknowledgement within %s ms; the template keeps trying, so a retry may append the record twice"
-                  .formatted(log.id(), limit.toMillis())));
+                  .formatted(log.id(), timeout.toMillis())));
     }
   }
 
@@ -209,7 +219,7 @@ public final class LazyProducer {
     Producer current = producer;
     if (current != null) {
       sendQueue(current);
-    } else if (inFlight == 0 && !isRegistering && !paused && !queue.isEmpty()) {
+    } else if (inFlight == 0 && !isRegistering && !isBackingOff && !queue.isEmpty()) {
       register();
     }
     CompletableFuture<Void> waiter = idle;
@@ -230,7 +240,7 @@ public final class LazyProducer {
           id());
     }
     isRegistering = true;
-    follow(() -> log.producer(id()), this::registered);
+    callAsync(() -> log.producer(id()), this::registered);
   }
 
   private String id() {
@@ -240,8 +250,8 @@ public final class LazyProducer {
   private void sendQueue(Producer current) {
     while (!queue.isEmpty()) {
       Append append = queue.first();
-      if (append.hasLimit() && waitsForLeader()) {
-        pause();
+      if (append.hasTimeout() && waitsForLeader()) {
+        backOff();
         return;
       }
       dequeue(append);
@@ -254,16 +264,16 @@ public final class LazyProducer {
     return status.isAlive() && status.leader().isEmpty();
   }
 
-  private void pause() {
-    if (!paused) {
-      paused = true;
+  private void backOff() {
+    if (!isBackingOff) {
+      isBackingOff = true;
       CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS)
-          .execute(() -> update(() -> paused = false));
+          .execute(() -> update(() -> isBackingOff = false));
     }
   }
 
   /** Starts an asynchronous call, and passes its result to the handler under the lock. */
-  private <T> void follow(
+  private <T> void callAsync(
       Supplier<CompletableFuture<T>> call, BiConsumer<T, @Nullable Throwable> handler) {
     CompletableFuture<T> outcome = callOrFail(call);
     afterUnlock.add(
@@ -286,33 +296,33 @@ public final class LazyProducer {
     isRegistering = false;
     if (failure == null) {
       producer = registered;
-      hasEnded = false;
+      hasFailed = false;
     } else if (Failure.of(failure).retry() == Failure.Retry.LATER) {
-      pause();
+      backOff();
     } else {
       failQueue(failure);
     }
   }
 
   private void send(Producer current, Append append) {
-    boolean isAfterEnd = hasEnded;
+    boolean isAfterFailure = hasFailed;
     inFlight++;
-    follow(
+    callAsync(
         () -> current.appendMessages(append.messages()),
         (result, failure) -> {
           inFlight--;
           if (failure == null) {
-            append.hasOutcome().set(true);
+            append.isReported().set(true);
             afterUnlock.add(() -> append.result().complete(result));
           } else {
-            failed(append, failure, isAfterEnd);
+            failed(append, failure, isAfterFailure);
           }
         });
   }
 
-  private void failed(Append append, Throwable failure, boolean isAfterEnd) {
+  private void failed(Append append, Throwable failure, boolean isAfterFailure) {
     if (failure instanceof AppendOutcomeUnknownException) {
-      hasEnded = true;
+      hasFailed = true;
       fail(append, failure, true);
       return;
     }
@@ -321,10 +331,10 @@ public final class LazyProducer {
         || (failure instanceof RaftLogException && !(failure instanceof BackpressureException))) {
       producer = null; // The producer has failed, and fails its other appends too.
     }
-    boolean yieldsId = mayChangeId && failure instanceof ProducerFencedException;
-    isIdTaken |= yieldsId;
-    boolean wasOnlyLate = isAfterEnd && (isDenied || failure instanceof RaftLogException);
-    if (yieldsId || wasOnlyLate || failure instanceof UnknownProducerException) {
+    boolean mustChangeId = mayChangeId && failure instanceof ProducerFencedException;
+    isIdTaken |= mustChangeId;
+    boolean hitFailedProducer = isAfterFailure && (isDenied || failure instanceof RaftLogException);
+    if (mustChangeId || hitFailedProducer || failure instanceof UnknownProducerException) {
       enqueue(append);
     } else {
       fail(append, failure, failure instanceof RaftLogException);
@@ -339,7 +349,7 @@ public final class LazyProducer {
    * Reports an append once, even if it fails again after its timeout, or its future was cancelled.
    */
   private void fail(Append append, Throwable failure, boolean isCountedByLog) {
-    if (!append.hasOutcome().getAndSet(true)) {
+    if (!append.isReported().getAndSet(true)) {
       afterUnlock.add(
           () -> {
             failures.add(log.id(), failure, isCountedByLog);

@@ -16,7 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * One call of {@link RaftLogTemplate#appendOnce}. A retry has different trace headers, so the log rejects it as a reused sequence number. This class then compares the message with the stored record, ignoring those headers.
+ * One call of {@link RaftLogTemplate#appendOnce}. A retry has different trace headers, so the log
+ * rejects it as a reused sequence number. This class then compares the message with the stored
+ * record, ignoring those headers.
  *
  * @param message the message without trace headers
  */

@@ -12,7 +12,8 @@ import org.springframework.core.io.ResourceLoader;
 import org.springframework.util.Assert;
 
 /**
- * Caches one {@link Certificates} for each SSL bundle, so that the transport and the admin endpoint accept or reject a renewed certificate together. Thread-safe.
+ * Caches one {@link Certificates} for each SSL bundle, so that the transport and the admin endpoint
+ * accept or reject a renewed certificate together. Thread-safe.
  */
 public final class BundleCertificates {
   private final BeanFactory beans;
@@ -30,7 +31,7 @@ public final class BundleCertificates {
   }
 
   public Certificates of(String name) {
-    return byBundle.computeIfAbsent(name, this::follow);
+    return byBundle.computeIfAbsent(name, this::watch);
   }
 
   /** Returns the trust manager for a client, which has no certificate of its own. */
@@ -40,7 +41,10 @@ public final class BundleCertificates {
         keys.get().trusted(),
         "the SSL bundle \"%s\" of a client needs a truststore with the members' CA certificate"
             .formatted(name));
-    beans.getBean(SslBundles.class).addBundleUpdateHandler(name, bundle -> {}); // Silences Spring's warning that reloading is unsupported.
+    beans
+        .getBean(SslBundles.class)
+        .addBundleUpdateHandler(
+            name, bundle -> {}); // Silences Spring's warning that reloading is unsupported.
     return new BundleTrust(keys);
   }
 
@@ -49,7 +53,7 @@ public final class BundleCertificates {
     return new BundleKeys(name, beans.getBean(SslBundles.class), ssl.getBundle(), resources);
   }
 
-  private Certificates follow(String name) {
+  private Certificates watch(String name) {
     Certificates certificates = Certificates.of(name, keys(name));
     // Without a handler Spring warns that the bundle's user may not support reloading.
     beans.getBean(SslBundles.class).addBundleUpdateHandler(name, bundle -> certificates.check());

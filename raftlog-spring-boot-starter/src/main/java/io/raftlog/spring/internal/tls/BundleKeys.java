@@ -23,7 +23,9 @@ import org.springframework.util.Assert;
 /**
  * Supplies the current keys of an SSL bundle. Not thread-safe.
  *
- * <p>For a bundle that is defined by properties, this class detects changes by comparing the files' contents, as {@code Certificates.ofPem} does. Spring's file watcher is off by default, and misses a replaced directory. Spring still parses the files, because it supports more key formats.
+ * <p>For a bundle that is defined by properties, this class detects changes by comparing the files'
+ * contents, as {@code Certificates.ofPem} does. Spring's file watcher is off by default, and misses
+ * a replaced directory. Spring still parses the files, because it supports more key formats.
  */
 final class BundleKeys implements Supplier<TlsKeys> {
   /** The start of a certificate that is not commented out. */
@@ -104,7 +106,9 @@ final class BundleKeys implements Supplier<TlsKeys> {
     return text;
   }
 
-  /** Returns a file's content, or an empty string if the property is unset or is inline PEM text. */
+  /**
+   * Returns a file's content, or an empty string if the property is unset or is inline PEM text.
+   */
   private String read(@Nullable String location) {
     if (location == null || location.isBlank() || PemContent.isPresentInText(location)) {
       return "";

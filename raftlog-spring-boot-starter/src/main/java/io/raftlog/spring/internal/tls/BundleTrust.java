@@ -10,7 +10,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Verifies a member against the bundle's current CA certificates, so that the CA can be rotated without restarting the client. Called only by the thread of the client's dialer.
+ * Verifies a member against the bundle's current CA certificates, so that the CA can be rotated
+ * without restarting the client. Called only by the thread of the client's dialer.
  */
 final class BundleTrust extends X509ExtendedTrustManager {
   private final Supplier<TlsKeys> keys;
@@ -19,7 +20,7 @@ final class BundleTrust extends X509ExtendedTrustManager {
     this.keys = keys;
   }
 
-  private X509ExtendedTrustManager present() throws CertificateException {
+  private X509ExtendedTrustManager current() throws CertificateException {
     try {
       return (X509ExtendedTrustManager)
           Objects.requireNonNull(keys.get().trusted()).getTrustManagers()[0];
@@ -31,18 +32,18 @@ final class BundleTrust extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    present().checkServerTrusted(chain, type, engine);
+    current().checkServerTrusted(chain, type, engine);
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
-    present().checkServerTrusted(chain, type, socket);
+    current().checkServerTrusted(chain, type, socket);
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    present().checkServerTrusted(chain, type);
+    current().checkServerTrusted(chain, type);
   }
 
   @Override

@@ -1,8 +1,5 @@
 package io.raftlog.spring.internal.transactions;
 
-import org.springframework.core.PriorityOrdered;
-import org.springframework.jdbc.datasource.ConnectionHolder;
-import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import io.raftlog.Message;
 import io.raftlog.jdbc.Outbox;
 import java.time.Instant;
@@ -11,8 +8,11 @@ import java.util.Objects;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
@@ -110,7 +110,7 @@ public final class CurrentTransaction {
   public CurrentTransaction(DataSource dataSource, Iterable<PlatformTransactionManager> managers) {
     this.dataSource = dataSource;
     jdbc = new JdbcTemplate(dataSource);
- jdbcTransactions = new JdbcTransactions(dataSource);
+    jdbcTransactions = new JdbcTransactions(dataSource);
     for (PlatformTransactionManager manager : managers) {
       if (manager instanceof ConfigurableTransactionManager configurable) {
         // Copy the list, because running transactions may be iterating over it.
@@ -123,11 +123,13 @@ public final class CurrentTransaction {
 
   public void checkWritable() {
     Object holder = TransactionSynchronizationManager.getResource(dataSource);
-    Assert.state(TransactionSynchronizationManager.isActualTransactionActive() && isTransactional(holder),
+    Assert.state(
+        TransactionSynchronizationManager.isActualTransactionActive() && isTransactional(holder),
         "cannot add to the outbox without a transaction on the primary DataSource; call it from a @Transactional method that uses the transaction manager of that DataSource, or use the RaftLogTemplate");
     Assert.state(
         TransactionSynchronizationManager.isSynchronizationActive()
-            && !TransactionSynchronizationManager.getResourceMap().containsValue(new Completed(holder)),
+            && !TransactionSynchronizationManager.getResourceMap()
+                .containsValue(new Completed(holder)),
         "cannot add to the outbox after the transaction has completed; add the message before the commit, for example in TransactionPhase.BEFORE_COMMIT");
     Assert.state(
         !TransactionSynchronizationManager.isCurrentTransactionReadOnly(),

@@ -162,7 +162,10 @@ public final class OutboxRelays implements OutboxReports, SmartLifecycle, AutoCl
     return true;
   }
 
-  /** Reports overdue rows of other outbox names. They are not relayed, because they may belong to an application that uses another cluster. */
+  /**
+   * Reports overdue rows of other outbox names. They are not relayed, because they may belong to an
+   * application that uses another cluster.
+   */
   private void reportStranded(List<FirstRow> rows) {
     String outboxes =
         rows.stream()
@@ -273,7 +276,9 @@ public final class OutboxRelays implements OutboxReports, SmartLifecycle, AutoCl
     return stopped.getCount() > 0;
   }
 
-  /** Starts after the listeners, so that a new consumer group receives the rows of an earlier run. */
+  /**
+   * Starts after the listeners, so that a new consumer group receives the rows of an earlier run.
+   */
   @Override
   public int getPhase() {
     return RaftLogListeners.PHASE + 1;

@@ -142,7 +142,7 @@ class PropertiesBindingTest {
     return new PropertySources(
             ConfigurationPropertySources.from(environment.getPropertySources()),
             new PropertySourcesPlaceholdersResolver(environment))
-        .doubts();
+        .warnings();
   }
 
   @ParameterizedTest

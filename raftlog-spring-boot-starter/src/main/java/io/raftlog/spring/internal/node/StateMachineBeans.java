@@ -27,10 +27,10 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /** Registers a {@link Replicated} bean for each class with {@link RaftLogStateMachine}. */
-public final class MachineBeans implements BeanFactoryPostProcessor {
+public final class StateMachineBeans implements BeanFactoryPostProcessor {
   private final Environment environment;
 
-  public MachineBeans(Environment environment) {
+  public StateMachineBeans(Environment environment) {
     this.environment = environment;
   }
 
@@ -112,7 +112,8 @@ public final class MachineBeans implements BeanFactoryPostProcessor {
         annotation.options().isEmpty()
             ? StateOptions.DEFAULT
             : beans.getBean(annotation.options(), StateOptions.class);
-    // Create the state machine's dependencies now, so that a missing bean fails the startup. Spring then closes the state machine before those beans and before the node.
+    // Create the state machine's dependencies now, so that a missing bean fails the startup. Spring
+    // then closes the state machine before those beans and before the node.
     Object empty = beans.getBean(name);
     beans.registerDependentBean(name, name + ".replicated");
     beans.registerDependentBean(holder.getBeanName(), name + ".replicated");
