@@ -7,6 +7,7 @@ import io.raftlog.DeadLetter;
 import io.raftlog.LogRecord;
 import io.raftlog.NodeClosedException;
 import io.raftlog.OffsetTrimmedException;
+import io.raftlog.ProblemKind;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogException;
@@ -24,6 +25,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
@@ -62,7 +64,36 @@ public final class ListenerLoop implements Runnable {
     private static final long serialVersionUID = 1;
   }
 
-  private record Activity(State state, String problem) {}
+  /** What a listener is doing. The kind is that of the consumer's problem, if it has a consumer. */
+  record Activity(State state, String problem, ProblemKind kind) {
+    /** The problems that hold up no record, or only as planned. */
+    private static final Set<ProblemKind> NOT_RETRYING =
+        Set.of(
+            ProblemKind.NONE,
+            ProblemKind.WARNING,
+            ProblemKind.DELAYED,
+            ProblemKind.EXAMINING,
+            ProblemKind.SLICE_COUNT_CHANGE);
+
+    Activity(State state, String problem) {
+      this(state, problem, problem.isEmpty() ? ProblemKind.NONE : ProblemKind.OTHER);
+    }
+
+    static State stateOf(ConsumerStatus consumer) {
+      boolean isRetrying = !NOT_RETRYING.contains(consumer.problemKind());
+      return switch (consumer.state()) {
+        case STANDBY -> State.STANDBY;
+        case STOPPED -> isRetrying ? State.RETRYING : State.STANDBY;
+        case ACTIVE -> isRetrying ? State.RETRYING : State.ACTIVE;
+        case BLOCKED -> State.RETRYING;
+      };
+    }
+
+    /** Whether a report of skipped records matters more than this problem. */
+    boolean isMinor() {
+      return Set.of(ProblemKind.NONE, ProblemKind.WARNING, ProblemKind.DELAYED).contains(kind);
+    }
+  }
 
   private final RaftLogs node;
   private final ListenerMethod listener;
@@ -128,9 +159,7 @@ public final class ListenerLoop implements Runnable {
         calls.handled(),
         calls.failures(),
         attachment.deadLetters(),
-        isHarmless(now.problem()) && !calls.skipProblem().isEmpty()
-            ? calls.skipProblem()
-            : now.problem());
+        now.isMinor() && !calls.skipProblem().isEmpty() ? calls.skipProblem() : now.problem());
   }
 
   public boolean isPaused() {
@@ -152,20 +181,14 @@ public final class ListenerLoop implements Runnable {
   }
 
   private Activity activityOf(ConsumerStatus consumer) {
-    return switch (consumer.state()) {
-      case STANDBY ->
-          new Activity(
-              State.STANDBY, isPaused() ? "the consumer group is paused" : consumer.problem());
-      case STOPPED ->
-          new Activity(
-              consumer.problem().isEmpty() ? State.STANDBY : State.RETRYING, consumer.problem());
-      case ACTIVE, BLOCKED ->
-          new Activity(
-              isHarmless(consumer.problem()) ? State.ACTIVE : State.RETRYING,
-              consumer.blockedOffset().isPresent()
-                  ? calls.problemAt(consumer.blockedOffset().getAsLong(), consumer.problem())
-                  : consumer.problem());
-    };
+    if (consumer.state() == ConsumerStatus.State.STANDBY && isPaused()) {
+      return new Activity(State.STANDBY, "the consumer group is paused");
+    }
+    String problem =
+        consumer.blockedOffset().isPresent()
+            ? calls.problemAt(consumer.blockedOffset().getAsLong(), consumer.problem())
+            : consumer.problem();
+    return new Activity(Activity.stateOf(consumer), problem, consumer.problemKind());
   }
 
   /** Allows another {@link #run} after the previous one has returned. */
@@ -461,10 +484,5 @@ public final class ListenerLoop implements Runnable {
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
-  }
-
-  /** A {@linkplain io.raftlog.Batch#warn warning} holds up no record. */
-  private static boolean isHarmless(String problem) {
-    return problem.isEmpty() || problem.startsWith("warning: ");
   }
 }

@@ -1,0 +1,44 @@
+package io.raftlog.spring.internal.listeners;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import io.raftlog.ConsumerStatus;
+import io.raftlog.NodeId;
+import io.raftlog.internal.support.ConsumerProblem;
+import io.raftlog.spring.ListenerStatus.State;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class ListenerStateTest {
+  static List<Arguments> problems() {
+    return List.of(
+        arguments(ConsumerProblem.notice(""), State.ACTIVE),
+        arguments(ConsumerProblem.warning("the database may have been restored"), State.ACTIVE),
+        arguments(ConsumerProblem.countChange("a member is too old"), State.ACTIVE),
+        arguments(ConsumerProblem.examining(0), State.ACTIVE),
+        arguments(ConsumerProblem.DELAY, State.ACTIVE),
+        arguments(ConsumerProblem.at(7, "java.io.IOException"), State.RETRYING),
+        arguments(ConsumerProblem.retryLater(7, "no database"), State.RETRYING));
+  }
+
+  @ParameterizedTest
+  @MethodSource("problems")
+  void shouldReportRetryingOnlyIfARecordIsHeldUp(ConsumerProblem problem, State expected) {
+    ConsumerStatus consumer =
+        new ConsumerStatus(
+            "s",
+            new NodeId("n1"),
+            ConsumerStatus.State.ACTIVE,
+            List.of(0),
+            0,
+            0,
+            0,
+            problem.offset(),
+            problem.text());
+
+    assertThat(ListenerLoop.Activity.stateOf(consumer)).isEqualTo(expected);
+  }
+}
