@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import java.util.OptionalLong;
 import io.raftlog.internal.support.Slicing;
 import java.util.List;
 
@@ -50,6 +51,16 @@ public interface Batch extends List<LogRecord> {
    * @return at most the offset of the first record
    */
   long from();
+
+  /**
+   * Returns the slice's confirmed offset. If the {@link ExternalStore} has a lower offset for this
+   * slice, it has lost commits.
+   *
+   * @return 0 if the store has confirmed nothing; empty if the log does not track this slice
+   */
+  default OptionalLong confirmed() {
+    return OptionalLong.empty();
+  }
 
   /**
    * Reports something that an operator should check, without stopping the consumer. Call it while

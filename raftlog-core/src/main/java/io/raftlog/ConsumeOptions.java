@@ -34,6 +34,8 @@ public final class ConsumeOptions {
     Duration delay = Duration.ZERO;
     Duration commitInterval = Duration.ofMillis(100);
     @Nullable Duration handlerTimeout;
+    @Nullable ExternalStore store;
+    StoreTracking storeTracking = StoreTracking.AUTO;
 
     Values copy() {
       Values copy = new Values();
@@ -51,6 +53,8 @@ public final class ConsumeOptions {
       copy.delay = delay;
       copy.commitInterval = commitInterval;
       copy.handlerTimeout = handlerTimeout;
+      copy.store = store;
+      copy.storeTracking = storeTracking;
       return copy;
     }
   }
@@ -266,6 +270,30 @@ public final class ConsumeOptions {
     return with(copy -> copy.commitInterval = newInterval);
   }
 
+  /**
+   * Declares that the handler stores each slice's offset in a database, which the consumer then
+   * checks for lost commits. raftlog-jdbc sets this option itself.
+   *
+   * @param newStore the check of the database; none by default
+   * @return the changed options
+   */
+  public ConsumeOptions withStore(ExternalStore newStore) {
+    Objects.requireNonNull(newStore, "store must not be null");
+    return with(copy -> copy.store = newStore);
+  }
+
+  /**
+   * Sets whether the log starts to remember what the group's database has confirmed. This option
+   * has no effect on a consumer without a {@linkplain #withStore store}.
+   *
+   * @param newTracking by default {@link StoreTracking#AUTO}, which tracks only a new group
+   * @return the changed options
+   */
+  public ConsumeOptions withStoreTracking(StoreTracking newTracking) {
+    Objects.requireNonNull(newTracking, "storeTracking must not be null");
+    return with(copy -> copy.storeTracking = newTracking);
+  }
+
   private ConsumeOptions with(Consumer<Values> change) {
     Values copy = values.copy();
     change.accept(copy);
@@ -356,5 +384,15 @@ public final class ConsumeOptions {
   /** {@return how often a busy consumer commits its offsets} */
   public Duration commitInterval() {
     return values.commitInterval;
+  }
+
+  /** {@return the database in which the handler stores its offsets, if there is one} */
+  public Optional<ExternalStore> store() {
+    return Optional.ofNullable(values.store);
+  }
+
+  /** {@return whether the log starts to remember what the group's database has confirmed} */
+  public StoreTracking storeTracking() {
+    return values.storeTracking;
   }
 }

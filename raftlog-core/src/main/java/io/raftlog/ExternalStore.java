@@ -1,0 +1,55 @@
+package io.raftlog;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * A database in which a consumer's handler stores each slice's offset together with the effects of
+ * its records. The log then remembers what the store has confirmed, so that the consumer blocks if
+ * the store loses commits in a failover or a restore. raftlog-jdbc implements this interface; to
+ * use another kind of database, pass your own to {@link ConsumeOptions#withStore}.
+ *
+ * <p>A slice's <em>confirmed offset</em> is the offset after the last record for which the handler
+ * returned normally. Dead letters, skipped records and consumers without a store do not move it. A
+ * {@linkplain RaftLog#seek seek} lowers all confirmed offsets to at most its target. The log stores
+ * them only for the groups that {@link StoreTracking} selects.
+ */
+@FunctionalInterface
+public interface ExternalStore {
+  /**
+   * Checks that the store still has everything that it has confirmed. The consumer calls this
+   * method on a handler thread, one call at a time: after it has claimed slices and before it
+   * delivers their records, and then every five seconds. Batches of other slices may run meanwhile.
+   *
+   * @param expected what the log had stored before this call began
+   * @return a random id that is kept in the store. The first id is stored with the group, and a
+   *     consumer whose store returns another id blocks
+   * @throws RetryLaterException to block all slices of this consumer until a later check passes
+   * @throws Exception if the store cannot be checked. Only newly claimed slices wait then
+   */
+  UUID check(Expected expected) throws Exception;
+
+  /** What the log knows about the store of a consumer group. Immutable. */
+  interface Expected {
+    /**
+     * Returns the id of the group's store. A seek removes the id, so that a group can move to
+     * another store.
+     *
+     * @return empty if no check has passed since the group was created or moved
+     */
+    Optional<UUID> storeId();
+
+    /**
+     * Returns the confirmed offsets. After a slice count change, the new slices start at 0, and the
+     * offsets of the earlier slices still apply.
+     *
+     * @return for each slice count, the confirmed offset of each slice, or 0 if it has none
+     */
+    Map<Integer, List<Long>> confirmed();
+
+    /** {@return the group's current slice count, which is always a key of {@link #confirmed}} */
+    int slices();
+  }
+}
