@@ -6,6 +6,7 @@ import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -73,7 +74,6 @@ class UndecodableCommandTest {
   void shouldThrottleAClientUntilItsMemberHasStartedTheStateMachine() {
     try (ServedCluster cluster = new ServedCluster(TestCluster.CALM)) {
       RaftLogClient client = cluster.client("newer", ServedCluster.TOKEN, "n2");
-      // The wait counts from the opening of the log, so open it after the cluster's startup.
       get(cluster.node("n1").createLog("sums", TestCluster.CALM));
       get(cluster.node("n2").createLog("sums"));
       var sum = cluster.node("n1").replicatedTyped("sums", TypedMachineTest.Sum::new);
@@ -96,12 +96,28 @@ class UndecodableCommandTest {
   }
 
   @Test
-  void shouldAcceptRecordsOnAMemberThatNeverStartsTheStateMachine() {
+  void shouldNeverAcceptAnUncheckedRecordFromAClient() {
+    try (ServedCluster cluster =
+        new ServedCluster(TestCluster.calm().appendTimeout(Duration.ofSeconds(3)).build())) {
+      var sum = cluster.node("n1").replicatedTyped(LOG, TypedMachineTest.Sum::new);
+      get(sum.submit(2L));
+      RaftLog log = cluster.client("newer", ServedCluster.TOKEN, "n2").log(LOG);
+
+      assertThat(ServedCluster.thrownBy(log.append("p", 0, BAD)))
+          .isInstanceOf(BackpressureException.class)
+          .hasMessageContaining("has not started its state machine");
+      assertThat(get(sum.submit(4L)).value()).isEqualTo(6);
+    }
+  }
+
+  @Test
+  void shouldFailOverFromAMemberThatNeverStartsTheStateMachine() {
     try (ServedCluster cluster = new ServedCluster(TestCluster.CALM)) {
       var sum = cluster.node("n1").replicatedTyped(LOG, TypedMachineTest.Sum::new);
       get(sum.submit(2L));
+      RaftLog log = cluster.client("newer", ServedCluster.TOKEN, "n2", "n1").log(LOG);
 
-      get(cluster.client("newer", ServedCluster.TOKEN, "n2").log(LOG).append("p", 0, bytes("3")));
+      get(log.append("p", 0, bytes("3")));
 
       assertThat(get(sum.submit(4L)).value()).isEqualTo(9);
     }

@@ -18,18 +18,12 @@ import io.raftlog.internal.support.CodecCalls;
 import io.raftlog.internal.support.threads.NodeThreads;
 import java.lang.ref.WeakReference;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The parts of one log that is open on this node. Any thread. */
 final class LocalLog {
-  /**
-   * How long the application has to start its state machine before clients' records go unchecked.
-   */
-  private static final long CODEC_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
-
   final NodeLog api;
   final ReplicaBackend backend;
   final Replica replica;
@@ -39,7 +33,6 @@ final class LocalLog {
   private final AtomicReference<@Nullable MachineThreads> machine = new AtomicReference<>();
   private volatile WeakReference<@Nullable StateMachine> lastState = new WeakReference<>(null);
   private volatile boolean hadMachine;
-  private final long openedNanos = System.nanoTime();
 
   /** Whether a state machine has provided its command codec, or has turned out to be untyped. */
   private volatile boolean isCodecKnown;
@@ -107,14 +100,11 @@ final class LocalLog {
   }
 
   /**
-   * Whether the log has a state machine that this node is probably about to start. A node may never
-   * start it, so the wait ends well before a throttled append would time out.
+   * Whether the log has a state machine that this node has not started yet. There is no time limit,
+   * because one unchecked record can stop the state machine on every other member.
    */
   boolean awaitsCodec() {
-    return !isCodecKnown
-        && replica.positions().hasMachine()
-        && System.nanoTime() - openedNanos
-            < Math.min(CODEC_WAIT_NANOS, replica.config().appendTimeoutNanos() / 2);
+    return !isCodecKnown && replica.positions().hasMachine();
   }
 
   /**

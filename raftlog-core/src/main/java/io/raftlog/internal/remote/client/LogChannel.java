@@ -44,7 +44,7 @@ final class LogChannel implements Outbox.Sender {
   final String logId;
   final LogMirror mirror = new LogMirror();
 
-  /** Whether the application has called the log's state machine, so that the member needs one. */
+  /** Whether this client's calls need a member that runs the log's state machine. */
   volatile boolean usesMachine;
 
   /** See {@link LogChannels}. */
@@ -219,6 +219,10 @@ final class LogChannel implements Outbox.Sender {
     }
     if (reply.hasLater()) {
       link.bulk().discardThrottled(number, call);
+      // A member accepts no records until it has started the log's state machine.
+      if (mirror.state.getMachineStalled()) {
+        usesMachine = true;
+      }
       link.later(this::sendDue, outbox.putOff(call, reply.getLater(), nowNanos));
       return;
     }

@@ -144,7 +144,7 @@ final class ServedWrites {
       attachment.later(
           id,
           Attachment.PAUSE_MILLIS,
-          "log %s: the member has not started its state machine yet, so it cannot validate records; retry later"
+          "log %s: the member has not started its state machine yet, so it cannot validate records; start the state machine there, or use another member"
               .formatted(log.id()));
     }
     return !mustWait;
