@@ -1,8 +1,8 @@
 package io.raftlog;
 
-import java.util.OptionalLong;
 import io.raftlog.internal.support.Slicing;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * The records of one call of a {@link RaftLog#consumeBatches} handler, and the slice to which they

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -226,6 +227,20 @@ public final class RaftLogNode implements RaftLogs {
    */
   public Optional<StateStatus> stateStatus(String logId) {
     return findReplicated(logId).map(Replicated::status);
+  }
+
+  /**
+   * Returns the highest feature level that a log has used, as far as this node has recorded it. A
+   * version of raftlog with a lower level cannot run the log. Thread-safe and non-blocking.
+   *
+   * <p>The result can be too low for what older versions have written, and it does not cover the
+   * formats of a state machine's snapshots.
+   *
+   * @param logId the name of the log
+   * @return at least 1; empty when this node has no such log
+   */
+  public OptionalInt usedFeatureLevel(String logId) {
+    return node.usedFeatureLevel(Objects.requireNonNull(logId, "log id must not be null"));
   }
 
   /**

@@ -115,8 +115,7 @@ final class Operations {
         node.isAlive(),
         ready,
         node.members().isRemoved(),
-        logs.map(log -> NodeView.Log.of(log, node.stateStatus(log.id()).orElse(null), ready))
-            .toList(),
+        logs.map(log -> NodeView.Log.of(node, log, ready)).toList(),
         node.members().unconfigured().stream().map(NodeId::value).toList(),
         certificates());
   }
@@ -125,8 +124,7 @@ final class Operations {
     RaftLog log = log(request);
     request.await(log.endOffset(Consistency.LINEARIZABLE));
     Long offset = request.optional("sinceMillis").isPresent() ? firstOffset(log, request) : null;
-    return new NodeView.Current(
-        NodeView.Log.of(log, node.stateStatus(log.id()).orElse(null), node.isReady()), offset);
+    return new NodeView.Current(NodeView.Log.of(node, log, node.isReady()), offset);
   }
 
   private Redeliveries redeliveries(AdminRequest request) throws IOException {

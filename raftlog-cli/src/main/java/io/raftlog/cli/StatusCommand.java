@@ -275,6 +275,7 @@ final class StatusCommand extends Action {
                 log.startOffset(),
                 log.endOffset(),
                 disk == null ? null : Values.size(disk.freeBytes()),
+                log.usedFeatureLevel(),
                 log.peers().stream()
                     .map(StatusCommand::describe)
                     .collect(Collectors.joining(", "))));
@@ -282,7 +283,7 @@ final class StatusCommand extends Action {
       }
     }
     replicas.sort(Comparator.comparing(row -> row.get(0).toString()));
-    terminal.table("LOG NODE ROLE TERM LEADER READY START END FREE PEERS", replicas);
+    terminal.table("LOG NODE ROLE TERM LEADER READY START END FREE LEVEL PEERS", replicas);
     List<List<?>> subscriptions = new ArrayList<>();
     for (NodeView.Log log : newest.values()) {
       log.subscriptions().stream()

@@ -121,6 +121,8 @@ final class SubscriptionsCommand {
       terminal.text(
           "Paused %s. Its consumers finish their current work, then stand by."
               .formatted(subject()));
+      terminal.note(
+          "A pause uses feature level 10, so do not downgrade below that level. Build f9e17285 would start, and then advise `raftlog trim` for intact data.");
       return Exit.OK;
     }
   }

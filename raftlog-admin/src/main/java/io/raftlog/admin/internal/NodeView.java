@@ -7,6 +7,7 @@ import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
 import io.raftlog.PeerStatus;
 import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
 import io.raftlog.Retention;
 import io.raftlog.StateStatus;
 import io.raftlog.SubscriptionStatus;
@@ -50,6 +51,7 @@ public record NodeView(
    * @param ready of the replica alone, as earlier versions of the command line expect
    * @param stateMachine null without one, and from an earlier version
    * @param consumers of all nodes that this one hears; null from an earlier version
+   * @param usedFeatureLevel see {@link RaftLogNode#usedFeatureLevel}; null from an earlier version
    */
   public record Log(
       String log,
@@ -70,9 +72,11 @@ public record NodeView(
       List<Peer> peers,
       List<SubscriptionStatus> subscriptions,
       @Nullable Machine stateMachine,
-      @Nullable List<Consumer> consumers) {
+      @Nullable List<Consumer> consumers,
+      @Nullable Integer usedFeatureLevel) {
     /** A learner's node is ready although its replicas do not vote. */
-    public static Log of(RaftLog log, @Nullable StateStatus state, boolean isNodeReady) {
+    public static Log of(RaftLogNode node, RaftLog log, boolean isNodeReady) {
+      StateStatus state = node.stateStatus(log.id()).orElse(null);
       LogStatus status = log.status();
       return new Log(
           log.id(),
@@ -93,7 +97,8 @@ public record NodeView(
           status.peers().stream().map(Peer::of).toList(),
           log.subscriptions(),
           state == null ? null : Machine.of(state),
-          log.consumers().stream().map(Consumer::of).toList());
+          log.consumers().stream().map(Consumer::of).toList(),
+          node.usedFeatureLevel(log.id()).stream().boxed().findAny().orElse(null));
     }
   }
 

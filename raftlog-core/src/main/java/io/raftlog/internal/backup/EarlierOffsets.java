@@ -9,6 +9,7 @@ import io.raftlog.internal.format.entry.TrimState;
 import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.log.ReplicatedTables;
 import io.raftlog.internal.replica.tables.PositionTable;
+import io.raftlog.internal.replica.tables.Subscribed;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -29,7 +30,11 @@ final class EarlierOffsets {
   /** The offset to store for each slice of the application's subscriptions. */
   private final Map<SubscriptionId, Long> offsets = new HashMap<>();
 
+  /** The earlier table. Its marks follow the later seeks, and are what the backup stores. */
+  private final PositionTable captured;
+
   EarlierOffsets(ReplicatedTables earlier) {
+    captured = earlier.positions().copy();
     table = earlier.positions().copy();
     startOffset = earlier.trim().startOffset();
     table.ids().stream()
@@ -63,15 +68,39 @@ final class EarlierOffsets {
     table.slicesOf(group).forEach(id -> before.put(id, Objects.requireNonNull(offsets.remove(id))));
     long lowest = before.values().stream().min(Long::compare).orElse(Long.MAX_VALUE);
     table.apply(run, index);
+    followMarks(run, before);
     for (SubscriptionId id : table.slicesOf(group)) {
       offsets.put(id, Math.min(before.getOrDefault(id, lowest), table.positionOf(id)));
+    }
+  }
+
+  /** Applies a run to the captured progress of earlier slices, given the group's offsets so far. */
+  private void followMarks(ControlRun.OfSubscription run, Map<SubscriptionId, Long> before) {
+    if (run instanceof ControlRun.Removal) {
+      captured.marks().dropProgress(run.subscription());
+    } else if (run instanceof ControlRun.Seek seek) {
+      switch (seek.mode()) {
+        case MOVE, REMOVE -> captured.marks().dropProgress(seek.group());
+        case RESLICE ->
+            before.forEach(
+                (slice, offset) -> {
+                  if (offset > 0) {
+                    captured.marks().addProgress(slice, offset);
+                  }
+                });
+        default -> {}
+      }
     }
   }
 
   /** Lowers the offsets in the later tables, and undoes the trims of records that they need. */
   void rewind(ReplicatedTables later) {
     offsets.forEach(later.positions()::limit);
-    later.positions().marks().dropProgress();
+    for (SubscriptionId id : offsets.keySet()) {
+      Subscribed earlier = captured.get(id);
+      later.positions().limitConfirmed(id, earlier == null ? 0 : Math.max(0, earlier.confirmed()));
+    }
+    later.positions().marks().replaceProgress(captured.marks());
     long needed =
         Math.max(startOffset, offsets.values().stream().min(Long::compare).orElse(Long.MAX_VALUE));
     later.setTrim(limited(later.trim(), needed));

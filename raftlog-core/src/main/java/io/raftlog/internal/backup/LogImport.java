@@ -138,7 +138,8 @@ public final class LogImport {
     long ofFile = origin(backup.checksum()) ^ ofBackup;
     // No older version can import such a file, so all members get the same origin.
     long origin = scan.replay.hasCompressed() ? HardState.markMayCompress(ofFile) : ofFile;
-    ByteBuffer hardState = ImportState.complete(end, backup.lastTerm(), origin);
+    ByteBuffer hardState =
+        ImportState.complete(end, backup.lastTerm(), origin, scan.replay.usedLevel());
     waiter.awaitDurable(writeId);
     shifted.write(new StorageWrite(++writeId, hardState, 0, List.of(), end.encode(), 0));
     waiter.awaitDurable(writeId);

@@ -25,6 +25,7 @@ final class LogReplay {
   private long lastTerm;
   private long timestamp;
   private boolean hasCompressed;
+  private int usedLevel;
   private TimeSteps timeSteps = TimeSteps.NONE;
 
   /** Begins at the base of an encoded checkpoint. An empty buffer stands for no checkpoint. */
@@ -49,6 +50,7 @@ final class LogReplay {
     if (entry.index() > from.appliedIndex()) {
       from.tables().feed(entry.checkBody(), subject -> {});
     }
+    usedLevel = Math.max(usedLevel, entry.featureLevel());
     if (entry.index() > marks.last().index()) {
       marks.add(header);
     }
@@ -70,6 +72,11 @@ final class LogReplay {
 
   boolean hasCompressed() {
     return hasCompressed;
+  }
+
+  /** The highest feature level of the checkpoint and the added entries. */
+  int usedLevel() {
+    return Math.max(usedLevel, from.tables().usedLevel());
   }
 
   long lastTerm() {

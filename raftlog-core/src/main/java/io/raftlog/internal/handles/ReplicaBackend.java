@@ -114,17 +114,24 @@ public final class ReplicaBackend implements LogBackend {
 
   @Override
   public CompletableFuture<ControlOutcome> append(ControlRun run) {
+    boolean isOfStore = FeatureLevels.of(run) == FeatureLevels.EXTERNAL_STORES;
+    boolean isFirstUse =
+        run instanceof ControlRun.Seek seek
+            ? !isInUse(seek)
+            : isOfStore && replica.appliedLevel() < FeatureLevels.EXTERNAL_STORES;
     List<NodeId> older =
-        run instanceof ControlRun.Seek seek && !isInUse(seek)
-            ? replica.members().peersBelow(FeatureLevels.of(seek))
-            : List.of();
+        isFirstUse ? replica.members().peersBelow(FeatureLevels.of(run)) : List.of();
     if (older.isEmpty()) {
       return replica.appends().append(run);
     }
+    String what =
+        isOfStore
+            ? "tracking a group's database"
+            : "a seek, skip, pause or change of the slice count";
     return CompletableFuture.failedFuture(
         new BackpressureException(
-            "log %s: a seek, skip, pause or change of the slice count needs all members to run a version that supports it. Nothing was changed; start or update %s, then retry"
-                .formatted(logId(), older)));
+            "log %s: %s needs all members to run a version that supports it. Nothing was changed; start or update %s, then retry"
+                .formatted(logId(), what, older)));
   }
 
   /** Whether the log proves that all members understand a seek, even those that are down. */

@@ -45,6 +45,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -328,6 +329,12 @@ public final class Node {
     return Optional.ofNullable(logId.equals(Catalog.LOG_ID) ? null : logs.byLogId(logId))
         .flatMap(LocalLog::machine)
         .flatMap(MachineThreads::machine);
+  }
+
+  /** See {@link io.raftlog.RaftLogNode#usedFeatureLevel}. */
+  public OptionalInt usedFeatureLevel(String logId) {
+    LocalLog log = logId.equals(Catalog.LOG_ID) ? null : logs.byLogId(logId);
+    return log == null ? OptionalInt.empty() : OptionalInt.of(log.replica.usedLevel());
   }
 
   /** See {@link io.raftlog.RaftLogNode#removeStateMachine}. */

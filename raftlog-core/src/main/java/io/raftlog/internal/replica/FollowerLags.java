@@ -2,11 +2,7 @@ package io.raftlog.internal.replica;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
-import io.raftlog.internal.format.entry.ControlRun;
-import io.raftlog.internal.format.entry.EntryLayout;
 import io.raftlog.internal.format.entry.MalformedEntryException;
-import io.raftlog.internal.format.entry.RunCursor;
-import io.raftlog.internal.format.entry.TrimState;
 import io.raftlog.internal.replica.log.DamagedEntries;
 import io.raftlog.internal.replica.log.EntryTail;
 import io.raftlog.internal.replica.log.LogApplier;
@@ -88,38 +84,10 @@ final class FollowerLags {
   /** The feature level that a member needs to decode an entry. */
   private static int levelOf(LogEntry entry) {
     try {
-      if (entry.isCompressed()) {
-        return Math.max(FeatureLevels.COMPRESSION, levelOf(entry.runs()));
-      }
-      return switch (entry.header().kind()) {
-        case NO_OP, MEMBERSHIP -> FeatureLevels.BASIC;
-        case TRIM ->
-            TrimState.decode(entry.bytes().duplicate().position(EntryLayout.HEADER_BYTES))
-                    .hasCeiling()
-                ? FeatureLevels.CEILINGS
-                : FeatureLevels.TRIMMING;
-        case RECORDS -> levelOf(new RunCursor(entry.bytes()));
-      };
+      return entry.featureLevel();
     } catch (MalformedEntryException e) {
       return FeatureLevels.BASIC; // no update helps with that
     }
-  }
-
-  private static int levelOf(RunCursor runs) {
-    int level = FeatureLevels.BASIC;
-    while (runs.nextRun()) {
-      int ofRun =
-          switch (runs.kind()) {
-            case RECORDS, REGISTRATION, CLAIM, POSITION, REMOVAL -> FeatureLevels.BASIC;
-            case RESULTS -> FeatureLevels.STATE_MACHINES;
-            case PRECEDENCE -> FeatureLevels.PRECEDENCE;
-            case EVICTION -> FeatureLevels.EVICTIONS;
-            case PACKED_COMMITS -> FeatureLevels.PACKED_COMMITS;
-            case SEEK -> FeatureLevels.of((ControlRun.Seek) runs.control());
-          };
-      level = Math.max(level, ofRun);
-    }
-    return level;
   }
 
   /**

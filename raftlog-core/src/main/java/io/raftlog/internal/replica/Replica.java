@@ -178,6 +178,16 @@ public final class Replica {
     return applier.tables().positions();
   }
 
+  /** See {@link io.raftlog.internal.replica.log.ReplicatedTables#usedLevel}; any thread. */
+  public int appliedLevel() {
+    return applier.tables().usedLevel();
+  }
+
+  /** See {@link Journal#usedLevel}; any thread. */
+  public int usedLevel() {
+    return Math.max(journal.usedLevel(), appliedLevel());
+  }
+
   /** A producer's committed registration, or 0 if it has none; loop thread only. */
   public long registration(ProducerId producer) {
     return applier.tables().registration(producer);
@@ -353,6 +363,7 @@ public final class Replica {
     }
     log.tellWithheld(core.standing(), nowNanos);
     members.refresh();
+    journal.useLevel(appliedLevel()); // a checkpoint may prove a level that no stored entry has
     journal.writeLevelIfChanged(ports.storage());
     status.refresh(nowNanos);
   }

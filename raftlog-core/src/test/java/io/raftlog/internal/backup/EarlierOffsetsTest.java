@@ -11,6 +11,7 @@ import io.raftlog.internal.format.entry.TrimState;
 import io.raftlog.internal.replica.log.Checkpoint;
 import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.log.ReplicatedTables;
+import io.raftlog.internal.replica.tables.GroupMarks;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +65,71 @@ class EarlierOffsetsTest {
         new ControlRun.Position(GROUP, 3, 50));
 
     assertThat(tables.positions().positionOf(GROUP)).isEqualTo(40);
+  }
+
+  @Test
+  void shouldKeepTheProgressOfAnEarlierSliceCount() {
+    resliceWithLag();
+
+    new EarlierOffsets(tables).rewind(tables);
+
+    assertThat(tables.positions().marks().progressOf(GROUP))
+        .containsExactly(new GroupMarks.Progress(2, 1, 40));
+  }
+
+  @Test
+  void shouldDropThatProgressAfterALaterSeek() {
+    resliceWithLag();
+    EarlierOffsets offsets = new EarlierOffsets(tables);
+
+    apply(offsets, new ControlRun.Seek(4, 9, GROUP, ControlRun.Seek.Mode.MOVE, 0, 0), 5);
+    offsets.rewind(tables);
+
+    assertThat(tables.positions().marks().progressOf(GROUP)).isEmpty();
+  }
+
+  @Test
+  void shouldStoreOnlyCapturedProgressForALaterSliceCountChange() {
+    divideWithLag();
+    EarlierOffsets offsets = new EarlierOffsets(tables);
+
+    apply(offsets, new ControlRun.Position(GROUP.slice(1, 2), 2, 90), 4);
+    apply(offsets, new ControlRun.Seek(1, 8, GROUP, ControlRun.Seek.Mode.RESLICE, 3, 0), 5);
+    offsets.rewind(tables);
+
+    assertThat(tables.positions().marks().progressOf(GROUP))
+        .containsExactlyInAnyOrder(
+            new GroupMarks.Progress(2, 0, 10), new GroupMarks.Progress(2, 1, 40));
+  }
+
+  @Test
+  void shouldStoreTheConfirmedOffsetOfTheCapturedCommit() {
+    tables.apply(new ControlRun.Claim(GROUP, 0, 1, 0, true), 1);
+    tables.apply(new ControlRun.Position(GROUP, 1, 10).confirming(6), 2);
+    EarlierOffsets offsets = new EarlierOffsets(tables);
+
+    apply(offsets, new ControlRun.Position(GROUP, 1, 50).confirming(50), 3);
+    offsets.rewind(tables);
+
+    assertThat(tables.positions().get(GROUP).confirmed()).isEqualTo(6);
+  }
+
+  /** Creates two slices at the offsets 10 and 40. */
+  private void divideWithLag() {
+    tables.apply(new ControlRun.Seek(0, 7, GROUP, ControlRun.Seek.Mode.SLICE, 2, 10), 1);
+    SubscriptionId slice = GROUP.slice(1, 2);
+    tables.apply(new ControlRun.Claim(slice, tables.positions().get(slice).generation(), 1, 0), 2);
+    tables.apply(new ControlRun.Position(slice, 2, 40), 3);
+  }
+
+  private void resliceWithLag() {
+    divideWithLag();
+    tables.apply(new ControlRun.Seek(1, 8, GROUP, ControlRun.Seek.Mode.RESLICE, 3, 0), 4);
+  }
+
+  private void apply(EarlierOffsets offsets, ControlRun.OfSubscription run, long index) {
+    tables.apply(run, index);
+    offsets.apply(run, index);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.raftlog.internal.format.entry;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -9,6 +10,9 @@ import java.util.stream.Stream;
  * one against the tables before it enters the log, so a repeated one has no effect.
  */
 public sealed interface ControlRun {
+  /** In place of a confirmed offset: the log does not track the slice's external store. */
+  long UNTRACKED = -1;
+
   /**
    * The producer or subscription that the run is about.
    *
@@ -22,8 +26,7 @@ public sealed interface ControlRun {
    * @return bytes
    */
   default int encodedBytes() {
-    int behind = kind() == RunKind.CLAIM ? Long.BYTES : 0;
-    return EntryLayout.RUN_ID + subject().name().length() + behind;
+    return EntryLayout.RUN_ID + subject().name().length() + kind().fixedBodyBytes();
   }
 
   /**
@@ -183,12 +186,35 @@ public sealed interface ControlRun {
    * @param replaces the generation that it replaces, 0 for none
    * @param nonce a random number, not 0, by which the new owner recognises its claim
    * @param position where a new subscription begins; ignored if the subscription exists
+   * @param tracksStore whether a new subscription starts with a confirmed offset of 0; ignored if
+   *     the subscription exists
    */
-  record Claim(SubscriptionId subscription, long replaces, long nonce, long position)
+  record Claim(
+      SubscriptionId subscription, long replaces, long nonce, long position, boolean tracksStore)
+      implements OfSubscription {
+    /** A claim that needs no feature level. */
+    public Claim(SubscriptionId subscription, long replaces, long nonce, long position) {
+      this(subscription, replaces, nonce, position, false);
+    }
+
+    @Override
+    public RunKind kind() {
+      return tracksStore ? RunKind.TRACKED_CLAIM : RunKind.CLAIM;
+    }
+  }
+
+  /**
+   * Stores the id of a group's external store, unless the group already has one. A seek removes the
+   * id and changes the generation, so a delayed copy of this run has no effect.
+   *
+   * @param subscription any slice of the group
+   * @param generation the generation of that slice's owner
+   */
+  record StoreBinding(SubscriptionId subscription, long generation, UUID storeId)
       implements OfSubscription {
     @Override
     public RunKind kind() {
-      return RunKind.CLAIM;
+      return RunKind.STORE_BINDING;
     }
   }
 
@@ -202,6 +228,8 @@ public sealed interface ControlRun {
    * @param count the number of records, 0 for none
    * @param records their encoded form, from index 0 to the limit; never changed
    * @param mayWait whether the commit may wait briefly to share an entry; not stored
+   * @param confirmed the offset that the external store has confirmed, at most the position; {@link
+   *     #UNTRACKED} to keep the stored value. A commit with records has none
    */
   record Position(
       SubscriptionId subscription,
@@ -209,7 +237,8 @@ public sealed interface ControlRun {
       long position,
       int count,
       ByteBuffer records,
-      boolean mayWait)
+      boolean mayWait,
+      long confirmed)
       implements OfSubscription {
     private static final ByteBuffer NO_RECORDS = ByteBuffer.allocate(0);
 
@@ -225,12 +254,17 @@ public sealed interface ControlRun {
         long position,
         int count,
         ByteBuffer records) {
-      this(subscription, generation, position, count, records, false);
+      this(subscription, generation, position, count, records, false, UNTRACKED);
     }
 
     /** Returns this commit as a periodic commit, which no caller is waiting for. */
     public Position deferrable() {
-      return new Position(subscription, generation, position, count, records, true);
+      return new Position(subscription, generation, position, count, records, true, confirmed);
+    }
+
+    /** Returns this commit with the offset that the external store has confirmed. */
+    public Position confirming(long offset) {
+      return new Position(subscription, generation, position, count, records, mayWait, offset);
     }
 
     /** This position with a copy of the records of several calls. */
@@ -249,7 +283,10 @@ public sealed interface ControlRun {
 
     @Override
     public RunKind kind() {
-      return count == 0 ? RunKind.POSITION : RunKind.RESULTS;
+      if (count > 0) {
+        return RunKind.RESULTS;
+      }
+      return confirmed == UNTRACKED ? RunKind.POSITION : RunKind.CONFIRMED_POSITION;
     }
   }
 

@@ -89,9 +89,16 @@ public final class EntryDraft {
       buffer.putLong(claim.position());
     } else if (run instanceof ControlRun.Position moved) {
       beginRun(run.kind(), name, moved.generation(), moved.position());
+      if (run.kind() == RunKind.CONFIRMED_POSITION) {
+        buffer.putLong(moved.confirmed());
+      }
       buffer.put(moved.records().duplicate());
       runCount = moved.count();
       recordCount += moved.count();
+    } else if (run instanceof ControlRun.StoreBinding binding) {
+      beginRun(run.kind(), name, binding.generation(), 0);
+      buffer.putLong(binding.storeId().getMostSignificantBits());
+      buffer.putLong(binding.storeId().getLeastSignificantBits());
     } else if (run instanceof ControlRun.Removal removal) {
       beginRun(run.kind(), name, removal.generation(), 0);
     } else if (run instanceof ControlRun.Seek seek) {

@@ -50,7 +50,11 @@ import java.util.zip.CRC32C;
  *  6  precedence     0                             1
  *  7  seek           generation that it replaces   nonce       u8 mode, u16 slices, u64 position,
  *                                                              the name of the subscription
+ *  8  eviction       next sequence                 registration
  *  9  packed commits 0                             slice count see PackedCommits
+ * 10  tracked claim  generation that it replaces   nonce       u64 position of a new subscription
+ * 11  confirmed      position                      generation  u64 confirmed offset
+ * 12  store binding  0                             generation  two u64: the store's UUID
  * </pre>
  *
  * A record is

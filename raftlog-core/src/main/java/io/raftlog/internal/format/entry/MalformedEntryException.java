@@ -1,7 +1,7 @@
 package io.raftlog.internal.format.entry;
 
 /** Thrown for bytes that are not a valid entry: corrupted, cut off, or of an unknown format. */
-public final class MalformedEntryException extends RuntimeException {
+public class MalformedEntryException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   /**

@@ -2,6 +2,7 @@ package io.raftlog.internal.format.entry;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
@@ -127,10 +128,15 @@ public final class RunCursor {
           && registration != 0
           && isSeekWellFormed(behind - ControlRun.Seek.FIXED_BYTES);
     }
-    boolean claim = kind == RunKind.CLAIM;
-    return count == 0
-        && registration != 0
-        && (claim ? behind == Long.BYTES && entry.getLong(recordsFrom) >= 0 : behind == 0);
+    if (count != 0 || registration == 0 || behind != kind.fixedBodyBytes()) {
+      return false;
+    }
+    return switch (kind) {
+      case CLAIM, TRACKED_CLAIM -> entry.getLong(recordsFrom) >= 0;
+      case CONFIRMED_POSITION ->
+          entry.getLong(recordsFrom) >= 0 && entry.getLong(recordsFrom) <= firstSequence;
+      default -> true;
+    };
   }
 
   private boolean isSeekWellFormed(int nameBytes) {
@@ -182,10 +188,21 @@ public final class RunCursor {
     long second = registration;
     return switch (kind) {
       case REGISTRATION -> new ControlRun.Registration(producer, first, second);
-      case CLAIM -> {
-        long position = entry.getLong(recordsFrom);
-        yield new ControlRun.Claim(new SubscriptionId(producer), first, second, position);
-      }
+      case CLAIM, TRACKED_CLAIM ->
+          new ControlRun.Claim(
+              new SubscriptionId(producer),
+              first,
+              second,
+              entry.getLong(recordsFrom),
+              kind == RunKind.TRACKED_CLAIM);
+      case CONFIRMED_POSITION ->
+          new ControlRun.Position(new SubscriptionId(producer), second, first)
+              .confirming(entry.getLong(recordsFrom));
+      case STORE_BINDING ->
+          new ControlRun.StoreBinding(
+              new SubscriptionId(producer),
+              second,
+              new UUID(entry.getLong(recordsFrom), entry.getLong(recordsFrom + Long.BYTES)));
       case POSITION -> new ControlRun.Position(new SubscriptionId(producer), second, first);
       case PACKED_COMMITS -> packed.get(packedIndex);
       case RESULTS ->

@@ -21,7 +21,13 @@ public enum RunKind {
   /** See {@link ControlRun.Eviction}. Feature level 11. */
   EVICTION(8),
   /** Several {@link #POSITION} runs in one; see {@link PackedCommits}. Feature level 12. */
-  PACKED_COMMITS(9);
+  PACKED_COMMITS(9),
+  /** A {@link ControlRun.Claim} that creates a group with a confirmed offset. Feature level 13. */
+  TRACKED_CLAIM(10),
+  /** A {@link ControlRun.Position} with a confirmed offset. Feature level 13. */
+  CONFIRMED_POSITION(11),
+  /** See {@link ControlRun.StoreBinding}. Feature level 13. */
+  STORE_BINDING(12);
 
   private final byte code;
 
@@ -31,6 +37,15 @@ public enum RunKind {
 
   byte code() {
     return code;
+  }
+
+  /** The bytes after the run's name, except those of records, seeks and packed commits. */
+  int fixedBodyBytes() {
+    return switch (this) {
+      case CLAIM, TRACKED_CLAIM, CONFIRMED_POSITION -> Long.BYTES;
+      case STORE_BINDING -> 2 * Long.BYTES;
+      default -> 0;
+    };
   }
 
   static RunKind ofCode(byte code) {
@@ -45,6 +60,9 @@ public enum RunKind {
       case 7 -> SEEK;
       case 8 -> EVICTION;
       case 9 -> PACKED_COMMITS;
+      case 10 -> TRACKED_CLAIM;
+      case 11 -> CONFIRMED_POSITION;
+      case 12 -> STORE_BINDING;
       default -> throw new MalformedEntryException("malformed run of unknown kind " + code);
     };
   }

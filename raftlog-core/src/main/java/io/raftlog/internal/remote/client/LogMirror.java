@@ -12,6 +12,7 @@ import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.remote.proto.Position;
 import io.raftlog.internal.remote.proto.State;
 import io.raftlog.internal.remote.proto.View;
+import io.raftlog.internal.remote.wire.Controls;
 import io.raftlog.internal.replica.StatusListeners;
 import io.raftlog.internal.replica.tables.HiddenRanges;
 import io.raftlog.internal.replica.tables.PositionTable;
@@ -93,9 +94,7 @@ final class LogMirror {
         gone.add(id);
       } else {
         gone.remove(id);
-        positions.put(
-            id,
-            new Subscribed(position.getGeneration(), position.getNonce(), position.getPosition()));
+        positions.put(id, Controls.decodeState(position));
       }
     }
     gone.forEach(positions::drop);
@@ -107,9 +106,7 @@ final class LogMirror {
     if (known != null
         && known.generation() == commit.generation()
         && known.position() < commit.position()) {
-      positions.put(
-          commit.subscription(),
-          new Subscribed(known.generation(), known.nonce(), commit.position()));
+      positions.put(commit.subscription(), known.after(commit));
     }
   }
 

@@ -11,6 +11,7 @@ import io.raftlog.internal.remote.proto.Reply;
 import io.raftlog.internal.remote.proto.Request;
 import io.raftlog.internal.remote.proto.State;
 import io.raftlog.internal.remote.proto.View;
+import io.raftlog.internal.remote.wire.Controls;
 import io.raftlog.internal.remote.wire.Faults;
 import io.raftlog.internal.remote.wire.Messages;
 import io.raftlog.internal.replica.tables.Subscribed;
@@ -234,11 +235,7 @@ final class Attachment {
         .forEach(
             (id, known) -> {
               if (!known.equals(before.get(id))) {
-                view.addPositions(
-                    position(id)
-                        .setGeneration(known.generation())
-                        .setPosition(known.position())
-                        .setNonce(known.nonce()));
+                view.addPositions(Controls.encodeState(known, position(id)));
               }
             });
     before.keySet().stream()

@@ -6,10 +6,13 @@ import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.remote.proto.Control;
 import io.raftlog.internal.remote.proto.Controlled;
+import io.raftlog.internal.remote.proto.Position;
 import io.raftlog.internal.replica.log.ControlOutcome;
 import io.raftlog.internal.replica.tables.PositionTable;
+import io.raftlog.internal.replica.tables.Subscribed;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 
 /** Converts control runs and their outcomes. Any thread. */
 public final class Controls {
@@ -48,10 +51,18 @@ public final class Controls {
     SubscriptionId id = ((ControlRun.OfSubscription) run).subscription();
     control.setName(id.group().toString()).setSlice(id.sliceIndex()).setSlices(id.sliceCount());
     if (run instanceof ControlRun.Claim claim) {
-      control.setKind(Control.Kind.CLAIM).setGeneration(claim.replaces()).setNonce(claim.nonce());
+      control.setKind(claim.tracksStore() ? Control.Kind.CLAIM_TRACKED : Control.Kind.CLAIM);
+      control.setGeneration(claim.replaces()).setNonce(claim.nonce());
       return control.setPosition(claim.position()).build();
     }
+    if (run instanceof ControlRun.StoreBinding binding) {
+      control.setKind(Control.Kind.BIND_STORE).setGeneration(binding.generation());
+      return control.setStoreId(binding.storeId().toString()).build();
+    }
     if (run instanceof ControlRun.Position commit) {
+      if (commit.confirmed() != ControlRun.UNTRACKED) {
+        control.setConfirmed(commit.confirmed());
+      }
       control
           .setKind(Control.Kind.COMMIT)
           .setMayWait(commit.mayWait())
@@ -86,10 +97,25 @@ public final class Controls {
             generation > 0 || control.getSlices() == 1, "generation"); // only a seek creates slices
         yield new ControlRun.Claim(slice(group, control), generation, nonce(control), position);
       }
+      case CLAIM_TRACKED -> {
+        check(generation == 0 && control.getSlices() == 1, "generation");
+        yield new ControlRun.Claim(group, 0, nonce(control), position, true);
+      }
+      case BIND_STORE -> {
+        check(generation > 0, "generation");
+        yield new ControlRun.StoreBinding(
+            slice(group, control), generation, UUID.fromString(control.getStoreId()));
+      }
       case COMMIT -> {
         check(generation > 0, "generation");
         check(control.getResults().isEmpty() || control.getSlices() == 1, "results");
         var commit = new ControlRun.Position(slice(group, control), generation, position);
+        if (control.hasConfirmed()) {
+          long confirmed = control.getConfirmed();
+          check(confirmed >= 0 && confirmed <= position, "confirmed offset");
+          check(control.getResults().isEmpty(), "results");
+          commit = commit.confirming(confirmed);
+        }
         yield control.getMayWait() ? commit.deferrable() : commit;
       }
       case REMOVE -> {
@@ -135,6 +161,24 @@ public final class Controls {
       throw new IllegalArgumentException(
           "the %s of a control request is out of range".formatted(field));
     }
+  }
+
+  /** Adds the state of a subscription to the message that names it. */
+  public static Position.Builder encodeState(Subscribed known, Position.Builder to) {
+    to.setGeneration(known.generation()).setPosition(known.position()).setNonce(known.nonce());
+    if (known.confirmed() != ControlRun.UNTRACKED) {
+      to.setConfirmed(known.confirmed());
+    }
+    return to.setStoreId(Objects.toString(known.storeId(), ""));
+  }
+
+  public static Subscribed decodeState(Position position) {
+    return new Subscribed(
+        position.getGeneration(),
+        position.getNonce(),
+        position.getPosition(),
+        position.hasConfirmed() ? position.getConfirmed() : ControlRun.UNTRACKED,
+        position.getStoreId().isEmpty() ? null : UUID.fromString(position.getStoreId()));
   }
 
   public static Controlled encodeOutcome(ControlOutcome outcome) {

@@ -5,6 +5,7 @@ import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.format.entry.TrimState;
+import io.raftlog.internal.replica.port.FeatureLevels;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.replica.tables.PositionTableCodec;
 import io.raftlog.internal.replica.tables.ProducerTable;
@@ -23,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Version 3 is written once the log has a trim entry; until then an older version can read the
  * storage. It has the {@link TrimState}, the {@link SparseIndex} and the {@link TimeSteps} before
  * the position table. A follower that lacks trimmed entries gets such a checkpoint as its snapshot.
+ *
+ * <p>Version 4 is written once the log has used a feature level above 12, so that builds of level
+ * 12 refuse exactly these logs. The version is followed by u8 that level, and then by a checkpoint
+ * of version 2 or 3 without its CRC. Its position table is followed by the external stores.
  *
  * @param appliedIndex the last applied entry
  * @param endOffset the offset after its records
@@ -44,6 +49,7 @@ public record Checkpoint(
     TimeSteps timeSteps) {
   private static final byte UNTRIMMED_VERSION = 2;
   private static final byte VERSION = 3;
+  private static final byte LEVEL_VERSION = 4;
   private static final int FIXED_BYTES = 4 + 1 + 8 * 5;
 
   /**
@@ -65,16 +71,23 @@ public record Checkpoint(
   /** Begins to encode in steps. Entries may be applied between them. */
   public CheckpointEncoder encoder() {
     boolean trims = tables.trim().isUsed();
-
+    int level = tables.usedLevel();
+    boolean hasLevel = level >= FeatureLevels.EXTERNAL_STORES;
+    byte[] stores = hasLevel ? PositionTableCodec.encodeStores(tables.positions()) : new byte[0];
     int bytes =
         FIXED_BYTES
+            + (hasLevel ? 2 + stores.length : 0)
             + (membership == null ? 0 : membership.membership().encodedBytes())
             + (trims
                 ? tables.trim().encodedBytes() + marks.encodedBytes() + timeSteps.encodedBytes()
                 : 0)
             + PositionTableCodec.encodedBytes(tables.positions());
     ByteBuffer to = ByteBuffer.allocate(bytes);
-    to.putInt(0).put(trims ? VERSION : UNTRIMMED_VERSION);
+    to.putInt(0);
+    if (hasLevel) {
+      to.put(LEVEL_VERSION).put((byte) level);
+    }
+    to.put(trims ? VERSION : UNTRIMMED_VERSION);
     to.putLong(appliedIndex).putLong(endOffset).putLong(timestamp).putLong(logTimeNanos);
     to.putLong(membership == null ? 0 : membership.index());
     if (membership != null) {
@@ -86,6 +99,7 @@ public record Checkpoint(
       timeSteps.encode(to);
     }
     PositionTableCodec.encode(tables.positions(), to);
+    to.put(stores);
     return new CheckpointEncoder(to.array(), tables.producers().encoder(), marks.base().index());
   }
 
@@ -96,10 +110,15 @@ public record Checkpoint(
         throw new MalformedEntryException("the checkpoint's checksum does not match");
       }
       byte version = from.get();
+      int level = FeatureLevels.BASIC;
+      if (version == LEVEL_VERSION) {
+        level = UnknownLevelException.check(from.get() & 0xff);
+        version = from.get();
+      }
       if (version != VERSION && version != UNTRIMMED_VERSION) {
         throw new MalformedEntryException(
             "checkpoint format version %s, this version reads up to %s"
-                .formatted(version, VERSION));
+                .formatted(version, LEVEL_VERSION));
       }
       long appliedIndex = from.getLong();
       long endOffset = from.getLong();
@@ -116,14 +135,36 @@ public record Checkpoint(
               : SparseIndex.unmeasuredUpTo(appliedIndex, endOffset, logTime);
       TimeSteps steps = trims ? TimeSteps.decode(from) : TimeSteps.NONE;
       PositionTable positions = PositionTableCodec.decode(from);
+      if (level >= FeatureLevels.EXTERNAL_STORES) {
+        PositionTableCodec.decodeStores(from, positions);
+      }
       ReplicatedTables tables =
           new ReplicatedTables(ProducerTableCodec.decode(from, appliedIndex), positions);
       tables.setTrim(trim);
+      tables.useLevel(Math.max(level, provenLevel(tables)));
       return new Checkpoint(
           appliedIndex, endOffset, timestamp, logTime, membership, tables, marks, steps);
     } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
       throw new MalformedEntryException("the checkpoint is truncated: %s".formatted(e));
     }
+  }
+
+  /** The level that the tables prove. Compressed entries and packed commits leave no trace. */
+  private static int provenLevel(ReplicatedTables tables) {
+    PositionTable positions = tables.positions();
+    if (positions.marks().count() > 0) {
+      return FeatureLevels.GROUP_MARKS;
+    }
+    if (positions.hasSeeks()) {
+      return FeatureLevels.SEEKS;
+    }
+    if (tables.trim().hasCeiling() || tables.producers().hasPrecedence()) {
+      return Math.max(FeatureLevels.CEILINGS, FeatureLevels.PRECEDENCE);
+    }
+    if (positions.hasMachine() || positions.hasResults()) {
+      return FeatureLevels.STATE_MACHINES;
+    }
+    return tables.trim().isUsed() ? FeatureLevels.TRIMMING : FeatureLevels.BASIC;
   }
 
   /** The checksum of everything after the first four bytes. */

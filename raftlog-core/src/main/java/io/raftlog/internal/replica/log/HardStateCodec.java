@@ -3,6 +3,7 @@ package io.raftlog.internal.replica.log;
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.state.HardState;
 import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.replica.port.FeatureLevels;
 import io.raftlog.internal.replica.port.ReachedLevel;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -14,8 +15,9 @@ import java.util.zip.CRC32C;
  * Encodes the hard state for the storage, together with the commit index at the time of the write.
  * Format version 1, big-endian: u32 CRC32C of what follows, u8 version, u64 term, u64 commit index,
  * two u64 formation, u8 length of votedFor (0 for none), votedFor; u8 number of time steps, u64
- * each; a {@link ReachedLevel}. Empty fields after votedFor are omitted from the end. A reader
- * ignores bytes after the fields that it knows.
+ * each; a {@link ReachedLevel}; u8 the feature level that the log has used, if it is above 1. Empty
+ * fields after votedFor are omitted from the end. A reader ignores bytes after the fields that it
+ * knows.
  */
 final class HardStateCodec {
   private static final byte VERSION = 1;
@@ -27,8 +29,18 @@ final class HardStateCodec {
    * @param commitIndex all entries up to it are committed, and durable on this node
    * @param timeSteps where timestamps go back, at least up to the checkpoint
    * @param reached the feature level that all peers have reached
+   * @param usedLevel the highest feature level of the entries that this replica has stored
    */
-  record Stored(HardState hardState, long commitIndex, TimeSteps timeSteps, ReachedLevel reached) {
+  record Stored(
+      HardState hardState,
+      long commitIndex,
+      TimeSteps timeSteps,
+      ReachedLevel reached,
+      int usedLevel) {
+    Stored(HardState hardState, long commitIndex, TimeSteps timeSteps, ReachedLevel reached) {
+      this(hardState, commitIndex, timeSteps, reached, FeatureLevels.BASIC);
+    }
+
     Stored(HardState hardState, long commitIndex, TimeSteps timeSteps) {
       this(hardState, commitIndex, timeSteps, ReachedLevel.NONE);
     }
@@ -42,8 +54,11 @@ final class HardStateCodec {
     byte[] vote =
         votedFor == null ? new byte[0] : votedFor.value().getBytes(StandardCharsets.US_ASCII);
     TimeSteps steps = stored.timeSteps();
+    int usedBytes = stored.usedLevel() > FeatureLevels.BASIC ? 1 : 0;
     int levelBytes =
-        stored.reached().equals(ReachedLevel.NONE) ? 0 : stored.reached().encodedBytes();
+        stored.reached().equals(ReachedLevel.NONE) && usedBytes == 0
+            ? 0
+            : stored.reached().encodedBytes() + usedBytes;
     int stepsBytes = steps.offsets().isEmpty() && levelBytes == 0 ? 0 : steps.encodedBytes();
     ByteBuffer to =
         ByteBuffer.allocate(4 + 1 + 8 + 8 + 16 + 1 + vote.length + stepsBytes + levelBytes);
@@ -56,6 +71,9 @@ final class HardStateCodec {
     }
     if (levelBytes > 0) {
       stored.reached().encode(to);
+    }
+    if (usedBytes > 0) {
+      to.put((byte) stored.usedLevel());
     }
     to.flip();
     return to.putInt(0, crc(to));
@@ -81,8 +99,12 @@ final class HardStateCodec {
           vote.length == 0 ? null : new NodeId(new String(vote, StandardCharsets.US_ASCII));
       TimeSteps steps = from.hasRemaining() ? TimeSteps.decode(from) : TimeSteps.NONE;
       ReachedLevel reached = from.hasRemaining() ? ReachedLevel.decode(from) : ReachedLevel.NONE;
+      int usedLevel =
+          from.hasRemaining()
+              ? UnknownLevelException.check(from.get() & 0xff)
+              : FeatureLevels.BASIC;
       HardState state = new HardState(term, votedFor, formation);
-      return new Stored(state, commitIndex, steps, reached);
+      return new Stored(state, commitIndex, steps, reached, usedLevel);
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       throw new MalformedEntryException("not a hard state: " + e);
     }

@@ -4,6 +4,7 @@ import io.raftlog.internal.core.Effects;
 import io.raftlog.internal.core.ForgottenEntriesException;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.state.HardState;
+import io.raftlog.internal.replica.port.FeatureLevels;
 import io.raftlog.internal.replica.port.Probe;
 import io.raftlog.internal.replica.port.ReachedLevel;
 import io.raftlog.spi.LogStorage;
@@ -52,6 +53,7 @@ public final class Journal implements StorageListener {
   private long writingNanos;
   private volatile @Nullable Probe probe;
   private Supplier<ReachedLevel> reachedLevel = () -> ReachedLevel.NONE;
+  private volatile int usedLevel = FeatureLevels.BASIC;
 
   /** The hard state that was last written or recovered. */
   private HardStateCodec.Stored lastState =
@@ -69,7 +71,21 @@ public final class Journal implements StorageListener {
             recovery.core().hardState(),
             recovery.core().commitIndex(),
             recovery.timeSteps(),
-            recovery.reachedLevel());
+            recovery.reachedLevel(),
+            recovery.usedLevel());
+    useLevel(recovery.usedLevel());
+  }
+
+  /** The highest feature level that this replica's log is known to have used; any thread. */
+  public int usedLevel() {
+    return usedLevel;
+  }
+
+  /** Raises {@link #usedLevel} to at least the given level. The next write stores it. */
+  public void useLevel(int level) {
+    if (level > usedLevel) {
+      usedLevel = level;
+    }
   }
 
   @Override
@@ -130,6 +146,7 @@ public final class Journal implements StorageListener {
         throw new IllegalStateException("entry %s is not in memory to be written".formatted(index));
       }
       entries.add(entry.stored());
+      useLevel(entry.featureLevel()); // stored atomically with the entry
       bytes += entry.length();
       inflatedBytes += entry.inflatedLength();
     }
@@ -186,7 +203,9 @@ public final class Journal implements StorageListener {
 
   /** Stores a changed feature level that no other write has included, as happens in an idle log. */
   public void writeLevelIfChanged(LogStorage storage) {
-    if (lastState.hardState().isFormed() && !lastState.reached().equals(reachedLevel.get())) {
+    if (lastState.hardState().isFormed()
+        && (lastState.usedLevel() != usedLevel
+            || !lastState.reached().equals(reachedLevel.get()))) {
       lastWriteId++;
       inFlight.add(new InFlight(lastWriteId, 0, nowNanos));
       ByteBuffer state =
@@ -196,7 +215,8 @@ public final class Journal implements StorageListener {
   }
 
   private ByteBuffer nextState(HardState hardState, long commitIndex, TimeSteps timeSteps) {
-    lastState = new HardStateCodec.Stored(hardState, commitIndex, timeSteps, reachedLevel.get());
+    lastState =
+        new HardStateCodec.Stored(hardState, commitIndex, timeSteps, reachedLevel.get(), usedLevel);
     return HardStateCodec.encode(lastState);
   }
 

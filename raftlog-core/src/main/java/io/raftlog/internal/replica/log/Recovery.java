@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param committed entries after the checkpoint that are known to be committed
  * @param uncommitted the entries after those
  * @param timeSteps where timestamps go back, at least up to the checkpoint
+ * @param usedLevel the feature level that the hard state lists as used
  * @param restoring null unless the storage has a snapshot whose index its log has not reached
  */
 public record Recovery(
@@ -37,6 +38,7 @@ public record Recovery(
     List<LogEntry> uncommitted,
     TimeSteps timeSteps,
     ReachedLevel reachedLevel,
+    int usedLevel,
     @Nullable Restoring restoring) {
   private static final int READ_BYTES = 4 << 20;
 
@@ -67,6 +69,13 @@ public record Recovery(
 
   /** The failure of a start whose stored data is damaged, or cannot be read. */
   public static NodeStartException startFailure(String logId, RuntimeException cause) {
+    if (cause instanceof UnknownLevelException) {
+      return new NodeStartException(
+          NodeStartException.Reason.NEWER_FORMAT,
+          "log %s: %s. The data is intact, and nothing was changed"
+              .formatted(logId, cause.getMessage()),
+          cause);
+    }
     if (cause instanceof StorageException ofStorage && !ofStorage.isCorruption()) {
       return new NodeStartException(
           NodeStartException.Reason.DIRECTORY_UNUSABLE,
@@ -172,10 +181,18 @@ public record Recovery(
           List.of(),
           hard.timeSteps(),
           hard.reached(),
+          hard.usedLevel(),
           restoring);
     }
     return new Recovery(
-        core, checkpoint, committed, uncommitted, hard.timeSteps(), hard.reached(), null);
+        core,
+        checkpoint,
+        committed,
+        uncommitted,
+        hard.timeSteps(),
+        hard.reached(),
+        hard.usedLevel(),
+        null);
   }
 
   /** Where terms begin, from the base on. A storage that ignores trims has entries before it. */

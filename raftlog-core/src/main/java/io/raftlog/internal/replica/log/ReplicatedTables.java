@@ -8,6 +8,7 @@ import io.raftlog.internal.format.entry.RunCursor;
 import io.raftlog.internal.format.entry.Subject;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.format.entry.TrimState;
+import io.raftlog.internal.replica.port.FeatureLevels;
 import io.raftlog.internal.replica.tables.Check;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.replica.tables.ProducerTable;
@@ -25,6 +26,7 @@ public final class ReplicatedTables {
   private ProducerTable producers;
   private volatile PositionTable positions;
   private volatile TrimState trim = TrimState.NONE;
+  private volatile int usedLevel = FeatureLevels.BASIC;
 
   public ReplicatedTables(ProducerTable producers, PositionTable positions) {
     this.producers = producers;
@@ -55,10 +57,26 @@ public final class ReplicatedTables {
     trim = newTrim;
   }
 
+  /**
+   * The highest feature level of the applied entries; any thread. A checkpoint stores only a level
+   * above 12, so a lower value may miss entries from before the last checkpoint.
+   */
+  public int usedLevel() {
+    return usedLevel;
+  }
+
+  /** Raises {@link #usedLevel} to at least the given level. */
+  void useLevel(int level) {
+    if (level > usedLevel) {
+      usedLevel = level;
+    }
+  }
+
   /** An independent copy. */
   ReplicatedTables copy() {
     ReplicatedTables copy = new ReplicatedTables(producers.copy(), positions.copy());
     copy.trim = trim;
+    copy.usedLevel = usedLevel;
     return copy;
   }
 
@@ -66,6 +84,7 @@ public final class ReplicatedTables {
   void replaceWith(ReplicatedTables snapshot) {
     producers = snapshot.producers;
     positions = snapshot.positions;
+    useLevel(snapshot.usedLevel);
   }
 
   /**
@@ -75,6 +94,7 @@ public final class ReplicatedTables {
    */
   public void feed(LogEntry entry, Consumer<Subject> afterRun) {
     control(entry);
+    useLevel(entry.featureLevel());
     if (!entry.holdsRecords()) {
       return;
     }
@@ -96,6 +116,9 @@ public final class ReplicatedTables {
 
   /** The other subjects whose calls get their outcome from a run. */
   private List<SubscriptionId> fencedBy(ControlRun run) {
+    if (run instanceof ControlRun.StoreBinding binding) {
+      return positions.slicesOf(binding.subscription().group());
+    }
     if (!(run instanceof ControlRun.Seek seek)) {
       return List.of();
     }

@@ -63,6 +63,7 @@ public final class Rewind {
   public Checkpoint checkpoint() {
     PositionTable positions = later.tables().positions().copy();
     positions.marks().dropProgress();
+    positions.marks().limitConfirmed(last.endOffset());
     for (SubscriptionId id : positions.ids()) {
       boolean isOfMachine = id.equals(SubscriptionId.SNAPSHOT) || id.equals(SubscriptionId.APPLIED);
       if (positions.positionOf(id) != Long.MAX_VALUE) {
@@ -71,6 +72,7 @@ public final class Rewind {
     }
     ReplicatedTables tables =
         new ReplicatedTables(Checkpoint.empty().tables().producers(), positions);
+    tables.useLevel(later.tables().usedLevel());
     TrimState trim = later.tables().trim();
     tables.setTrim(new TrimState(startOffset, trim.revision(), trim.retention()));
     SparseIndex marks = new SparseIndex();

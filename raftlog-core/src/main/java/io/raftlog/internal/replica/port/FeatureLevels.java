@@ -2,6 +2,7 @@ package io.raftlog.internal.replica.port;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.RunKind;
 import io.raftlog.internal.format.message.AppendRequest;
 import io.raftlog.internal.format.message.Envelope;
 import java.util.Collections;
@@ -58,8 +59,11 @@ public final class FeatureLevels {
   /** Offset commits of several slices in one run. */
   public static final int PACKED_COMMITS = 12;
 
+  /** The confirmed offsets and the id of a group's external store, and checkpoints of version 4. */
+  public static final int EXTERNAL_STORES = 13;
+
   /** The level of this version. */
-  public static final int OWN = PACKED_COMMITS;
+  public static final int OWN = EXTERNAL_STORES;
 
   /** Each peer's level; 0 for a version that sends none. */
   private final Map<NodeId, Integer> levels = new ConcurrentSkipListMap<>();
@@ -73,8 +77,24 @@ public final class FeatureLevels {
   private boolean areEqual = true;
   private volatile ReachedLevel reached = ReachedLevel.NONE;
 
-  /** The level that a member needs to apply a seek. */
-  public static int of(ControlRun.Seek seek) {
+  /** The level that a member needs to decode a run. A seek may need more, depending on its mode. */
+  public static int of(RunKind kind) {
+    return switch (kind) {
+      case RECORDS, REGISTRATION, CLAIM, POSITION, REMOVAL -> BASIC;
+      case RESULTS -> STATE_MACHINES;
+      case PRECEDENCE -> PRECEDENCE;
+      case SEEK -> SEEKS;
+      case EVICTION -> EVICTIONS;
+      case PACKED_COMMITS -> PACKED_COMMITS;
+      case TRACKED_CLAIM, CONFIRMED_POSITION, STORE_BINDING -> EXTERNAL_STORES;
+    };
+  }
+
+  /** The level that a member needs to apply a control run. */
+  public static int of(ControlRun run) {
+    if (!(run instanceof ControlRun.Seek seek)) {
+      return of(run.kind());
+    }
     return switch (seek.mode()) {
       case MOVE, SKIP, SLICE, REMOVE -> SEEKS;
       case PAUSE, RESUME, RESLICE -> GROUP_MARKS;

@@ -20,6 +20,8 @@ import java.util.function.BiPredicate;
  *   <li>{@code mark:GROUP:paused} exists while the group is paused.
  *   <li>{@code mark:GROUP:COUNT:INDEX} describes a slice of an earlier slice count. Its generation
  *       field holds the offset that the slice had reached.
+ *   <li>{@code mark:GROUP:COUNT:INDEX:confirmed} keeps the confirmed offset of a slice of an
+ *       earlier slice count. Feature level 13.
  * </ul>
  *
  * <p>GROUP is a name-based UUID, because a group's name may fill the whole id or contain slashes.
@@ -27,6 +29,7 @@ import java.util.function.BiPredicate;
 public final class GroupMarks {
   private static final String PREFIX = ProducerId.internal("mark:").toString();
   private static final int PARTS_OF_PROGRESS = 4;
+  private static final int PARTS_OF_CONFIRMED = 5;
 
   /** Slice {@code index} of {@code count} has handled its records before {@code offset}. */
   public record Progress(int count, int index, long offset) {}
@@ -78,14 +81,16 @@ public final class GroupMarks {
     return List.copyOf(find((key, progress) -> key.equals(wanted)).values());
   }
 
-  void addProgress(SubscriptionId slice, long offset) {
+  /** Notes the offset that a slice had reached when its group's slice count changed. */
+  public void addProgress(SubscriptionId slice, long offset) {
     table.merge(
         id(slice.group(), slice.sliceCount() + ":" + slice.sliceIndex()),
         mark(offset),
         (old, added) -> old.generation() > offset ? old : added);
   }
 
-  void dropProgress(SubscriptionId group) {
+  /** Drops the progress of a group's earlier slices. */
+  public void dropProgress(SubscriptionId group) {
     String wanted = keyOf(group.toString());
     find((key, progress) -> key.equals(wanted)).keySet().forEach(table::remove);
   }
@@ -93,6 +98,14 @@ public final class GroupMarks {
   /** Drops the progress of all earlier slices, for a backup that lowers committed offsets. */
   public void dropProgress() {
     find((key, progress) -> true).keySet().forEach(table::remove);
+  }
+
+  /** Replaces the progress of all earlier slices with that of another table, for a backup. */
+  public void replaceProgress(GroupMarks source) {
+    dropProgress();
+    source
+        .find((key, progress) -> true)
+        .forEach((id, progress) -> table.put(id, mark(progress.offset())));
   }
 
   /** Finds the marks that all current slices have passed, given each group's lowest offset. */
@@ -103,15 +116,62 @@ public final class GroupMarks {
         .keySet();
   }
 
+  /** Returns the confirmed offsets of a group's earlier slices, in no order. */
+  public List<Progress> confirmedOf(SubscriptionId group) {
+    return List.copyOf(findConfirmed(group).values());
+  }
+
+  void addConfirmed(SubscriptionId slice, long offset) {
+    table.merge(
+        id(slice.group(), slice.sliceCount() + ":" + slice.sliceIndex() + ":confirmed"),
+        mark(1).withConfirmed(offset),
+        (old, added) -> old.confirmed() > offset ? old : added);
+  }
+
+  /** Drops the confirmed offsets of a group's earlier slices, up to and including an offset. */
+  void dropConfirmed(SubscriptionId group, long toOffset) {
+    findConfirmed(group)
+        .forEach(
+            (id, progress) -> {
+              if (progress.offset() <= toOffset) {
+                table.remove(id);
+              }
+            });
+  }
+
+  /** Lowers the confirmed offsets of a group's earlier slices to at most an offset. */
+  void limitConfirmed(SubscriptionId group, long offset) {
+    limit(findConfirmed(group), offset);
+  }
+
+  /** Lowers the confirmed offsets of all earlier slices, for a backup that ends at an offset. */
+  public void limitConfirmed(long offset) {
+    limit(find(PARTS_OF_CONFIRMED, (key, progress) -> true), offset);
+  }
+
+  private void limit(Map<SubscriptionId, Progress> marks, long offset) {
+    marks.forEach(
+        (id, old) -> table.put(id, mark(1).withConfirmed(Math.min(old.offset(), offset))));
+  }
+
+  private Map<SubscriptionId, Progress> findConfirmed(SubscriptionId group) {
+    String wanted = keyOf(group.toString());
+    return find(PARTS_OF_CONFIRMED, (key, progress) -> key.equals(wanted));
+  }
+
   private Map<SubscriptionId, Progress> find(BiPredicate<String, Progress> test) {
+    return find(PARTS_OF_PROGRESS, test);
+  }
+
+  private Map<SubscriptionId, Progress> find(int partCount, BiPredicate<String, Progress> test) {
     Map<SubscriptionId, Progress> found = new HashMap<>();
     table.forEach(
         (id, mark) -> {
           String[] parts = isMark(id) ? id.toString().split(":", -1) : new String[0];
-          if (parts.length == PARTS_OF_PROGRESS) {
+          if (parts.length == partCount) {
+            long offset = partCount == PARTS_OF_PROGRESS ? mark.generation() : mark.confirmed();
             Progress progress =
-                new Progress(
-                    Integer.parseInt(parts[2]), Integer.parseInt(parts[3]), mark.generation());
+                new Progress(Integer.parseInt(parts[2]), Integer.parseInt(parts[3]), offset);
             if (test.test(parts[1], progress)) {
               found.put(id, progress);
             }

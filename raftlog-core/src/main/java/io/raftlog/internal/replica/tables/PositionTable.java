@@ -9,7 +9,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
@@ -183,6 +185,12 @@ public final class PositionTable {
       }
       return moved.position() <= known.position() ? Answer.DONE : Answer.NEXT;
     }
+    if (run instanceof ControlRun.StoreBinding binding) {
+      if (known == null || known.generation() != binding.generation()) {
+        return Answer.FENCED;
+      }
+      return known.storeId() == null ? Answer.NEXT : Answer.DONE;
+    }
     if (known == null) {
       return Answer.DONE;
     }
@@ -216,10 +224,19 @@ public final class PositionTable {
       return Answer.FENCED;
     }
     boolean fits = seek.slices() == 0 || hasRoomFor(seek.slices() - slicesOf(seek.group()).size());
-    if (seek.mode() == ControlRun.Seek.Mode.RESLICE) {
+    if (seek.mode() == ControlRun.Seek.Mode.RESLICE
+        || (seek.mode() == ControlRun.Seek.Mode.SLICE && hasConfirmed(seek.group()))) {
       fits &= marks().count() - marks().obsolete(groupPositions()).size() < MAX_MARKS;
     }
     return fits ? Answer.NEXT : Answer.FULL;
+  }
+
+  private boolean hasConfirmed(SubscriptionId group) {
+    return slicesOf(group).stream().anyMatch(slice -> stateOf(slice).confirmed() > 0);
+  }
+
+  private Subscribed stateOf(SubscriptionId existing) {
+    return Objects.requireNonNull(subscriptions.get(existing));
   }
 
   /**
@@ -237,15 +254,23 @@ public final class PositionTable {
     SubscriptionId id = run.subscription();
     Subscribed known = subscriptions.get(id);
     if (run instanceof ControlRun.Claim claim) {
-      long position = known == null ? claim.position() : known.position();
-      subscriptions.put(id, new Subscribed(index, claim.nonce(), position));
+      long confirmed = claim.tracksStore() ? 0 : ControlRun.UNTRACKED;
+      subscriptions.put(
+          id,
+          known == null
+              ? new Subscribed(index, claim.nonce(), claim.position(), confirmed, null)
+              : known.withOwner(index, claim.nonce()));
+    } else if (run instanceof ControlRun.StoreBinding binding) {
+      slicesOf(id.group())
+          .forEach(
+              slice -> subscriptions.put(slice, stateOf(slice).withStoreId(binding.storeId())));
     } else if (run instanceof ControlRun.Position moved && known != null) {
-      subscriptions.put(id, new Subscribed(known.generation(), known.nonce(), moved.position()));
+      subscriptions.put(id, known.after(moved));
       if (moved.count() > 0 && !hasResults()) {
         subscriptions.put(SubscriptionId.RESULTS, new Subscribed(index, 1, Long.MAX_VALUE));
       }
     } else if (run instanceof ControlRun.Seek seek) {
-      apply(seek, slicesOf(seek.group()), position -> new Subscribed(index | OF_SEEK, 0, position));
+      apply(seek, slicesOf(seek.group()), index | OF_SEEK);
       subscriptions.put(id, new Subscribed(index, seek.nonce(), Long.MAX_VALUE));
     } else {
       subscriptions.remove(id);
@@ -275,21 +300,24 @@ public final class PositionTable {
     subscriptions.put(subscription, state);
   }
 
-  private void apply(
-      ControlRun.Seek seek, List<SubscriptionId> old, LongFunction<Subscribed> unowned) {
+  private void apply(ControlRun.Seek seek, List<SubscriptionId> old, long generation) {
     long position = seek.position();
     if (seek.mode() == ControlRun.Seek.Mode.MOVE) {
       marks().dropProgress(seek.group());
+      marks().limitConfirmed(seek.group(), position);
     }
     switch (seek.mode()) {
-      case MOVE -> old.forEach(id -> subscriptions.put(id, unowned.apply(position)));
+      case MOVE ->
+          old.forEach(
+              id -> subscriptions.put(id, moved(id, generation, position).withStoreId(null)));
       case SKIP ->
           old.stream()
               .filter(id -> positionOf(id) == position)
-              .forEach(id -> subscriptions.put(id, unowned.apply(position + 1)));
+              .forEach(id -> subscriptions.put(id, moved(id, generation, position + 1)));
       case SLICE -> {
         if (old.size() != seek.slices()) {
           long lowest = old.stream().mapToLong(this::positionOf).min().orElse(position);
+          LongFunction<Subscribed> unowned = handOverStore(seek.group(), old, generation);
           for (int i = 0; i < seek.slices(); i++) {
             subscriptions.put(seek.group().slice(i, seek.slices()), unowned.apply(lowest));
           }
@@ -302,13 +330,38 @@ public final class PositionTable {
       }
       case PAUSE -> marks().setPaused(seek.group(), !old.isEmpty());
       case RESUME -> marks().setPaused(seek.group(), false);
-      case RESLICE -> reslice(seek.group(), old, seek.slices(), unowned);
+      case RESLICE -> reslice(seek.group(), old, seek.slices(), generation);
     }
+  }
+
+  private Subscribed moved(SubscriptionId slice, long generation, long position) {
+    return stateOf(slice).withOwner(generation, 0).withPosition(position);
+  }
+
+  /**
+   * Keeps the confirmed offsets of slices that are about to be replaced, and returns the state of a
+   * new slice for each start offset. No single number could replace these offsets: the lowest would
+   * hide a loss, and the highest would report a loss in a slice that was only behind.
+   */
+  private LongFunction<Subscribed> handOverStore(
+      SubscriptionId group, List<SubscriptionId> old, long generation) {
+    List<Subscribed> states = old.stream().map(this::stateOf).toList();
+    // A store that has the newer slices' offsets also has the earlier ones that they have passed.
+    marks().dropConfirmed(group, states.stream().mapToLong(Subscribed::confirmed).max().orElse(0));
+    old.stream()
+        .filter(slice -> stateOf(slice).confirmed() > 0)
+        .forEach(slice -> marks().addConfirmed(slice, stateOf(slice).confirmed()));
+    long lowest =
+        states.stream().mapToLong(Subscribed::confirmed).min().orElse(ControlRun.UNTRACKED);
+    long confirmed = lowest == ControlRun.UNTRACKED ? ControlRun.UNTRACKED : 0;
+    UUID storeId = states.isEmpty() ? null : states.get(0).storeId();
+    return position -> new Subscribed(generation, 0, position, confirmed, storeId);
   }
 
   private void dropMarks(SubscriptionId group) {
     marks().setPaused(group, false);
     marks().dropProgress(group);
+    marks().dropConfirmed(group, Long.MAX_VALUE);
   }
 
   /**
@@ -316,8 +369,7 @@ public final class PositionTable {
    * slices share records if their indexes are equal modulo the greatest common divisor of the two
    * counts. An old slice that was further ahead leaves a mark, so its records are not redelivered.
    */
-  private void reslice(
-      SubscriptionId group, List<SubscriptionId> old, int count, LongFunction<Subscribed> unowned) {
+  private void reslice(SubscriptionId group, List<SubscriptionId> old, int count, long generation) {
     if (old.isEmpty() || old.size() == count) {
       return;
     }
@@ -334,6 +386,7 @@ public final class PositionTable {
         marks().addProgress(slice, positionOf(slice));
       }
     }
+    LongFunction<Subscribed> unowned = handOverStore(group, old, generation);
     for (int index = 0; index < count; index++) {
       subscriptions.put(group.slice(index, count), unowned.apply(starts[index % divisor]));
     }
@@ -343,10 +396,13 @@ public final class PositionTable {
   /** Lowers a position. Only for a table that no replica uses yet. */
   public void limit(SubscriptionId subscription, long position) {
     subscriptions.computeIfPresent(
-        subscription,
-        (id, known) ->
-            new Subscribed(
-                known.generation(), known.nonce(), Math.min(known.position(), position)));
+        subscription, (id, known) -> known.withPosition(Math.min(known.position(), position)));
+  }
+
+  /** Lowers a confirmed offset. Only for a table that no replica uses yet. */
+  public void limitConfirmed(SubscriptionId subscription, long offset) {
+    subscriptions.computeIfPresent(
+        subscription, (id, known) -> known.withConfirmed(Math.min(known.confirmed(), offset)));
   }
 
   /** Removes a subscription. Only for a table that no replica uses. */

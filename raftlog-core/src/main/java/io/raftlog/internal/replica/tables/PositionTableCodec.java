@@ -1,18 +1,28 @@
 package io.raftlog.internal.replica.tables;
 
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.Fields;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
 
 /**
  * Encodes a position table for checkpoints, big-endian: u32 subscriptions, and for each in the
  * order of the names: u8 name length, name, u64 generation, u64 nonce, u64 position. Equal tables
  * have equal bytes.
+ *
+ * <p>From feature level 13, the external stores follow, for each subscription in the same order: u8
+ * flags, then u64 confirmed offset if bit 0 is set, and the store's UUID if bit 1 is set.
  */
 public final class PositionTableCodec {
+  private static final int HAS_CONFIRMED = 1;
+  private static final int HAS_STORE_ID = 2;
+
   private PositionTableCodec() {}
 
   /** How long the encoded form is. */
@@ -56,5 +66,39 @@ public final class PositionTableCodec {
           new SubscriptionId(name), new Subscribed(from.getLong(), from.getLong(), from.getLong()));
     }
     return new PositionTable(subscriptions);
+  }
+
+  /** Encodes the confirmed offsets and the store ids. */
+  public static byte[] encodeStores(PositionTable table) {
+    return Fields.encode(
+        out -> {
+          for (SubscriptionId id : table.ids()) {
+            Subscribed known = Objects.requireNonNull(table.get(id));
+            UUID storeId = known.storeId();
+            boolean hasConfirmed = known.confirmed() != ControlRun.UNTRACKED;
+            out.write((hasConfirmed ? HAS_CONFIRMED : 0) | (storeId != null ? HAS_STORE_ID : 0));
+            if (hasConfirmed) {
+              out.writeLong(known.confirmed());
+            }
+            if (storeId != null) {
+              Fields.writeUuid(storeId, out);
+            }
+          }
+        });
+  }
+
+  /** Reads the confirmed offsets and the store ids into the table that was just decoded. */
+  public static void decodeStores(ByteBuffer from, PositionTable table) {
+    for (SubscriptionId id : table.ids()) {
+      int flags = from.get();
+      Subscribed known = Objects.requireNonNull(table.get(id));
+      if ((flags & HAS_CONFIRMED) != 0) {
+        known = known.withConfirmed(from.getLong());
+      }
+      if ((flags & HAS_STORE_ID) != 0) {
+        known = known.withStoreId(new UUID(from.getLong(), from.getLong()));
+      }
+      table.put(id, known);
+    }
   }
 }

@@ -355,7 +355,7 @@ public final class ProducerTable {
     hasPrecedence = true;
   }
 
-  boolean hasPrecedence() {
+  public boolean hasPrecedence() {
     return hasPrecedence;
   }
 

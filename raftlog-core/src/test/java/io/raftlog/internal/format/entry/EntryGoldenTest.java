@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -51,6 +52,23 @@ class EntryGoldenTest {
     RunCursor run = new RunCursor(ByteBuffer.wrap(GoldenBytes.read("entry/records_precedence")));
     assertThat(run.nextRun()).isTrue();
     assertThat(run.control()).isEqualTo(new ControlRun.Precedence());
+  }
+
+  @Test
+  void shouldWriteAndReadTheGoldenBytesOfAnExternalStore() {
+    SubscriptionId group = SubscriptionId.of("billing");
+    List<ControlRun> runs =
+        List.of(
+            new ControlRun.Claim(group, 0, 7, 3, true),
+            new ControlRun.StoreBinding(group.slice(1, 4), 5, new UUID(-1, 2)),
+            new ControlRun.Position(group.slice(1, 4), 5, 9).confirming(8));
+
+    GoldenBytes.assertGolden("entry/records_store", SampleEntries.controlRuns(runs), WHEN_CHANGED);
+    RunCursor run = new RunCursor(ByteBuffer.wrap(GoldenBytes.read("entry/records_store")));
+    for (ControlRun expected : runs) {
+      assertThat(run.nextRun()).isTrue();
+      assertThat(run.control()).isEqualTo(expected);
+    }
   }
 
   @Test

@@ -1,15 +1,21 @@
 package io.raftlog.internal.replica.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.Retention;
+import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.format.entry.TrimState;
+import io.raftlog.internal.replica.port.FeatureLevels;
+import io.raftlog.internal.replica.tables.Subscribed;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Holds the checkpoint of a trimmed log to its documented layout. */
+/** Holds checkpoints to their documented layout. */
 class CheckpointGoldenTest {
   @ParameterizedTest
   @ValueSource(longs = {Long.MAX_VALUE, 60})
@@ -37,5 +43,36 @@ class CheckpointGoldenTest {
     assertThat(read.marks().baseTerm()).isEqualTo(2);
     assertThat(read.timeSteps().offsets()).containsExactly(15L);
     assertThat(read.encode()).isEqualTo(bytes);
+  }
+
+  @Test
+  void shouldReadAndWriteVersion4() {
+    ByteBuffer bytes = version4(13);
+
+    Checkpoint read = Checkpoint.decode(bytes);
+
+    assertThat(read.tables().usedLevel()).isEqualTo(13);
+    assertThat(read.tables().positions().get(SubscriptionId.of("a")))
+        .isEqualTo(new Subscribed(5, 6, 17, 16, new UUID(1, 2)));
+    assertThat(read.tables().positions().get(SubscriptionId.of("b")))
+        .isEqualTo(new Subscribed(7, 8, 18));
+    assertThat(read.encode()).isEqualTo(bytes);
+  }
+
+  @Test
+  void shouldRejectALevelThatThisVersionDoesNotKnow() {
+    assertThatThrownBy(() -> Checkpoint.decode(version4(FeatureLevels.OWN + 1)))
+        .isInstanceOf(UnknownLevelException.class);
+  }
+
+  private static ByteBuffer version4(int level) {
+    ByteBuffer bytes = ByteBuffer.allocate(512).putInt(0).put((byte) 4).put((byte) level);
+    bytes.put((byte) 2).putLong(9).putLong(20).putLong(1_000).putLong(2_000).putLong(0);
+    bytes.putInt(2); // positions
+    bytes.put((byte) 1).put((byte) 'a').putLong(5).putLong(6).putLong(17);
+    bytes.put((byte) 1).put((byte) 'b').putLong(7).putLong(8).putLong(18);
+    bytes.put((byte) 3).putLong(16).putLong(1).putLong(2).put((byte) 0); // stores
+    bytes.put((byte) 1).putInt(100).putLong(5_000).putLong(2_000).putInt(0); // producers
+    return bytes.flip().putInt(0, Checkpoint.crc(bytes));
   }
 }

@@ -33,6 +33,20 @@ class ReachedLevelTest {
   }
 
   @Test
+  void shouldStoreTheUsedLevelLast() {
+    var stored =
+        new HardStateCodec.Stored(HardState.EMPTY, 0, TimeSteps.NONE, ReachedLevel.NONE, 10);
+
+    ByteBuffer bytes = HardStateCodec.encode(stored);
+
+    byte[] afterChecksum = new byte[bytes.remaining() - 4];
+    bytes.get(4, afterChecksum);
+    assertThat(HexFormat.of().formatHex(afterChecksum))
+        .isEqualTo("01" + "00".repeat(34) + "01000a");
+    assertThat(HardStateCodec.decode(bytes)).isEqualTo(stored);
+  }
+
+  @Test
   void shouldNotAssumeTheLevelOfANewMember() {
     NodeId added = new NodeId("added");
     levels.setPeers(List.of(PEER, added), true);

@@ -25,6 +25,17 @@ public final class StoredLevels {
     }
   }
 
+  /** Changes a stopped log's hard state as if a build of the given level had used that level. */
+  public static void use(NodeStorage storage, String logId, int level) {
+    LogStorage log = storage.openLog(logId, new Journal(() -> {}));
+    HardStateCodec.Stored old = HardStateCodec.decode(log.storedState().hardState());
+    ByteBuffer changed =
+        HardStateCodec.encode(
+            new HardStateCodec.Stored(
+                old.hardState(), old.commitIndex(), old.timeSteps(), old.reached(), level));
+    log.write(new StorageWrite(1, changed, 0, List.of(), null, 0));
+  }
+
   public static int of(@Nullable ByteBuffer hardState) {
     return hardState == null ? 0 : HardStateCodec.decode(hardState).reached().level();
   }

@@ -1,0 +1,23 @@
+package io.raftlog.internal.replica.log;
+
+import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.replica.port.FeatureLevels;
+
+/** Stored data is intact, but a newer version of raftlog wrote it. */
+final class UnknownLevelException extends MalformedEntryException {
+  private static final long serialVersionUID = 1L;
+
+  private UnknownLevelException(int level) {
+    super(
+        "the log has used feature level %s, but this version of raftlog supports only levels up to %s; run a newer version"
+            .formatted(level, FeatureLevels.OWN));
+  }
+
+  /** Returns the level that a log has used, or throws if this version does not support it. */
+  static int check(int level) {
+    if (level > FeatureLevels.OWN) {
+      throw new UnknownLevelException(level);
+    }
+    return level;
+  }
+}
