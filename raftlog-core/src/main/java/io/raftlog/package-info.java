@@ -15,8 +15,9 @@
  *   <li><b>Subscribing:</b> {@link Feed}, {@link StartAt}, {@link SubscribeOptions}, {@link
  *       OnTrimmed}, {@link GapListener}, {@link Subscription}
  *   <li><b>Consuming:</b> {@link ConsumeHandler}, {@link ConsumeOptions}, {@link ConsumerFeed},
- *       {@link ConsumerStatus}, {@link GroupStatus}, {@link ExternalStore}, {@link StoreTracking}, {@link Batch}, {@link RetryLaterException},
- *       {@link UnfitInstanceException}, {@link ProblemKind}, {@link DeadLetter}
+ *       {@link ConsumerStatus}, {@link GroupStatus}, {@link ExternalStore}, {@link StoreTracking},
+ *       {@link Batch}, {@link RetryLaterException}, {@link UnfitInstanceException}, {@link
+ *       ProblemKind}, {@link DeadLetter}
  *   <li><b>Blocking calls:</b> {@link BlockingRaftLog}, {@link BlockingProducer}
  *   <li><b>State machines:</b> {@link StateMachine}, {@link StateOptions}, {@link Replicated},
  *       {@link Answer}

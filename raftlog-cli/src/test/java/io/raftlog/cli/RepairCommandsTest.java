@@ -447,6 +447,7 @@ class RepairCommandsTest {
     until(() -> feed.status().state() == ConsumerStatus.State.STANDBY);
     shell.ok("append orders a b c");
     assertThat(shell.ok("status")).containsOnlyOnce("WARNING").contains("is paused");
+    assertThat(shell.ok("status --json")).containsPattern("\"usedFeatureLevel\": ?1\\d");
     assertThat(shell.ok("subscriptions --slices"))
         .containsPattern("mails +1 +0 +3")
         .containsPattern("standby +[0-9]+s");

@@ -60,9 +60,8 @@ public final class ConsumerMutants {
                   "a seek does not fence",
                   "the owner's next commit undoes the seek",
                   TABLE,
-                  "case MOVE -> old.forEach(id -> subscriptions.put(id, unowned.apply(position)));",
-                  "case MOVE -> old.forEach(id -> subscriptions.compute(id,"
-                      + " (k, was) -> new Subscribed(was.generation(), was.nonce(), position)));"),
+                  "moved(id, generation, position).withStoreId(null)",
+                  "stateOf(id).withPosition(position).withStoreId(null)"),
               Mutant.of(
                   "a seek has the generation of a claim in its entry",
                   "that claim's owner is not fenced",
@@ -73,7 +72,7 @@ public final class ConsumerMutants {
                   "a seek moves only one slice",
                   "the other slices do not repeat their records",
                   TABLE,
-                  "case MOVE -> old.forEach(",
+                  "case MOVE ->\n          old.forEach(",
                   "case MOVE -> old.stream().limit(1).forEach("),
               Mutant.of(
                   "a seek that is in the log is not recognised",
