@@ -19,15 +19,23 @@ final class ConnectionGuard {
       Pattern.compile("(?i)\\s*(commit|rollback|end|abort)(\\s+(work|transaction))?\\s*(;|$)");
 
   private final BooleanSupplier isValid;
+  private final Connection physical;
   private final Connection guarded;
+  private volatile @Nullable SQLException fatalFailure;
 
   ConnectionGuard(Connection connection, BooleanSupplier isValid) {
     this.isValid = isValid;
+    this.physical = connection;
     this.guarded = wrap(Connection.class, connection);
   }
 
   Connection connection() {
     return guarded;
+  }
+
+  /** Returns the failure that closed the connection, or null. A handler may have swallowed it. */
+  @Nullable SQLException fatalFailure() {
+    return fatalFailure;
   }
 
   private <T> T wrap(Class<T> type, Object target) {
@@ -66,6 +74,9 @@ final class ConnectionGuard {
     try {
       return guard(method.getReturnType(), method.invoke(target, arguments));
     } catch (InvocationTargetException e) {
+      if (fatalFailure == null && e.getCause() instanceof SQLException sql && physical.isClosed()) {
+        fatalFailure = sql;
+      }
       throw e.getTargetException();
     }
   }

@@ -21,25 +21,46 @@ final class Connections {
     void run() throws SQLException;
   }
 
+  /**
+   * A PostgreSQL expression that makes the transaction's commit durable. With {@code
+   * synchronous_commit=off}, the log could act on a commit that a crash then undoes.
+   */
+  static final String COMMIT_DURABLY =
+      "CASE current_setting('synchronous_commit') WHEN 'off' THEN set_config('synchronous_commit', 'local', true) ELSE '' END";
+
+  private static final String DUPLICATE_KEY = "23505";
+
+  final Tables tables;
+  final Reachability reachability;
   private final DataSource source;
   private final Duration idleTimeout;
+  private final boolean abandonsWaits;
   private volatile boolean isChecked;
 
   Connections(DataSource source, Duration idleTimeout) {
+    this(source, idleTimeout, new Tables(), new Reachability(System::nanoTime), false);
+  }
+
+  private Connections(
+      DataSource source,
+      Duration idleTimeout,
+      Tables tables,
+      Reachability reachability,
+      boolean abandonsWaits) {
+    this.abandonsWaits = abandonsWaits;
     this.source = source;
     this.idleTimeout = idleTimeout;
+    this.tables = tables;
+    this.reachability = reachability;
   }
 
   Connections withIdleTimeout(Duration newTimeout) {
-    return new Connections(source, newTimeout);
+    return new Connections(source, newTimeout, tables, reachability, abandonsWaits);
   }
 
-  void rejectUnsupportedDatabase() {
-    try (Connection connection = source.getConnection()) {
-      check(connection);
-    } catch (SQLException e) {
-      LOG.warn("cannot connect to the database yet: {}", Problems.describe(e));
-    }
+  /** Returns a copy for relays and consumers, which must not wait as long as the pool would. */
+  Connections abandoningWaits() {
+    return new Connections(source, idleTimeout, tables, reachability, true);
   }
 
   private void check(Connection connection) throws SQLException {
@@ -61,6 +82,17 @@ final class Connections {
   /** Runs a single query without the round trips of a transaction. */
   <T> T autoCommit(Body<T, SQLException> body) throws SQLException {
     return borrow(true, body);
+  }
+
+  /** Runs an insert that another instance may run concurrently. */
+  void insertIfMissing(Body<Integer, SQLException> insert) throws SQLException {
+    try {
+      transaction(insert);
+    } catch (SQLException e) {
+      if (!DUPLICATE_KEY.equals(e.getSQLState())) {
+        throw e;
+      }
+    }
   }
 
   /** Runs a {@code READ COMMITTED} transaction, whatever the pool's defaults are. */
@@ -113,15 +145,17 @@ final class Connections {
           connection,
           """
           SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
-          SELECT set_config('idle_in_transaction_session_timeout', ?, true)
-          """,
+          SELECT set_config('idle_in_transaction_session_timeout', ?, true),
+          """
+              + COMMIT_DURABLY,
           Long.toString(idleTimeout.toMillis()));
     }
   }
 
   private <T, E extends Exception> T borrow(boolean autoCommit, Body<T, E> body)
       throws SQLException, E {
-    try (Connection borrowed = source.getConnection()) {
+    try (Reachability.Request request = reachability.request(abandonsWaits);
+        Connection borrowed = connect(request)) {
       check(borrowed);
       return this.<T, E>withNetworkTimeout(
           borrowed,
@@ -137,6 +171,17 @@ final class Connections {
               cleanUp(connection, () -> connection.setAutoCommit(original));
             }
           });
+    }
+  }
+
+  private Connection connect(Reachability.Request request) throws SQLException {
+    try {
+      Connection connection = source.getConnection();
+      request.connected();
+      return connection;
+    } catch (SQLException | RuntimeException e) {
+      request.throwIfTimedOut(e);
+      throw e;
     }
   }
 

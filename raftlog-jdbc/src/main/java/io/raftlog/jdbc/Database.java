@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Objects;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Moves records exactly once between a log and a PostgreSQL or H2 database. Works on members and on
@@ -27,12 +29,17 @@ public final class Database {
   /** A consumer's default thread count, which leaves pooled connections for the application. */
   public static final int DEFAULT_THREADS = 4;
 
+  private static final Logger LOG = LoggerFactory.getLogger(Database.class);
+  private static final int MAX_SUFFIX_CHARS = 32;
+
   private final Connections connections;
   private final @Nullable Transactions transactions;
+  private final String suffix;
 
-  private Database(Connections connections, @Nullable Transactions transactions) {
+  private Database(Connections connections, @Nullable Transactions transactions, String suffix) {
     this.connections = connections;
     this.transactions = transactions;
+    this.suffix = suffix;
   }
 
   /**
@@ -46,8 +53,12 @@ public final class Database {
   public static Database of(DataSource dataSource) {
     Objects.requireNonNull(dataSource, "dataSource must not be null");
     Connections connections = new Connections(dataSource, Duration.ofSeconds(30));
-    connections.rejectUnsupportedDatabase();
-    return new Database(connections, null);
+    try {
+      connections.tables.probe(connections);
+    } catch (SQLException e) {
+      LOG.warn("cannot connect to the database yet: {}", Problems.describe(e));
+    }
+    return new Database(connections, null, "");
   }
 
   /**
@@ -59,7 +70,7 @@ public final class Database {
    */
   public Database withTransactions(Transactions newTransactions) {
     Objects.requireNonNull(newTransactions, "transactions must not be null");
-    return new Database(connections, newTransactions);
+    return new Database(connections, newTransactions, suffix);
   }
 
   /**
@@ -76,13 +87,31 @@ public final class Database {
       throw new IllegalArgumentException(
           "the idle timeout must be from 100 ms to a day, but was " + newTimeout);
     }
-    return new Database(connections.withIdleTimeout(newTimeout), transactions);
+    return new Database(connections.withIdleTimeout(newTimeout), transactions, suffix);
   }
 
   /**
-   * Creates raftlog's tables unless they exist. Several instances may call this concurrently. For a
-   * migration tool, the jar contains {@code io/raftlog/jdbc/schema-postgresql.sql} and {@code
-   * schema-h2.sql}.
+   * Appends a suffix to the names of outboxes and consumer groups in raftlog's tables, but not in
+   * the log. This is for tests in which several short-lived clusters share one database: with a
+   * random suffix, each cluster has its own rows and offsets. In production, a changed suffix would
+   * strand the rows of the old one.
+   *
+   * @param newSuffix at most 32 characters; empty by default
+   * @return a copy with that suffix
+   */
+  public Database withNameSuffix(String newSuffix) {
+    if (newSuffix.length() > MAX_SUFFIX_CHARS || newSuffix.indexOf(0) >= 0) {
+      throw new IllegalArgumentException(
+          "the suffix must be at most %d characters without NUL, but was \"%s\""
+              .formatted(MAX_SUFFIX_CHARS, newSuffix));
+    }
+    return new Database(connections, transactions, newSuffix);
+  }
+
+  /**
+   * Creates raftlog's tables in the connection's current schema. If they exist, this needs no
+   * privilege to create tables. Several instances may call this concurrently. For a migration tool,
+   * the jar contains {@code io/raftlog/jdbc/schema-postgresql.sql} and {@code schema-h2.sql}.
    *
    * @throws SQLException if the database is unreachable or rejects a statement
    */
@@ -113,7 +142,8 @@ public final class Database {
    */
   public Outbox outbox(RaftLog log, String name, OutboxOptions options) {
     Objects.requireNonNull(options, "options must not be null");
-    return new TableOutbox(connections, Group.ofOutbox(log, name), options);
+    return new TableOutbox(
+        connections.abandoningWaits(), Group.ofOutbox(log, name, suffix), options);
   }
 
   /**
@@ -193,7 +223,11 @@ public final class Database {
       TransactionalHandler<? super List<LogRecord>> handler) {
     Objects.requireNonNull(handler, "handler must not be null");
     return new TransactionalConsumer(
-        connections, transactions, Group.ofConsumer(log, name), options, handler);
+        connections.abandoningWaits(),
+        transactions,
+        Group.ofConsumer(log, name, suffix),
+        options,
+        handler);
   }
 
   /**
@@ -216,6 +250,6 @@ public final class Database {
    */
   public void moveTo(RaftLog log, String name, long offset)
       throws SQLException, InterruptedException {
-    Moves.move(connections, log, name, offset);
+    Moves.move(connections, log, name, suffix, offset);
   }
 }

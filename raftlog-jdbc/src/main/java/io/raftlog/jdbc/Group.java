@@ -14,26 +14,29 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/** The consumer group of a consumer or an outbox, and its row in {@code raftlog_mark}. */
-record Group(RaftLog log, String name) {
+/**
+ * The consumer group of a consumer or an outbox, and its row in {@code raftlog_mark}.
+ *
+ * @param suffix follows the name in the database, but not in the log
+ */
+record Group(RaftLog log, String name, String suffix) {
   static final String OUTBOX_PREFIX = "outbox/";
 
   private static final int MAX_NAME_BYTES = 255;
-  private static final String DUPLICATE_KEY = "23505";
 
-  static Group ofOutbox(RaftLog log, String name) {
-    checkName(name, MAX_NAME_BYTES - OUTBOX_PREFIX.length());
-    return new Group(log, OUTBOX_PREFIX + name);
+  static Group ofOutbox(RaftLog log, String name, String suffix) {
+    checkName(name, MAX_NAME_BYTES - OUTBOX_PREFIX.length() - suffix.length());
+    return new Group(log, OUTBOX_PREFIX + name, suffix);
   }
 
-  static Group ofConsumer(RaftLog log, String name) {
-    checkName(name, MAX_NAME_BYTES);
+  static Group ofConsumer(RaftLog log, String name, String suffix) {
+    checkName(name, MAX_NAME_BYTES - suffix.length());
     if (name.startsWith(OUTBOX_PREFIX)) {
       throw new IllegalArgumentException(
           "the group name \"%s\" is reserved for an outbox; choose a name that does not begin with \"outbox/\""
               .formatted(name));
     }
-    return new Group(log, name);
+    return new Group(log, name, suffix);
   }
 
   private static void checkName(String name, int maxBytes) {
@@ -46,6 +49,11 @@ record Group(RaftLog log, String name) {
 
   String logId() {
     return log.id();
+  }
+
+  /** Returns the value of the column {@code name}. */
+  String rowName() {
+    return name + suffix;
   }
 
   /** Returns the name as one argument of a command that an operator pastes into a POSIX shell. */
@@ -76,7 +84,7 @@ record Group(RaftLog log, String name) {
     UUID current = formation();
     if (!stored.equals(current)) {
       throw Problems.blocked(
-          "log %s was restored or created again; call Database.moveTo(log, \"%s\", %s) to continue. Its formation id is %s, but the database has %s"
+          "the database has the offsets of another log named %s. If another cluster uses these tables, give each cluster its own schema. Only if the log was restored or created again, call Database.moveTo(log, \"%s\", %s). The log's formation id is %s, but the database has %s"
               .formatted(
                   logId(),
                   name,
@@ -90,32 +98,26 @@ record Group(RaftLog log, String name) {
     return !connections
         .autoCommit(
             connection ->
-                Sql.query(
+                connections.tables.query(
                     connection,
                     "SELECT mark FROM raftlog_mark WHERE log = ? AND name = ?",
                     row -> row.getLong(1),
                     logId(),
-                    name))
+                    rowName()))
         .isEmpty();
   }
 
   void createMarkIfMissing(Connections connections, long mark) throws SQLException {
-    try {
-      if (!hasMark(connections)) {
-        connections.transaction(
-            connection ->
-                Sql.update(
-                    connection,
-                    "INSERT INTO raftlog_mark (log, name, formation, mark) VALUES (?, ?, ?, ?)",
-                    logId(),
-                    name,
-                    formation(),
-                    mark));
-      }
-    } catch (SQLException e) {
-      if (!DUPLICATE_KEY.equals(e.getSQLState())) {
-        throw e;
-      }
+    if (!hasMark(connections)) {
+      connections.insertIfMissing(
+          connection ->
+              connections.tables.update(
+                  connection,
+                  "INSERT INTO raftlog_mark (log, name, formation, mark) VALUES (?, ?, ?, ?)",
+                  logId(),
+                  rowName(),
+                  formation(),
+                  mark));
     }
   }
 

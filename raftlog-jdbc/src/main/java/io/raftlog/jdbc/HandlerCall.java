@@ -2,7 +2,7 @@ package io.raftlog.jdbc;
 
 import io.raftlog.Batch;
 import io.raftlog.LogRecord;
-import io.raftlog.RetryLaterException;
+import io.raftlog.jdbc.SqlFailure.Phase;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -21,7 +21,7 @@ final class HandlerCall {
 
   final Batch batch;
   private @Nullable Running running;
-  private volatile boolean hasStarted;
+  private volatile Phase phase = Phase.BEFORE_HANDLER;
   private volatile boolean isAbandoned;
 
   HandlerCall(Batch batch) {
@@ -33,16 +33,18 @@ final class HandlerCall {
       TransactionalHandler<? super List<LogRecord>> handler,
       List<LogRecord> records)
       throws Exception {
+    ConnectionGuard guard = new ConnectionGuard(connection, this::isRunning);
     enter(connection);
     try {
-      handler.handle(new ConnectionGuard(connection, this::isRunning).connection(), records);
+      handler.handle(guard.connection(), records);
+      SQLException swallowed = guard.fatalFailure();
+      if (swallowed != null) {
+        throw swallowed;
+      }
+      phase = Phase.AFTER_HANDLER;
     } catch (Exception e) {
       if (!isAbandoned) {
-        // A handler may have replaced the driver's exception with its own.
-        throw connection.isClosed() && !Problems.isTemporary(e)
-            ? new RetryLaterException(
-                "the connection to the database was lost", Problems.RETRY_DELAY, e)
-            : e;
+        throw connection.isClosed() ? withReasonForClosing(e, guard.fatalFailure()) : e;
       }
       LOG.debug("an abandoned handler has failed", e);
     } finally {
@@ -54,12 +56,24 @@ final class HandlerCall {
     }
   }
 
+  /** A handler may have replaced the driver's exception, whose SQL state decides what follows. */
+  private static Exception withReasonForClosing(Exception thrown, @Nullable SQLException fatal) {
+    List<SQLException> causes = Problems.find(thrown, SQLException.class).toList();
+    if (fatal == null ? !causes.isEmpty() : causes.contains(fatal)) {
+      return thrown;
+    }
+    return new SQLException(
+        "the connection to the database was closed",
+        fatal == null ? "08006" : fatal.getSQLState(),
+        thrown);
+  }
+
   private synchronized void enter(Connection connection) {
     if (isAbandoned) {
       throw Problems.blocked("the database did not respond in time");
     }
     running = new Running(connection, Thread.currentThread());
-    hasStarted = true;
+    phase = Phase.IN_HANDLER;
   }
 
   private synchronized void leave() {
@@ -72,12 +86,16 @@ final class HandlerCall {
   }
 
   boolean hasStarted() {
-    return hasStarted;
+    return phase != Phase.BEFORE_HANDLER;
+  }
+
+  Phase phase() {
+    return phase;
   }
 
   synchronized boolean abandonIfNotStarted() {
-    isAbandoned |= !hasStarted;
-    return !hasStarted;
+    isAbandoned |= !hasStarted();
+    return !hasStarted();
   }
 
   /**

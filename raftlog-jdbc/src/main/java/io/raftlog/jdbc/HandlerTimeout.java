@@ -3,8 +3,6 @@ package io.raftlog.jdbc;
 import io.raftlog.ConsumeHandler;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.RetryLaterException;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -31,16 +29,6 @@ final class HandlerTimeout {
         Threads.pool(
             "raftlog-jdbc-" + group.name(),
             2 * Math.min(threads, ConsumeOptions.MAX_SLICES) + MAX_WAITING_CALLS);
-  }
-
-  /** PostgreSQL keeps a closed connection's locks until its current statement ends. */
-  void limitStatements(Connection connection) throws SQLException {
-    if (Dialect.of(connection) == Dialect.POSTGRESQL) {
-      Sql.update(
-          connection,
-          "SELECT set_config('statement_timeout', ?, true) WHERE current_setting('statement_timeout') = '0'",
-          Long.toString(Math.min(limit.toMillis(), Integer.MAX_VALUE)));
-    }
   }
 
   void run(HandlerCall call, ConsumeHandler<HandlerCall> work) throws Exception {

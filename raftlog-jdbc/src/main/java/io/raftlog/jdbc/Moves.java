@@ -16,7 +16,7 @@ final class Moves {
   private Moves() {}
 
   /** The database moves first. Until the log follows, a consumer skips or blocks, which is safe. */
-  static void move(Connections connections, RaftLog log, String name, long offset)
+  static void move(Connections connections, RaftLog log, String name, String suffix, long offset)
       throws SQLException, InterruptedException {
     long end = Threads.await(log.endOffset(Consistency.LINEARIZABLE));
     long start = log.status().startOffset();
@@ -25,20 +25,20 @@ final class Moves {
           "the offset in log %s must be from %d to %d, but was %d"
               .formatted(log.id(), start, end, offset));
     }
-    Group group = find(connections, log, name);
+    Group group = find(connections, log, name, suffix);
     boolean onlyForwards = skipsRecords(connections, group, offset);
     group.createMarkIfMissing(connections, offset);
     connections.transaction(
         connection -> {
-          Sql.update(
+          connections.tables.update(
               connection,
               "UPDATE raftlog_mark SET formation = ?, mark = ? WHERE log = ? AND name = ?",
               group.formation(),
               offset,
               log.id(),
-              group.name());
+              group.rowName());
           if (!group.isOutbox()) {
-            new PositionTable(group).reset(connection, offset, onlyForwards);
+            new PositionTable(connections.tables, group).reset(connection, offset, onlyForwards);
           }
           return true;
         });
@@ -56,7 +56,7 @@ final class Moves {
    */
   private static boolean skipsRecords(Connections connections, Group group, long offset)
       throws SQLException, InterruptedException {
-    PositionTable table = new PositionTable(group);
+    PositionTable table = new PositionTable(connections.tables, group);
     List<Positions.Row> rows = connections.autoCommit(table::currentRows);
     long committed =
         group.status().map(status -> Collections.min(status.committedOffsets())).orElse(0L);
@@ -75,9 +75,10 @@ final class Moves {
     return false;
   }
 
-  private static Group find(Connections connections, RaftLog log, String name) throws SQLException {
+  private static Group find(Connections connections, RaftLog log, String name, String suffix)
+      throws SQLException {
     List<Group> candidates =
-        List.of(new Group(log, name), new Group(log, Group.OUTBOX_PREFIX + name));
+        List.of(new Group(log, name, suffix), new Group(log, Group.OUTBOX_PREFIX + name, suffix));
     for (Group group : candidates) {
       if (group.hasMark(connections)) {
         return group;

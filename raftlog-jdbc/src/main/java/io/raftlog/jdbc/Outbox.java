@@ -21,11 +21,16 @@ public interface Outbox extends AutoCloseable {
    * Adds a message to the connection's transaction. Does not access the log, so it also works while
    * the log is unavailable or after {@link #close}.
    *
+   * <p>The row goes to the relay's schema, whatever the connection's current schema is. If
+   * PostgreSQL's {@code synchronous_commit} is off, it is set to {@code local} for this
+   * transaction.
+   *
    * @param connection a connection to this outbox's database, with auto-commit off
    * @param message the message; an {@link #ID_HEADER} in it is replaced
    * @return the message's id
    * @throws SQLException if the row cannot be inserted
-   * @throws IllegalStateException if the connection is in auto-commit mode
+   * @throws IllegalStateException if the connection is in auto-commit mode, or belongs to another
+   *     database
    * @throws IllegalArgumentException if the message exceeds {@link OutboxOptions#maxMessageBytes},
    *     or has too many headers to add the id
    */

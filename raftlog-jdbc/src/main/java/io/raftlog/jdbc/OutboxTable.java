@@ -34,14 +34,26 @@ final class OutboxTable {
 
   record Backlog(long rows, Duration oldestAge) {}
 
+  @SuppressWarnings("ArrayRecordComponent") // only passes arguments, and is never compared
+  private record NewRow(
+      UUID id, byte @Nullable [] key, byte[] headers, byte[] payload, @Nullable Instant due) {}
+
+  private final Connections connections;
+  private final Tables tables;
   private final Group group;
   private final String name;
 
-  OutboxTable(Group group) {
+  OutboxTable(Connections connections, Group group) {
+    this.connections = connections;
+    this.tables = connections.tables;
     this.group = group;
-    this.name = group.name().substring(Group.OUTBOX_PREFIX.length());
+    this.name = group.rowName().substring(Group.OUTBOX_PREFIX.length());
   }
 
+  /**
+   * Inserts a row where the relay reads it. Runs on the application's connection, whose schema and
+   * database may be different from the relay's.
+   */
   UUID insert(
       Connection connection,
       byte @Nullable [] key,
@@ -49,26 +61,55 @@ final class OutboxTable {
       byte[] payload,
       @Nullable Instant due)
       throws SQLException {
-    UUID id = StoredMessages.newId();
-    try (PreparedStatement insert =
-        connection.prepareStatement(
-            due == null
-                ? "INSERT INTO raftlog_outbox (id, log, name, headers, payload, message_key) VALUES (?, ?, ?, ?, ?, ?)"
-                : "INSERT INTO raftlog_outbox (id, log, name, headers, payload, message_key, due) VALUES (?, ?, ?, ?, ?, ?, ?)")) {
-      Sql.bind(insert, id, group.logId(), name, headers, payload);
-      insert.setBytes(6, key);
-      if (due != null) {
-        insert.setObject(7, due.atOffset(ZoneOffset.UTC));
-      }
-      insert.executeUpdate();
+    NewRow row = new NewRow(StoredMessages.newId(), key, headers, payload, due);
+    Tables.Location known = tables.location();
+    if (known == null) {
+      tryInsert(connection, row, null, "CAST(? AS VARCHAR) IS NOT NULL", "");
+      return row.id;
     }
-    return id;
+    String sameServer = Dialect.of(connection).server() + " = ?";
+    if (tryInsert(connection, row, known.schema(), sameServer, known.server())) {
+      return row.id;
+    }
+    tables.refreshLater(connections); // The server may have been restarted or replaced.
+    String sameId = "? = (SELECT formation FROM raftlog_mark WHERE %s)".formatted(Tables.ID_ROW);
+    if (known.id() != null && tryInsert(connection, row, known.schema(), sameId, known.id())) {
+      return row.id;
+    }
+    throw new IllegalStateException(
+        "cannot add to %s, because the connection belongs to a database that the relay does not read; create a Database and an outbox for each database"
+            .formatted(group.name()));
+  }
+
+  private boolean tryInsert(
+      Connection connection, NewRow row, @Nullable String schema, String condition, Object value)
+      throws SQLException {
+    String sql =
+        "INSERT INTO raftlog_outbox (id, log, name, headers, payload, message_key"
+            + (row.due == null ? ")" : ", due)")
+            + " SELECT CAST(? AS UUID), CAST(? AS VARCHAR), CAST(? AS VARCHAR), CAST(? AS BYTEA), CAST(? AS BYTEA), CAST(? AS BYTEA)"
+            + (row.due == null ? "" : ", CAST(? AS TIMESTAMP WITH TIME ZONE)")
+            + " WHERE "
+            + condition
+            + (Dialect.of(connection) == Dialect.POSTGRESQL
+                ? " AND " + Connections.COMMIT_DURABLY + " IS NOT NULL"
+                : "");
+    try (PreparedStatement insert =
+        connection.prepareStatement(schema == null ? sql : Tables.qualify(schema, sql))) {
+      Sql.bind(insert, row.id, group.logId(), name, row.headers, row.payload);
+      insert.setBytes(6, row.key);
+      if (row.due != null) {
+        insert.setObject(7, row.due.atOffset(ZoneOffset.UTC));
+      }
+      insert.setObject(row.due == null ? 7 : 8, value);
+      return insert.executeUpdate() > 0;
+    }
   }
 
   /** The only query of an idle relay. */
   Poll poll(Connection connection) throws SQLException {
     List<Poll> found =
-        Sql.query(
+        tables.query(
             connection,
             "SELECT formation, mark, (SELECT n"
                 + DUE_ROWS
@@ -78,18 +119,18 @@ final class OutboxTable {
             group.logId(),
             name,
             group.logId(),
-            group.name());
+            group.rowName());
     return found.isEmpty() ? new Poll(NO_MARK, false) : found.get(0);
   }
 
   long mark(Connection connection) throws SQLException {
     List<Long> found =
-        Sql.query(
+        tables.query(
             connection,
             "SELECT formation, mark FROM raftlog_mark WHERE log = ? AND name = ?",
             this::checkedMark,
             group.logId(),
-            group.name());
+            group.rowName());
     return found.isEmpty() ? NO_MARK : found.get(0);
   }
 
@@ -108,7 +149,7 @@ final class OutboxTable {
   }
 
   List<DueRow> listDue(Connection connection, int limit) throws SQLException {
-    return Sql.query(
+    return tables.query(
         connection,
         "SELECT id, OCTET_LENGTH(payload) + OCTET_LENGTH(headers) + COALESCE(OCTET_LENGTH(message_key), 0)"
             + DUE_ROWS
@@ -127,7 +168,8 @@ final class OutboxTable {
       return List.of();
     }
     Map<UUID, Row> byId = new HashMap<>();
-    Sql.query(
+    tables
+        .query(
             connection,
             "SELECT id, message_key, headers, payload FROM raftlog_outbox WHERE id = ANY(?)",
             OutboxTable::toRow,
@@ -146,17 +188,17 @@ final class OutboxTable {
   boolean tryDelete(Connection connection, List<UUID> ids, long expectedMark, long newMark)
       throws SQLException {
     int moved =
-        Sql.update(
+        tables.update(
             connection,
             "UPDATE raftlog_mark SET mark = ? WHERE log = ? AND name = ? AND formation = ? AND mark = ?",
             newMark,
             group.logId(),
-            group.name(),
+            group.rowName(),
             group.formation(),
             expectedMark);
     if (moved == 1 && !ids.isEmpty()) {
       preferIndexes(connection);
-      Sql.update(
+      tables.update(
           connection,
           "DELETE FROM raftlog_outbox WHERE id = ANY(?)",
           connection.createArrayOf("uuid", ids.toArray()));
@@ -165,7 +207,8 @@ final class OutboxTable {
   }
 
   Backlog backlog(Connection connection) throws SQLException {
-    return Sql.query(
+    return tables
+        .query(
             connection,
             "SELECT COUNT(*), MIN(GREATEST(added, due)), CURRENT_TIMESTAMP" + DUE_ROWS,
             row -> {

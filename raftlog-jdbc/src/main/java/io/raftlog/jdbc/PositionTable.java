@@ -21,15 +21,17 @@ final class PositionTable {
   /** A slice whose previous owner is paused must not occupy a thread that other slices need. */
   private static final int LOCK_WAIT_SECONDS = 2;
 
-  private static final Set<String> LOCK_WAIT_STATES = Set.of("57014", "HYT00");
+  private static final Set<String> LOCK_WAIT_STATES = Set.of("57014", "55P03", "HYT00");
 
   /** A locked row. The token disappears from the row if the transaction is rolled back. */
   record Lock(Positions positions, long token) {}
 
+  private final Tables tables;
   private final Group group;
   private final AtomicLong firstOffset = new AtomicLong(Long.MAX_VALUE);
 
-  PositionTable(Group group) {
+  PositionTable(Tables tables, Group group) {
+    this.tables = tables;
     this.group = group;
   }
 
@@ -40,12 +42,13 @@ final class PositionTable {
   @Nullable Lock lock(Connection connection, Batch batch) throws SQLException {
     long token = ThreadLocalRandom.current().nextLong();
     try (PreparedStatement lock =
-        connection.prepareStatement(
+        tables.prepare(
+            connection,
             "UPDATE raftlog_position SET lock_token = ? WHERE log = ? AND name = ? AND slices = ? AND slice = ? AND active")) {
       if (Dialect.of(connection) == Dialect.POSTGRESQL) {
         lock.setQueryTimeout(LOCK_WAIT_SECONDS); // H2 has a lock timeout by default
       }
-      Sql.bind(lock, token, group.logId(), group.name(), batch.slices(), batch.slice());
+      Sql.bind(lock, token, group.logId(), group.rowName(), batch.slices(), batch.slice());
       if (lock.executeUpdate() == 0) {
         return null;
       }
@@ -61,7 +64,7 @@ final class PositionTable {
     }
     // A separate statement sees what was committed while the first one waited for the lock.
     List<Positions.Row> rows =
-        Sql.query(
+        tables.query(
             connection,
             """
         SELECT slices, slice, next, failed, active, formation, mark
@@ -76,7 +79,7 @@ final class PositionTable {
               return toRow(row);
             },
             group.logId(),
-            group.name(),
+            group.rowName(),
             batch.slices(),
             batch.slice());
     Map<Integer, List<Positions.Row>> byCount = new HashMap<>();
@@ -99,13 +102,13 @@ final class PositionTable {
   void advance(Connection connection, Lock lock, long next, long failed) throws SQLException {
     Positions.Row row = lock.positions.own();
     int updated =
-        Sql.update(
+        tables.update(
             connection,
             "UPDATE raftlog_position SET next = ?, failed = ? WHERE log = ? AND name = ? AND slices = ? AND slice = ? AND lock_token = ?",
             next,
             failed,
             group.logId(),
-            group.name(),
+            group.rowName(),
             row.slices(),
             row.slice(),
             lock.token);
@@ -123,12 +126,13 @@ final class PositionTable {
    * @return whether the group had no rows
    */
   boolean activate(Connection connection, List<Long> initial, long failed) throws SQLException {
-    Sql.query(
+    tables
+        .query(
             connection,
             "SELECT formation FROM raftlog_mark WHERE log = ? AND name = ? FOR UPDATE",
             row -> row.getObject(1, UUID.class),
             group.logId(),
-            group.name())
+            group.rowName())
         .forEach(group::checkFormation);
     int slices = initial.size();
     // Another slice may have done this already, and its handler may now hold a row for a long time.
@@ -147,13 +151,13 @@ final class PositionTable {
             rows.isEmpty() ? failed : Positions.NO_FAILURE);
       }
     }
-    Sql.update(
+    tables.update(
         connection,
         "UPDATE raftlog_position SET active = (slices = ?), next = GREATEST(next, ?) WHERE log = ? AND name = ?",
         slices,
         lowest,
         group.logId(),
-        group.name());
+        group.rowName());
     return rows.isEmpty();
   }
 
@@ -162,19 +166,19 @@ final class PositionTable {
     if (lockAll(connection).isEmpty()) {
       insert(connection, 1, 0, offset, Positions.NO_FAILURE);
     }
-    Sql.update(
+    tables.update(
         connection,
         "UPDATE raftlog_position SET next = ?, failed = ? WHERE log = ? AND name = ? AND next < ?",
         offset,
         Positions.NO_FAILURE,
         group.logId(),
-        group.name(),
+        group.rowName(),
         onlyForwards ? offset : Long.MAX_VALUE);
   }
 
   /** Returns the rows that refer to the current log, without locking them. */
   List<Positions.Row> currentRows(Connection connection) throws SQLException {
-    return Sql.query(
+    return tables.query(
         connection,
         """
         SELECT slices, slice, next, failed
@@ -183,7 +187,7 @@ final class PositionTable {
         """,
         PositionTable::toRow,
         group.logId(),
-        group.name(),
+        group.rowName(),
         group.formation());
   }
 
@@ -201,22 +205,22 @@ final class PositionTable {
   }
 
   private List<Positions.Row> select(Connection connection, String clause) throws SQLException {
-    return Sql.query(
+    return tables.query(
         connection,
         "SELECT slices, slice, next, failed FROM raftlog_position WHERE log = ? AND name = ? "
             + clause,
         PositionTable::toRow,
         group.logId(),
-        group.name());
+        group.rowName());
   }
 
   private void insert(Connection connection, int slices, int slice, long next, long failed)
       throws SQLException {
-    Sql.update(
+    tables.update(
         connection,
         "INSERT INTO raftlog_position (log, name, slices, slice, next, failed, active) VALUES (?, ?, ?, ?, ?, ?, TRUE)",
         group.logId(),
-        group.name(),
+        group.rowName(),
         slices,
         slice,
         next,

@@ -38,6 +38,8 @@ final class Relay {
    */
   private static final int LISTED_ROWS = 20_000;
 
+  private static final int POLL_DELAY_FACTOR = 20;
+  private static final Duration MAX_POLL_DELAY = Duration.ofSeconds(10);
   private static final Duration CLOCK_SKEW = Duration.ofSeconds(5);
   private static final long MAX_BATCH_BYTES = 4_000_000;
   private static final Duration OWNERSHIP_CHECK = Duration.ofMillis(100);
@@ -50,6 +52,7 @@ final class Relay {
   private final BooleanSupplier isOwner;
   private final Deque<OutboxTable.DueRow> listed = new ArrayDeque<>();
   private @Nullable Producer producer;
+  private long lastPollNanos;
 
   Relay(
       Connections connections,
@@ -59,7 +62,7 @@ final class Relay {
       BooleanSupplier isOwner) {
     this.connections = connections;
     this.group = group;
-    this.table = new OutboxTable(group);
+    this.table = new OutboxTable(connections, group);
     this.maxBatch = maxBatch;
     this.progress = progress;
     this.isOwner = isOwner;
@@ -73,11 +76,9 @@ final class Relay {
    */
   boolean step(boolean expectsRows) throws SQLException, InterruptedException {
     progress.waitFor("the database");
+    lastPollNanos = 0;
     Producer current = producer == null ? takeOver() : producer;
-    if (!expectsRows
-        && connections
-            .autoCommit(table::poll)
-            .equals(new OutboxTable.Poll(progress.mark(), false))) {
+    if (!expectsRows && connections.autoCommit(this::isIdle)) {
       return false;
     }
     List<OutboxTable.Row> rows = connections.transaction(this::nextBatch);
@@ -85,6 +86,22 @@ final class Relay {
       relay(current, rows);
     }
     return !rows.isEmpty() || !listed.isEmpty();
+  }
+
+  private boolean isIdle(Connection connection) throws SQLException {
+    long startNanos = System.nanoTime();
+    OutboxTable.Poll poll = table.poll(connection);
+    lastPollNanos = System.nanoTime() - startNanos;
+    return poll.equals(new OutboxTable.Poll(progress.mark(), false));
+  }
+
+  /**
+   * Returns how long to wait before the next poll. A poll is slow if it must pass many rows that
+   * vacuum has not removed yet, and should still take no more than 5% of the time.
+   */
+  long pollDelayNanos(Duration interval) {
+    return Math.max(
+        interval.toNanos(), Math.min(POLL_DELAY_FACTOR * lastPollNanos, MAX_POLL_DELAY.toNanos()));
   }
 
   /** Makes the next step take over again, which resolves every unknown outcome. */

@@ -7,7 +7,10 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
 
 /** Applies the schema files. */
 final class Schema {
@@ -15,26 +18,66 @@ final class Schema {
   private static final long LOCK_KEY = 0x726166746c6f67L;
 
   private static final int H2_ATTEMPTS = 5;
+  private static final List<String> TABLES =
+      List.of("raftlog_outbox", "raftlog_mark", "raftlog_position");
+
+  /** An insufficient privilege in PostgreSQL and in H2. */
+  private static final Set<String> DENIED_STATES = Set.of("42501", "90096");
 
   private Schema() {}
 
-  /** In both databases, {@code IF NOT EXISTS} can fail while another session creates the table. */
   static void create(Connections connections) throws SQLException {
-    connections.transaction(
-        connection -> {
-          if (Dialect.of(connection) == Dialect.H2) {
-            return createInH2(connection);
-          }
-          Sql.update(connection, "SELECT pg_advisory_xact_lock(?)", LOCK_KEY);
-          return Sql.update(connection, read("schema-postgresql.sql"));
-        });
+    try {
+      connections.transaction(Schema::createIfMissing);
+    } catch (SQLException e) {
+      // The tables may be in a later schema of the search path, where this role can only use them.
+      if (!DENIED_STATES.contains(String.valueOf(e.getSQLState())) || !areVisible(connections)) {
+        throw e;
+      }
+    }
+    connections.tables.probe(connections);
+  }
+
+  /**
+   * {@code IF NOT EXISTS} alone is not enough. It needs the privilege to create tables, and it can
+   * fail while another session creates the same table.
+   */
+  private static int createIfMissing(Connection connection) throws SQLException {
+    List<String> existing =
+        Sql.query(
+            connection,
+            "SELECT LOWER(TABLE_NAME) FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = CURRENT_SCHEMA AND LOWER(TABLE_NAME) LIKE 'raftlog%'",
+            row -> row.getString(1));
+    if (existing.containsAll(TABLES)) {
+      return 0;
+    }
+    if (Dialect.of(connection) == Dialect.H2) {
+      return createInH2(connection);
+    }
+    Sql.update(connection, "SELECT pg_advisory_xact_lock(?)", LOCK_KEY);
+    return apply(connection, "schema-postgresql.sql");
+  }
+
+  private static int apply(Connection connection, String file) throws SQLException {
+    Sql.update(connection, read(file));
+    return Sql.update(connection, Tables.INSERT_ID, UUID.randomUUID());
+  }
+
+  private static boolean areVisible(Connections connections) {
+    String select = "SELECT 1 FROM %s WHERE FALSE".formatted(String.join(", ", TABLES));
+    try {
+      connections.autoCommit(connection -> Sql.update(connection, select));
+      return true;
+    } catch (SQLException e) {
+      return false; // The caller reports why the tables could not be created.
+    }
   }
 
   /** H2 has no advisory locks, so a conflict with another process is retried. */
   private static synchronized int createInH2(Connection connection) throws SQLException {
     for (int attempt = 1; ; attempt++) {
       try {
-        return Sql.update(connection, read("schema-h2.sql"));
+        return apply(connection, "schema-h2.sql");
       } catch (SQLException e) {
         if (attempt == H2_ATTEMPTS) {
           throw e;

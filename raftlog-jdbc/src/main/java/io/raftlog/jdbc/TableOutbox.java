@@ -1,12 +1,15 @@
 package io.raftlog.jdbc;
 
+import io.raftlog.AccessRefusedException;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.ConsumerStatus;
+import io.raftlog.Failure;
 import io.raftlog.GroupStatus;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.OnTrimmed;
+import io.raftlog.RetryLaterException;
 import io.raftlog.StartAt;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
@@ -29,8 +32,10 @@ final class TableOutbox implements Outbox {
 
   private static final Instant MAX_DUE = Instant.parse("9999-12-31T23:59:59Z");
   private static final Duration STANDBY_CHECK = Duration.ofMillis(50);
+  private static final Duration REJOIN_DELAY = Duration.ofSeconds(5);
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
 
+  private final Connections connections;
   private final Group group;
   private final OutboxOptions options;
   private final OutboxTable table;
@@ -38,27 +43,52 @@ final class TableOutbox implements Outbox {
   private final RelayProgress progress = new RelayProgress();
   private final Semaphore wakeUps = new Semaphore(0);
   private final CompletableFuture<Void> stopping = new CompletableFuture<>();
-  private final ConsumerFeed feed;
   private final Relay relay;
   private final Thread thread;
+  private volatile ConsumerFeed feed;
+
+  /** Why the log has rejected this instance's membership in the group, or an empty string. */
+  private volatile String denial = "";
+
   private volatile String stopReason = "the outbox is closed on this instance";
 
+  /** False until the tables are found, and again after a failure. Owned by the relay's thread. */
+  private boolean hasFoundTables;
+
   TableOutbox(Connections connections, Group group, OutboxOptions options) {
+    this.connections = connections;
     this.group = group;
     this.options = options;
-    this.table = new OutboxTable(group);
+    this.table = new OutboxTable(connections, group);
     this.backlog = new BacklogProbe(connections, table);
     this.relay = new Relay(connections, group, options.maxBatch(), progress, this::isOwner);
+    this.feed = joinGroup();
+    this.thread = Threads.daemon("raftlog-" + group.name(), this::run);
+    thread.start();
+  }
+
+  private ConsumerFeed joinGroup() {
     ConsumeOptions election =
         ConsumeOptions.DEFAULT
             .withStart(StartAt.latest())
             .withOnTrimmed(OnTrimmed.EARLIEST)
             .withMaxBatch(ConsumeOptions.MAX_BATCH)
             .withLease(options.lease());
-    this.feed = group.log().consumeBatches(group.name(), election, this::holdBackRetention);
-    var unused = feed.ended().whenComplete((ended, failure) -> stop(failure));
-    this.thread = Threads.daemon("raftlog-" + group.name(), this::run);
-    thread.start();
+    ConsumerFeed joined =
+        group.log().consumeBatches(group.name(), election, this::holdBackRetention);
+    var unused = joined.subscribed().thenRun(() -> denial = "");
+    var alsoUnused = joined.ended().whenComplete((ended, failure) -> feedEnded(failure));
+    return joined;
+  }
+
+  private void feedEnded(@Nullable Throwable failure) {
+    if (failure != null && Failure.of(failure).cause() instanceof AccessRefusedException denied) {
+      denial =
+          "the relay waits for permission to read log %s, and to subscribe and append as %s: %s"
+              .formatted(group.logId(), group.name(), denied.getMessage());
+    } else {
+      stop(failure);
+    }
   }
 
   @Override
@@ -122,6 +152,10 @@ final class TableOutbox implements Outbox {
     try {
       while (!stopping.isDone()) {
         Threads.awaitDone(stopping, relayWhileOwner());
+        // Only a missing permission ends the feed without stopping the outbox.
+        if (feed.ended().isDone() && !Threads.awaitDone(stopping, REJOIN_DELAY)) {
+          feed = joinGroup();
+        }
       }
     } catch (InterruptedException | RuntimeException | Error e) {
       LOG.error("{} has stopped relaying", group, e);
@@ -135,30 +169,46 @@ final class TableOutbox implements Outbox {
   /** Returns how long to wait before trying again. */
   private Duration relayWhileOwner() throws InterruptedException {
     try {
+      // A standby does this too: add needs the location, and an unfit instance must recover.
+      if (!hasFoundTables) {
+        connections.tables.refresh(connections);
+        hasFoundTables = true;
+      }
       boolean expectsRows = true;
       while (isOwner()) {
         wakeUps.drainPermits();
         boolean hasMore = relay.step(expectsRows);
-        if (progress.finish("")) {
+        if (report(null)) {
           LOG.info("{} is relaying again", group);
         }
-        expectsRows =
-            hasMore || wakeUps.tryAcquire(options.pollInterval().toNanos(), TimeUnit.NANOSECONDS);
+        long delayNanos = relay.pollDelayNanos(options.pollInterval());
+        expectsRows = hasMore || wakeUps.tryAcquire(delayNanos, TimeUnit.NANOSECONDS);
       }
-      progress.finish("");
+      report(null);
       return STANDBY_CHECK;
     } catch (Relay.TakeOverAgain e) {
       LOG.debug("{} starts over: {}", group, e.getMessage());
       return STANDBY_CHECK;
     } catch (SQLException | RuntimeException | OutOfMemoryError e) {
-      String problem = Problems.describe(e);
-      if (progress.finish(problem) && isOwner()) {
-        LOG.warn("{} cannot relay and keeps trying: {}", group, problem);
+      hasFoundTables = false;
+      RetryLaterException problem =
+          connections.reachability.isLost() ? Problems.unreachable(e) : Problems.retryLater(e);
+      if (report(problem) && isOwner()) {
+        LOG.warn("{} cannot relay and keeps trying: {}", group, problem.getMessage());
       }
-      return Problems.retryLater(e).delay();
+      return problem.delay();
     } finally {
       relay.reset();
     }
+  }
+
+  /** Shows a problem or its end, here and in the cluster's status. Returns whether it is new. */
+  private boolean report(@Nullable RetryLaterException problem) {
+    boolean hasChanged = progress.finish(problem == null ? "" : Problems.describe(problem));
+    if (hasChanged || problem != null) {
+      feed.setProblem(problem);
+    }
+    return hasChanged;
   }
 
   @Override
@@ -184,6 +234,9 @@ final class TableOutbox implements Outbox {
   private String relayProblem() {
     if (stopping.isDone()) {
       return stopReason;
+    }
+    if (!denial.isEmpty()) {
+      return denial;
     }
     if (group.log().status().leader().isEmpty()) {
       return "log %s has no reachable leader; rows wait until a majority of its members is available"

@@ -4,9 +4,9 @@ import io.raftlog.Batch;
 import io.raftlog.ConsumeHandler;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.LogRecord;
-import io.raftlog.RetryLaterException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,6 +41,8 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>> {
   private final PositionTable table;
   private final Alignment alignment;
   private final @Nullable HandlerTimeout timeout;
+  private final Duration handlerLimit;
+  private final SqlRetries retries;
   private final boolean hasSingleAttempt;
   private final Map<Integer, HandlerCall> runningBySlice = new ConcurrentHashMap<>();
   private final Map<Integer, Long> nextAfterSuccess = new ConcurrentHashMap<>();
@@ -56,24 +58,32 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>> {
     this.transactions = transactions;
     this.group = group;
     this.handler = handler;
-    this.table = new PositionTable(group);
+    this.table = new PositionTable(connections.tables, group);
     this.alignment = new Alignment(connections, group, table, options.start());
     this.timeout =
         options
             .handlerTimeout()
             .map(limit -> new HandlerTimeout(group, limit, options.threads()))
             .orElse(null);
+    this.handlerLimit = options.handlerTimeout().orElse(Duration.ofMillis(Integer.MAX_VALUE));
+    this.retries = new SqlRetries(connections.reachability, System::nanoTime);
     this.hasSingleAttempt = options.attempts() == 1 && options.deadLetters().isPresent();
   }
 
   @Override
   public void handle(List<LogRecord> records) throws Exception {
     HandlerCall call = new HandlerCall(Batch.of(records));
-    if (timeout == null) {
-      process(call);
-    } else {
-      timeout.run(call, this::process);
+    try {
+      if (timeout == null) {
+        process(call);
+      } else {
+        timeout.run(call, this::process);
+      }
+    } catch (Exception | Error e) {
+      retries.throwIfNoAttempt(call.batch, call.phase(), e);
+      throw e;
     }
+    retries.succeeded(call.batch);
   }
 
   private void process(HandlerCall call) throws Exception {
@@ -95,14 +105,11 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>> {
         alignment.remember(batch, true);
       }
     } catch (Exception | Error e) {
-      if (call.hasStarted() && e instanceof RetryLaterException) {
-        markFailed(batch); // an operator may skip a record that its handler keeps postponing
-      }
-      if (!call.hasStarted() || Problems.isTemporary(e)) {
-        throw Problems.retryLater(e);
-      }
-      // A commit that reported a failure may have succeeded.
-      if (batch.size() > 1 || markFailed(batch) != Outcome.ALREADY_DONE) {
+      // The log may now dead-letter the first record, or an operator may skip it, unless the batch
+      // is split. Marking the record also reveals a commit that succeeded despite its exception.
+      boolean mayBePassed =
+          call.hasStarted() && (batch.size() == 1 || SqlFailure.of(e) == SqlFailure.POSTPONED);
+      if (!mayBePassed || markFailed(batch) != Outcome.ALREADY_DONE || batch.size() > 1) {
         throw e;
       }
     } finally {
@@ -128,19 +135,23 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>> {
     }
     AtomicReference<Outcome> outcome = new AtomicReference<>();
     AtomicReference<Exception> failure = new AtomicReference<>();
-    try {
-      transactions.run(
-          connection -> {
-            try {
-              outcome.set(connections.join(connection, joined -> apply(joined, call)));
-            } catch (Exception e) {
-              failure.set(e);
-              throw e;
-            }
-          });
-    } catch (Exception e) {
-      // On a broken connection, a framework reports the failed rollback instead of its cause.
-      throw Objects.requireNonNullElse(failure.get(), e);
+    try (Reachability.Request request = connections.reachability.request(true)) {
+      try {
+        transactions.run(
+            connection -> {
+              request.connected();
+              try {
+                outcome.set(connections.join(connection, joined -> apply(joined, call)));
+              } catch (Exception e) {
+                failure.set(e);
+                throw e;
+              }
+            });
+      } catch (Exception e) {
+        request.throwIfTimedOut(e);
+        // On a broken connection, a framework reports the failed rollback instead of its cause.
+        throw Objects.requireNonNullElse(failure.get(), e);
+      }
     }
     return Objects.requireNonNull(
         outcome.get(), "Transactions.run returned although its work did not complete");
@@ -167,14 +178,36 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>> {
       return Outcome.ALREADY_DONE;
     }
     if (!pending.isEmpty()) {
-      if (timeout != null) {
-        timeout.limitStatements(connection);
-      }
+      limitStatements(connection);
       alignment.remember(batch, false);
       call.run(connection, handler, new PendingBatch(batch, pending));
     }
     table.advance(connection, lock, endOf(batch), Positions.NO_FAILURE);
     return Outcome.STORED;
+  }
+
+  /**
+   * Sets PostgreSQL's timeouts for the handler's statements, unless the user has set them.
+   *
+   * <p>A slow statement must fail before the network timeout, which would look like an outage, and
+   * with the handler timeout, because a closed connection keeps its locks until its statement ends.
+   * Waiting for a lock must fail even earlier, so that it is not blamed on the record.
+   */
+  private void limitStatements(Connection connection) throws SQLException {
+    if (Dialect.of(connection) == Dialect.POSTGRESQL) {
+      int networkMillis = connection.getNetworkTimeout();
+      long limitMillis = networkMillis == 0 ? Integer.MAX_VALUE : networkMillis * 9L / 10;
+      Sql.update(
+          connection,
+          """
+          SELECT set_config('statement_timeout', ?, true)
+          WHERE current_setting('statement_timeout') = '0';
+          SELECT set_config('lock_timeout',
+            (extract(epoch FROM current_setting('statement_timeout')::interval) * 500)::bigint::text, true)
+          WHERE current_setting('lock_timeout') = '0'
+          """,
+          Long.toString(Math.min(limitMillis, handlerLimit.toMillis())));
+    }
   }
 
   /**

@@ -17,6 +17,7 @@ CREATE TABLE IF NOT EXISTS raftlog_outbox (
 -- One row for each outbox and consumer group. formation identifies the log that offsets refer to.
 -- No record that an outbox has appended before the offset in mark still has a row.
 -- For a consumer group, mark is the offset at which it began, or to which it was last moved.
+-- In the row with an empty log and the name "database", formation is a random id of this database.
 CREATE TABLE IF NOT EXISTS raftlog_mark (
   log VARCHAR(64) NOT NULL,
   name VARCHAR(255) NOT NULL,

@@ -191,6 +191,60 @@ abstract class ConsumerContract extends DatabaseFixture {
     assertThat(feed.status().failures()).isZero();
   }
 
+  @Test
+  void shouldDeliverRecordsSinglyAfterTheirBatchHasDeadlocked() {
+    append("a", "b", "c");
+
+    db.consumeBatches(
+        log,
+        "billing",
+        ONE_ATTEMPT,
+        (connection, records) -> {
+          if (records.size() > 1) {
+            throw new SQLException("deadlock", "40P01");
+          }
+          bill(connection, records.get(0));
+        });
+
+    assertBilled("a", "b", "c");
+  }
+
+  @Test
+  void shouldWaitForAMigrationAndAllowASkip() throws Exception {
+    Sql.update(admin, "ALTER TABLE bills RENAME TO old_bills");
+    append("skipped", "b");
+    ConsumerFeed feed = startBilling(ONE_ATTEMPT);
+    awaitBlocked(feed, "for a migration");
+    cluster.await(log.skip("billing", 0));
+    awaitBlocked(feed, "offset 1");
+
+    Sql.update(admin, "ALTER TABLE old_bills RENAME TO bills");
+
+    assertBilled("b");
+    assertThat(deadLetters()).isEmpty();
+  }
+
+  @Test
+  void shouldStoreItsOffsetsInItsOwnSchemaIfTheHandlerSelectsAnother() throws Exception {
+    String tenant = createTenant();
+    for (String item : List.of("a", "b")) {
+      append(item);
+      ConsumerFeed feed =
+          db.consume(
+              log,
+              "billing",
+              ONE_ATTEMPT,
+              (connection, record) -> {
+                connection.setSchema(tenant);
+                bill(connection, record);
+              });
+      assertBilled();
+      stopBilling(feed);
+    }
+
+    assertThat(query("SELECT item FROM \"%s\".bills".formatted(tenant))).containsExactly("a", "b");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"08006", "XX000"})
   void shouldNotRepeatOrDeadLetterACommitWhoseResponseWasLost(String state) {

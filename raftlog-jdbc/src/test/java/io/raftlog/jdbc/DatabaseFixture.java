@@ -43,6 +43,9 @@ abstract class DatabaseFixture {
 
   abstract String createDatabase() throws SQLException;
 
+  /** Creates a separate database, with the same current schema as this test's database. */
+  abstract String createOtherDatabase() throws SQLException;
+
   @BeforeEach
   void start() throws SQLException {
     url = createDatabase();
@@ -85,6 +88,21 @@ abstract class DatabaseFixture {
     Connection connection = closeLater(DriverManager.getConnection(url));
     connection.setAutoCommit(false);
     return connection;
+  }
+
+  /** Creates raftlog's tables and the bills in a second schema, and returns its name. */
+  String createTenant() throws SQLException {
+    String schema = "Tenant of " + admin.getSchema();
+    Sql.update(admin, "CREATE SCHEMA \"%s\"".formatted(schema));
+    try (FaultyPool tenant = new FaultyPool(url, 1)) {
+      try (Connection connection = tenant.dataSource().getConnection()) {
+        connection.setSchema(schema);
+        Sql.update(connection, "CREATE TABLE bills (item VARCHAR(100))");
+        connection.commit();
+      }
+      Database.of(tenant.dataSource()).createTables();
+    }
+    return schema;
   }
 
   void backUp() throws SQLException {

@@ -31,6 +31,11 @@ class H2Test {
     String createDatabase() {
       return newUrl();
     }
+
+    @Override
+    String createOtherDatabase() {
+      return newUrl();
+    }
   }
 
   @Nested
@@ -39,12 +44,18 @@ class H2Test {
     String createDatabase() {
       return newUrl();
     }
+
+    @Override
+    String createOtherDatabase() {
+      return newUrl();
+    }
   }
 
   @Test
   void shouldQuoteNamesInAdvisedCommands() {
-    assertThat(Group.ofOutbox(null, "shop").shellName()).isEqualTo("outbox/shop");
-    assertThat(Group.ofOutbox(null, "Al's shop").shellName()).isEqualTo("'outbox/Al'\\''s shop'");
+    assertThat(Group.ofOutbox(null, "shop", "").shellName()).isEqualTo("outbox/shop");
+    assertThat(Group.ofOutbox(null, "Al's shop", "").shellName())
+        .isEqualTo("'outbox/Al'\\''s shop'");
   }
 
   @Test
@@ -64,7 +75,11 @@ class H2Test {
     }
 
     try (Connection connection = source.getConnection()) {
-      assertThat(Sql.query(connection, "SELECT mark FROM raftlog_mark", row -> row.getLong(1)))
+      assertThat(
+              Sql.query(
+                  connection,
+                  "SELECT mark FROM raftlog_mark WHERE log = 'orders'",
+                  row -> row.getLong(1)))
           .containsExactly(7L);
     }
   }

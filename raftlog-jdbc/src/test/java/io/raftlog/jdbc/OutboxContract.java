@@ -8,6 +8,7 @@ import io.raftlog.ConsumerStatus;
 import io.raftlog.Header;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
+import io.raftlog.junit.TestCluster;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -88,7 +89,7 @@ abstract class OutboxContract extends DatabaseFixture {
     assertThat(record.producerId()).isEqualTo("outbox/shop");
     assertThat(record.headers())
         .isEqualTo(message.withHeader("raftlog-outbox-id", id.getBytes(UTF_8)).headers());
-    assertThat(query("SELECT name || ' ' || mark FROM raftlog_mark"))
+    assertThat(query("SELECT name || ' ' || mark FROM raftlog_mark WHERE log = 'orders'"))
         .containsExactly("outbox/shop 1");
   }
 
@@ -217,11 +218,78 @@ abstract class OutboxContract extends DatabaseFixture {
     Outbox outbox = open();
     commit(outbox, "b");
     awaitProblem(outbox, "moveTo(log, \"outbox/shop\", 0)");
+    assertThat(outbox.status().problem()).containsSubsequence("another cluster", "moveTo");
+    cluster.awaitAsserted(
+        () ->
+            assertThat(log.consumers())
+                .anyMatch(
+                    relay ->
+                        relay.state() == ConsumerStatus.State.BLOCKED
+                            && relay.problem().contains("moveTo")));
     assertThat(relayed()).isEmpty();
 
     db.moveTo(log, "shop", 0);
 
     assertRelayed("b");
+    cluster.await(() -> log.consumers().stream().allMatch(relay -> relay.problem().isEmpty()));
+  }
+
+  @Test
+  void shouldAddToTheRelaysSchemaWhateverTheConnectionsSchemaIs() throws Exception {
+    String tenant = createTenant();
+    Connection connection = transaction();
+    connection.setSchema(tenant);
+
+    open().add(connection, message("a"));
+    connection.commit();
+
+    cluster.awaitAsserted(() -> assertThat(relayed()).containsExactly("a"));
+  }
+
+  @Test
+  void shouldRejectAConnectionToAnotherDatabase() throws Exception {
+    FaultyPool other = closeLater(new FaultyPool(createOtherDatabase(), 1));
+    Database.of(other.dataSource()).createTables();
+    Connection connection = closeLater(other.dataSource().getConnection());
+    Outbox outbox = open();
+
+    assertThatThrownBy(() -> outbox.add(connection, message("a")))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("a database that the relay does not read");
+  }
+
+  @Test
+  void shouldAddImmediatelyAfterTheTablesWereEmptied() throws Exception {
+    Outbox outbox = open();
+    commit(outbox, "a");
+    assertRelayed("a");
+
+    try (Connection only = pool.dataSource().getConnection()) {
+      Sql.update(admin, "DELETE FROM raftlog_mark");
+      outbox.add(only, message("b"));
+      only.commit();
+    }
+
+    assertRelayed("a", "b");
+  }
+
+  @Test
+  void shouldKeepTheRowsAndOffsetsOfClustersWithDifferentSuffixesApart() throws Exception {
+    TestCluster other = closeLater(TestCluster.builder().nodes(1).log("orders").start());
+    Database suffixed = db.withNameSuffix("#2");
+    Outbox second = closeLater(suffixed.outbox(other.log(), "shop"));
+    suffixed.consume(other.log(), "billing", DatabaseFixture::bill);
+    startBilling(QUICK);
+
+    commit(open(), "a");
+    commit(second, "b");
+
+    assertRelayed("a");
+    assertThat(other.records()).extracting(LogRecord::producerId).containsExactly("outbox/shop");
+    cluster.awaitAsserted(
+        () -> assertThat(query("SELECT item FROM bills")).containsExactlyInAnyOrder("a", "b"));
+    assertThat(query("SELECT name FROM raftlog_mark WHERE log = 'orders'"))
+        .containsExactlyInAnyOrder("billing", "billing#2", "outbox/shop", "outbox/shop#2");
   }
 
   @Test
@@ -278,11 +346,11 @@ abstract class OutboxContract extends DatabaseFixture {
     }
   }
 
-  private Outbox open() {
+  Outbox open() {
     return closeLater(db.outbox(log, "shop"));
   }
 
-  private void commit(Outbox outbox, String... items) throws SQLException {
+  void commit(Outbox outbox, String... items) throws SQLException {
     admin.setAutoCommit(false);
     for (String item : items) {
       outbox.add(admin, message(item));
@@ -295,12 +363,12 @@ abstract class OutboxContract extends DatabaseFixture {
     return cluster.records().stream().map(DatabaseFixture::text).toList();
   }
 
-  private void assertRelayed(String... items) {
+  void assertRelayed(String... items) {
     cluster.await("an empty outbox", () -> query("SELECT id FROM raftlog_outbox").isEmpty());
     assertThat(relayed()).containsExactly(items);
   }
 
-  private void awaitProblem(Outbox outbox, String problem) {
+  void awaitProblem(Outbox outbox, String problem) {
     cluster.awaitAsserted(() -> assertThat(outbox.status().problem()).contains(problem));
   }
 }

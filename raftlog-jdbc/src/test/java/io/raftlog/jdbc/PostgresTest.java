@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the contracts on a real PostgreSQL server, and the cases that H2 cannot produce. */
 @Tag("slow")
@@ -39,11 +41,18 @@ class PostgresTest {
 
   /** A schema is much faster to create than a database. */
   private static String newUrl() throws SQLException {
-    String schema = "test" + SCHEMAS.incrementAndGet();
-    try (Connection connection = DriverManager.getConnection(server.url())) {
+    return withSchema(server.url(), "test" + SCHEMAS.incrementAndGet());
+  }
+
+  private static String otherUrl(String schema) throws SQLException {
+    return withSchema(server.createDatabase(), schema);
+  }
+
+  private static String withSchema(String url, String schema) throws SQLException {
+    try (Connection connection = DriverManager.getConnection(url)) {
       Sql.update(connection, "CREATE SCHEMA " + schema);
     }
-    return server.url() + "&currentSchema=" + schema;
+    return url + "&currentSchema=" + schema;
   }
 
   @Nested
@@ -52,6 +61,61 @@ class PostgresTest {
     String createDatabase() throws SQLException {
       return newUrl();
     }
+
+    @Override
+    String createOtherDatabase() throws SQLException {
+      return otherUrl(admin.getSchema());
+    }
+
+    @Test
+    void shouldCommitDurablyOnlyTheTransactionsThatAdd() throws SQLException {
+      Sql.update(admin, "SET synchronous_commit = off");
+      admin.setAutoCommit(false);
+
+      open().add(admin, message("a"));
+
+      assertThat(query("SHOW synchronous_commit")).containsExactly("local");
+      admin.commit();
+      assertThat(query("SHOW synchronous_commit")).containsExactly("off");
+    }
+
+    @Test
+    void shouldAddImmediatelyAfterTheServerHasRestarted() throws SQLException {
+      Outbox closed = open();
+      closed.close();
+      server.restart();
+      admin = closeLater(DriverManager.getConnection(url));
+
+      commit(closed, "a");
+
+      assertThat(query("SELECT id FROM raftlog_outbox")).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "public,"})
+    void shouldAcceptExistingTablesWithoutThePrivilegeToCreateThem(String earlierSchemas)
+        throws SQLException {
+      String schema = admin.getSchema();
+      Sql.update(
+          admin,
+          """
+          REVOKE CREATE ON SCHEMA public FROM PUBLIC; CREATE ROLE %1$s;
+          GRANT USAGE ON SCHEMA %1$s TO %1$s;
+          GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA %1$s TO %1$s
+          """
+              .formatted(schema));
+      String limited =
+          "%s&currentSchema=%s%s&options=-c%%20role=%s"
+              .formatted(server.url(), earlierSchemas, schema, schema);
+      db = Database.of(closeLater(new FaultyPool(limited, 1)).dataSource());
+
+      db.createTables();
+
+      commit(open(), "a");
+      assertRelayed("a");
+      Sql.update(admin, "DROP TABLE raftlog_position");
+      assertThatThrownBy(db::createTables).hasMessageContaining("permission denied");
+    }
   }
 
   @Nested
@@ -59,6 +123,11 @@ class PostgresTest {
     @Override
     String createDatabase() throws SQLException {
       return newUrl();
+    }
+
+    @Override
+    String createOtherDatabase() throws SQLException {
+      return otherUrl(admin.getSchema());
     }
 
     @Test
@@ -83,6 +152,62 @@ class PostgresTest {
     }
 
     @Test
+    void shouldDeadLetterARecordThatIsAlwaysIdleOrSlowEvenIfItHidesTheCause() {
+      append("idle", "slow", "a");
+      db = db.withIdleTimeout(Duration.ofSeconds(1));
+
+      db.consume(
+          log,
+          "billing",
+          ONE_ATTEMPT.withMaxBatch(1),
+          (connection, record) -> {
+            if (text(record).equals("idle")) {
+              Sql.update(admin, "SELECT * FROM raftlog_position FOR UPDATE"); // our own lock
+            }
+            try {
+              Sql.update(connection, "SELECT pg_sleep(?)", text(record).equals("slow") ? 60 : 0);
+            } catch (SQLException e) {
+              throw new IllegalStateException("an exception without its cause");
+            }
+            bill(connection, record);
+          });
+
+      assertBilled("a");
+      assertThat(deadLetters()).containsExactly("idle", "slow");
+    }
+
+    @Test
+    void shouldNotBlameARecordForWaitingOnAMigrationsLock() throws SQLException {
+      String limited = url + "&options=-c%20statement_timeout=1000";
+      db = Database.of(closeLater(new FaultyPool(limited, 1)).dataSource());
+      Connection migration = transaction();
+      Sql.update(migration, "LOCK TABLE bills");
+      append("a");
+      awaitBlocked(startBilling(ONE_ATTEMPT), "55P03");
+
+      migration.commit();
+
+      assertBilled("a");
+    }
+
+    @Test
+    void shouldCommitDurablyAndKeepTheUsersLockTimeout() {
+      String settings = url + "&options=-c%20synchronous_commit=off%20-c%20lock_timeout=7s";
+      append("a");
+
+      Database.of(closeLater(new FaultyPool(settings, 1)).dataSource())
+          .consume(
+              log,
+              "billing",
+              (connection, record) ->
+                  Sql.update(
+                      connection,
+                      "INSERT INTO bills VALUES (current_setting('synchronous_commit')), (current_setting('lock_timeout'))"));
+
+      assertBilled("local", "7s");
+    }
+
+    @Test
     void shouldRetryAfterAnIdleTransactionAndAfterASilentConnection() {
       append("a");
       AtomicInteger calls = new AtomicInteger();
@@ -99,7 +224,7 @@ class PostgresTest {
               Sql.update(
                   admin, "SELECT * FROM raftlog_position FOR UPDATE"); // waits for our own lock
             } else if (call == 2) {
-              Sql.update(connection, "SELECT pg_sleep(1)");
+              Sql.update(connection, "SET LOCAL statement_timeout = 0; SELECT pg_sleep(1)");
             }
           });
 

@@ -1,0 +1,120 @@
+package io.raftlog.jdbc;
+
+import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** Tracks how long this instance has been unable to get any connection. Thread-safe. */
+final class Reachability {
+  /** After this time without a connection, another instance should take over. */
+  static final Duration LIMIT = Duration.ofSeconds(10);
+
+  private final LongSupplier clockNanos;
+  private int connectionsInUse;
+  private long lastSuccessNanos;
+  private boolean isFailing;
+  private long failingSinceNanos;
+
+  Reachability(LongSupplier clockNanos) {
+    this.clockNanos = clockNanos;
+    this.lastSuccessNanos = clockNanos.getAsLong();
+  }
+
+  /** Records the result of a request for a connection that began at the given time. */
+  synchronized void record(boolean succeeded, long startNanos) {
+    if (succeeded) {
+      lastSuccessNanos = clockNanos.getAsLong();
+    } else if (!isFailing) {
+      failingSinceNanos = startNanos - lastSuccessNanos > 0 ? startNanos : lastSuccessNanos;
+    }
+    isFailing = !succeeded;
+  }
+
+  /** A pool that this instance's own handlers have exhausted does not count as unreachable. */
+  synchronized boolean isLost() {
+    return isFailing
+        && connectionsInUse == 0
+        && clockNanos.getAsLong() - failingSinceNanos >= LIMIT.toNanos();
+  }
+
+  /**
+   * Call this on the thread that is about to borrow a connection.
+   *
+   * @param abandonsWait whether to interrupt the thread if it has no connection within the limit. A
+   *     pool may wait much longer; HikariCP does so for 30 seconds
+   */
+  Request request(boolean abandonsWait) {
+    Request request = new Request();
+    if (abandonsWait) {
+      var unused =
+          request
+              .timeout
+              .completeOnTimeout(true, LIMIT.toNanos(), TimeUnit.NANOSECONDS)
+              .thenRun(request::interruptIfWaiting);
+    }
+    return request;
+  }
+
+  /** One use of a connection, from the request until it is returned. */
+  final class Request implements AutoCloseable {
+    private final Thread thread = Thread.currentThread();
+    private final long startNanos = clockNanos.getAsLong();
+    private final CompletableFuture<Boolean> timeout = new CompletableFuture<>();
+    private boolean isWaiting = true;
+    private boolean isConnected;
+    private boolean hasTimedOut;
+
+    private synchronized void interruptIfWaiting() {
+      if (isWaiting) {
+        hasTimedOut = true;
+        thread.interrupt();
+      }
+    }
+
+    synchronized void connected() {
+      stopWaiting();
+      isConnected = true;
+      synchronized (Reachability.this) {
+        connectionsInUse++;
+        record(true, startNanos);
+      }
+    }
+
+    /** Replaces the pool's exception about our own interrupt, which would confuse an operator. */
+    synchronized void throwIfTimedOut(Exception failure) throws SQLException {
+      if (hasTimedOut && !isConnected) {
+        SQLException timedOut =
+            new SQLTransientConnectionException(
+                "the data source has provided no connection for %d s".formatted(LIMIT.toSeconds()),
+                "08001");
+        timedOut.addSuppressed(failure);
+        throw timedOut;
+      }
+    }
+
+    private void stopWaiting() {
+      if (isWaiting && hasTimedOut) {
+        Thread.interrupted();
+      }
+      isWaiting = false;
+      timeout.complete(false);
+    }
+
+    @Override
+    public synchronized void close() {
+      stopWaiting();
+      synchronized (Reachability.this) {
+        if (isConnected) {
+          connectionsInUse--;
+          lastSuccessNanos = clockNanos.getAsLong();
+          failingSinceNanos = lastSuccessNanos;
+        } else {
+          record(false, startNanos);
+        }
+      }
+    }
+  }
+}

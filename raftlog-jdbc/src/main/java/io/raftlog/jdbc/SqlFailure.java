@@ -1,0 +1,145 @@
+package io.raftlog.jdbc;
+
+import io.raftlog.RetryLaterException;
+import java.sql.SQLException;
+import java.sql.SQLRecoverableException;
+import java.sql.SQLTransientConnectionException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Classifies the failure of a transaction, and decides what follows it. Both steps are pure
+ * functions. If the causes of a failure have several kinds, the kind that is declared first wins.
+ */
+enum SqlFailure {
+  /** A {@link RetryLaterException}. */
+  POSTPONED,
+
+  /** PostgreSQL ended an idle transaction. It also closes the connection. */
+  IDLE_TIMEOUT("25P03"),
+
+  /** The transaction exceeded a configured limit, such as its duration or its temporary files. */
+  LIMIT("25P04", "53400"),
+
+  STATEMENT_TIMEOUT("57014"),
+
+  NO_CONNECTION("08001", "08004"),
+
+  ENVIRONMENT(
+      "08", // lost connection
+      "40", // deadlock or serialization failure
+      "53", // insufficient resources
+      "57P", // shutdown or recovery
+      "58030", // I/O error
+      "25006", // read-only, as after a failover
+      "55P03", // lock timeout
+      "HYT00", // H2: lock timeout
+      "90067", // H2: connection broken
+      "90098", // H2: database closed
+      "90121"), // H2: database shutting down
+
+  /** One of raftlog's own tables is missing or may not be used. */
+  OWN_SCHEMA,
+
+  /** A table, column or privilege is missing, usually until a migration has finished. */
+  SCHEMA("42P01", "42703", "42501", "42S02", "42S03", "42S04", "42S22", "90079", "90096"),
+
+  RECORD;
+
+  /** A record can itself name a missing table, so waiting for a migration has a limit. */
+  static final Duration MAX_MIGRATION = Duration.ofMinutes(5);
+
+  private static final Pattern OWN_TABLE = Pattern.compile("(?i)raftlog_(outbox|mark|position)");
+
+  /** How far a delivery had come when it failed. */
+  enum Phase {
+    BEFORE_HANDLER,
+    IN_HANDLER,
+    AFTER_HANDLER
+  }
+
+  /** What the log is told about a failure. */
+  enum Outcome {
+    /** Rethrow. The log splits a batch of several records, and counts an attempt for one record. */
+    FAIL,
+    /** Wait and report, without using an attempt. */
+    WAIT,
+    /** Wait and report, and let another instance take over. */
+    UNFIT
+  }
+
+  /**
+   * The circumstances of a failure.
+   *
+   * @param records the size of the batch
+   * @param isUnreachable whether this instance has had no connection for too long
+   * @param hadIdleTimeout whether the same record has caused an idle timeout before
+   * @param schemaWait how long the slice has had schema errors without a success
+   */
+  record Situation(
+      Phase phase,
+      int records,
+      boolean isUnreachable,
+      boolean hadIdleTimeout,
+      Duration schemaWait) {}
+
+  @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
+  private final List<String> statePrefixes;
+
+  SqlFailure(String... statePrefixes) {
+    this.statePrefixes = List.of(statePrefixes);
+  }
+
+  static SqlFailure of(Throwable failure) {
+    if (Problems.find(failure, RetryLaterException.class).findAny().isPresent()) {
+      return POSTPONED;
+    }
+    // A timeout that closes the connection may be hidden behind the rollback that then fails.
+    Stream<SqlFailure> hiddenTimeouts =
+        Problems.find(failure, Throwable.class)
+            .flatMap(cause -> Stream.of(cause.getSuppressed()))
+            .flatMap(SqlFailure::ofCauses)
+            .filter(kind -> kind.compareTo(STATEMENT_TIMEOUT) <= 0);
+    return Stream.concat(ofCauses(failure), hiddenTimeouts)
+        .min(Comparator.naturalOrder())
+        .orElse(RECORD);
+  }
+
+  private static Stream<SqlFailure> ofCauses(Throwable failure) {
+    return Problems.find(failure, SQLException.class).map(SqlFailure::ofSingle);
+  }
+
+  private static SqlFailure ofSingle(SQLException e) {
+    if (e instanceof SQLTransientConnectionException) {
+      return NO_CONNECTION;
+    }
+    String state = String.valueOf(e.getSQLState());
+    SqlFailure kind =
+        Stream.of(values())
+            .filter(each -> each.statePrefixes.stream().anyMatch(state::startsWith))
+            .findFirst()
+            .orElse(e instanceof SQLRecoverableException ? ENVIRONMENT : RECORD);
+    return kind == SCHEMA && OWN_TABLE.matcher(Problems.firstLine(e)).find() ? OWN_SCHEMA : kind;
+  }
+
+  Outcome outcome(Situation situation) {
+    if (situation.phase == Phase.BEFORE_HANDLER) {
+      return situation.isUnreachable ? Outcome.UNFIT : Outcome.WAIT;
+    }
+    if (situation.records > 1 && this != POSTPONED) {
+      return Outcome.FAIL; // A batch can itself cause deadlocks and timeouts.
+    }
+    boolean blamesRecord =
+        switch (this) {
+          case POSTPONED, NO_CONNECTION, ENVIRONMENT, OWN_SCHEMA -> false;
+          case IDLE_TIMEOUT -> situation.hadIdleTimeout; // A paused JVM causes it too.
+          case STATEMENT_TIMEOUT -> situation.phase == Phase.IN_HANDLER;
+          case SCHEMA -> situation.schemaWait.compareTo(MAX_MIGRATION) >= 0;
+          case LIMIT, RECORD -> true;
+        };
+    return blamesRecord ? Outcome.FAIL : Outcome.WAIT;
+  }
+}

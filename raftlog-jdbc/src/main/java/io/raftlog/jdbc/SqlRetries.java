@@ -1,0 +1,110 @@
+package io.raftlog.jdbc;
+
+import io.raftlog.Batch;
+import io.raftlog.ConsumeHandler;
+import io.raftlog.LogRecord;
+import io.raftlog.RetryLaterException;
+import io.raftlog.UnfitInstanceException;
+import io.raftlog.jdbc.SqlFailure.Phase;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/**
+ * Keeps database outages and migrations from turning good records into dead letters. The consumers
+ * of {@link Database} do this by themselves; use {@link #around} for a handler that runs its own
+ * transactions. Thread-safe.
+ */
+public final class SqlRetries {
+  /** A slice's first and latest schema error since its last success. */
+  private record SchemaErrors(long firstNanos, long lastNanos) {}
+
+  private final Reachability reachability;
+  private final LongSupplier clockNanos;
+  private final Map<Integer, SchemaErrors> schemaErrorsBySlice = new ConcurrentHashMap<>();
+  private final Map<Integer, Long> idleOffsetBySlice = new ConcurrentHashMap<>();
+
+  SqlRetries(Reachability reachability, LongSupplier clockNanos) {
+    this.reachability = reachability;
+    this.clockNanos = clockNanos;
+  }
+
+  /**
+   * Wraps a handler, so that the SQL state among the causes of its exceptions decides what follows.
+   * After a lost connection, a deadlock, a lock timeout or a missing table, the returned handler
+   * throws {@link RetryLaterException}. After ten seconds without a connection, it throws {@link
+   * UnfitInstanceException}. It rethrows other exceptions, and those of a batch of several records.
+   * Records are still delivered at least once, and raftlog's tables are not needed.
+   *
+   * @param handler a handler that uses a database
+   * @return a handler for one call of {@link io.raftlog.RaftLog#consumeBatches}. It must receive
+   *     each batch as the log delivers it, not a copy
+   */
+  public static ConsumeHandler<List<LogRecord>> around(ConsumeHandler<List<LogRecord>> handler) {
+    Objects.requireNonNull(handler, "handler must not be null");
+    SqlRetries retries = new SqlRetries(new Reachability(System::nanoTime), System::nanoTime);
+    return records -> retries.run(handler, Batch.of(records));
+  }
+
+  /** Runs a handler that borrows its own connection, which only its exception can reveal. */
+  void run(ConsumeHandler<List<LogRecord>> handler, Batch batch) throws Exception {
+    long startNanos = clockNanos.getAsLong();
+    try {
+      handler.handle(batch);
+    } catch (Exception e) {
+      boolean hadConnection = SqlFailure.of(e) != SqlFailure.NO_CONNECTION;
+      reachability.record(hadConnection, startNanos);
+      throwIfNoAttempt(batch, hadConnection ? Phase.IN_HANDLER : Phase.BEFORE_HANDLER, e);
+      throw e;
+    }
+    reachability.record(true, startNanos);
+    succeeded(batch);
+  }
+
+  void succeeded(Batch batch) {
+    schemaErrorsBySlice.remove(batch.slice());
+    idleOffsetBySlice.remove(batch.slice());
+  }
+
+  /** Throws if the slice must wait. Otherwise the caller rethrows the failure. */
+  void throwIfNoAttempt(Batch batch, Phase phase, Throwable failure) {
+    SqlFailure kind = SqlFailure.of(failure);
+    SqlFailure.Situation situation =
+        new SqlFailure.Situation(
+            phase,
+            batch.size(),
+            reachability.isLost(),
+            kind == SqlFailure.IDLE_TIMEOUT && batch.size() == 1 && recordIdleTimeout(batch),
+            kind == SqlFailure.SCHEMA ? recordSchemaError(batch) : Duration.ZERO);
+    SqlFailure.Outcome outcome = kind.outcome(situation);
+    if (outcome != SqlFailure.Outcome.FAIL) {
+      throw outcome == SqlFailure.Outcome.UNFIT
+          ? Problems.unreachable(failure)
+          : Problems.retryLater(failure);
+    }
+  }
+
+  /** Returns whether the record has had an idle timeout before. */
+  private boolean recordIdleTimeout(Batch batch) {
+    long offset = batch.get(0).offset();
+    return Objects.equals(idleOffsetBySlice.put(batch.slice(), offset), offset);
+  }
+
+  /**
+   * Returns how long the slice has had schema errors. A long gap begins a new period, because the
+   * slice was idle or had another owner in between.
+   */
+  private Duration recordSchemaError(Batch batch) {
+    long now = clockNanos.getAsLong();
+    SchemaErrors before = schemaErrorsBySlice.get(batch.slice());
+    long first =
+        before == null || now - before.lastNanos > SqlFailure.MAX_MIGRATION.toNanos()
+            ? now
+            : before.firstNanos;
+    schemaErrorsBySlice.put(batch.slice(), new SchemaErrors(first, now));
+    return Duration.ofNanos(now - first);
+  }
+}

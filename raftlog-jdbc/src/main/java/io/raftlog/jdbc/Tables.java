@@ -1,0 +1,157 @@
+package io.raftlog.jdbc;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Knows in which database and schema raftlog's tables are, and qualifies their names, so that a
+ * connection's current schema does not matter. Thread-safe.
+ *
+ * <p>The schema is fixed when a relay or a consumer first uses the tables. What {@link #probe}
+ * finds before that is provisional, because a migration may not have run yet, and because a routing
+ * data source may give an application's thread the connection of a tenant.
+ */
+final class Tables {
+  private static final Logger LOG = LoggerFactory.getLogger(Tables.class);
+
+  /** Selects the reserved row of {@code raftlog_mark} that holds the database's random id. */
+  static final String ID_ROW = "log = '' AND name = 'database'";
+
+  static final String INSERT_ID =
+      "INSERT INTO raftlog_mark (log, name, formation, mark) SELECT '', 'database', CAST(? AS UUID), 0 WHERE NOT EXISTS (SELECT 1 FROM raftlog_mark WHERE "
+          + ID_ROW
+          + ")";
+
+  /**
+   * Where the tables are. Each identifier covers the gap of the other: a restart or a failover
+   * changes the server, and truncating the tables removes the id.
+   *
+   * @param schema the quoted schema
+   * @param server the value of {@link Dialect#server}
+   * @param id the database's id, or null if it has none yet
+   */
+  record Location(String schema, String server, @Nullable UUID id) {}
+
+  private final AtomicBoolean isRefreshing = new AtomicBoolean();
+  private volatile @Nullable String fixedSchema;
+  private volatile @Nullable Location location;
+
+  static String qualify(String schema, String sql) {
+    return sql.replace(" raftlog_", " " + schema + ".raftlog_");
+  }
+
+  PreparedStatement prepare(Connection connection, String sql) throws SQLException {
+    return connection.prepareStatement(qualify(schema(connection), sql));
+  }
+
+  int update(Connection connection, String sql, @Nullable Object... values) throws SQLException {
+    return Sql.update(connection, qualify(schema(connection), sql), values);
+  }
+
+  <T> List<T> query(Connection connection, String sql, Sql.RowMapper<T> mapper, Object... values)
+      throws SQLException {
+    return Sql.query(connection, qualify(schema(connection), sql), mapper, values);
+  }
+
+  private String schema(Connection connection) throws SQLException {
+    String schema = fixedSchema;
+    return schema != null ? schema : fix(findSchema(connection));
+  }
+
+  private synchronized String fix(String schema) {
+    if (fixedSchema == null) {
+      fixedSchema = schema;
+    }
+    return fixedSchema;
+  }
+
+  private static String findSchema(Connection connection) throws SQLException {
+    if (Dialect.of(connection) == Dialect.POSTGRESQL) {
+      return Sql.query(
+              connection,
+              "SELECT relnamespace::regnamespace::text FROM pg_class WHERE oid = ?::text::regclass",
+              row -> row.getString(1),
+              "raftlog_mark")
+          .get(0);
+    }
+    try (PreparedStatement select =
+            connection.prepareStatement("SELECT mark FROM raftlog_mark WHERE FALSE");
+        ResultSet empty = select.executeQuery()) {
+      return '"' + empty.getMetaData().getSchemaName(1).replace("\"", "\"\"") + '"';
+    }
+  }
+
+  /** Returns the last known location, or null if the tables have not been found yet. */
+  @Nullable Location location() {
+    return location;
+  }
+
+  /** Looks for the tables without writing anything, unless their schema is already fixed. */
+  void probe(Connections connections) throws SQLException {
+    try {
+      if (fixedSchema == null) {
+        setIfNotFixed(connections.autoCommit(each -> locate(each, findSchema(each))));
+      }
+    } catch (SQLException e) {
+      if (SqlFailure.of(e) != SqlFailure.OWN_SCHEMA) {
+        throw e;
+      }
+      LOG.debug("raftlog's tables are not available yet", e);
+    }
+  }
+
+  private synchronized void setIfNotFixed(Location found) {
+    if (fixedSchema == null) {
+      location = found;
+    }
+  }
+
+  /** Reads the location again, and returns the database's id, which it creates if necessary. */
+  UUID refresh(Connections connections) throws SQLException {
+    Location found = connections.autoCommit(each -> locate(each, schema(each)));
+    location = found;
+    if (found.id == null) {
+      connections.insertIfMissing(each -> update(each, INSERT_ID, UUID.randomUUID()));
+      found = connections.autoCommit(each -> locate(each, schema(each)));
+      location = found;
+    }
+    return Objects.requireNonNull(found.id, "the database's id was deleted while it was created");
+  }
+
+  /** Refreshes on another thread, because the caller may hold the pool's only connection. */
+  void refreshLater(Connections connections) {
+    Runnable task =
+        () -> {
+          try {
+            refresh(connections);
+          } catch (SQLException | RuntimeException e) {
+            LOG.debug("cannot read the database's id", e);
+          } finally {
+            isRefreshing.set(false);
+          }
+        };
+    if (!isRefreshing.getAndSet(true)) {
+      Threads.daemon("raftlog-jdbc-refresh", task).start();
+    }
+  }
+
+  private static Location locate(Connection connection, String schema) throws SQLException {
+    String select =
+        "SELECT %s, (SELECT formation FROM raftlog_mark WHERE %s)"
+            .formatted(Dialect.of(connection).server(), ID_ROW);
+    return Sql.query(
+            connection,
+            qualify(schema, select),
+            row -> new Location(schema, row.getString(1), row.getObject(2, UUID.class)))
+        .get(0);
+  }
+}

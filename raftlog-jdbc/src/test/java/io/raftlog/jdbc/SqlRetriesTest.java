@@ -1,0 +1,116 @@
+package io.raftlog.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.raftlog.Batch;
+import io.raftlog.RetryLaterException;
+import io.raftlog.UnfitInstanceException;
+import io.raftlog.junit.TestCluster;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** The decisions that depend on earlier failures, with a virtual clock. */
+class SqlRetriesTest {
+  private static Batch first;
+  private static Batch second;
+
+  private final AtomicLong nanos = new AtomicLong();
+  private final Reachability reachability = new Reachability(nanos::get);
+  private final SqlRetries retries = new SqlRetries(reachability, nanos::get);
+
+  @BeforeAll
+  static void captureBatches() {
+    try (TestCluster cluster = TestCluster.builder().nodes(1).log("orders").start()) {
+      BlockingQueue<Batch> batches = new ArrayBlockingQueue<>(2);
+      cluster
+          .log()
+          .consumeBatches(
+              "capture",
+              DatabaseFixture.QUICK.withMaxBatch(1),
+              each -> batches.add(Batch.of(each)));
+      cluster.await(cluster.log().append("test", 0, new byte[1]));
+      cluster.await(cluster.log().append("test", 1, new byte[1]));
+      cluster.await(() -> batches.size() == 2);
+      first = batches.remove();
+      second = batches.remove();
+    }
+  }
+
+  @Test
+  void shouldForgiveOnlyTheFirstIdleTimeoutOfEachRecord() {
+    assertThat(fail(first, "25P03")).isExactlyInstanceOf(RetryLaterException.class);
+    assertThat(fail(first, "25P03")).isInstanceOf(SQLException.class);
+    assertThat(fail(second, "25P03")).isExactlyInstanceOf(RetryLaterException.class);
+  }
+
+  @Test
+  void shouldWaitFiveMinutesForAMigrationAndAgainAfterASuccess() throws Exception {
+    exhaustMigrationWait();
+    assertThat(fail(second, "42P01")).isInstanceOf(SQLException.class);
+
+    retries.run(records -> {}, second);
+
+    assertThat(fail(second, "42P01")).isExactlyInstanceOf(RetryLaterException.class);
+  }
+
+  @Test
+  void shouldWaitForAMigrationAgainAfterTheSliceWasIdle() {
+    exhaustMigrationWait();
+
+    advance(Duration.ofDays(1));
+
+    assertThat(fail(second, "42P01")).isExactlyInstanceOf(RetryLaterException.class);
+  }
+
+  private void exhaustMigrationWait() {
+    for (int minute = 0; minute < 5; minute++) {
+      assertThat(fail(first, "42P01")).isExactlyInstanceOf(RetryLaterException.class);
+      advance(Duration.ofMinutes(1));
+    }
+    assertThat(fail(first, "42P01")).isInstanceOf(SQLException.class);
+  }
+
+  @Test
+  void shouldBecomeUnfitAfterTenSecondsWithoutAnyConnection() {
+    advance(Duration.ofHours(1));
+    assertThat(fail(first, "08001")).isExactlyInstanceOf(RetryLaterException.class);
+    advance(Duration.ofSeconds(9));
+    assertThat(fail(first, "08001")).isExactlyInstanceOf(RetryLaterException.class);
+    advance(Duration.ofSeconds(1));
+    assertThat(fail(first, "08001")).isInstanceOf(UnfitInstanceException.class);
+
+    assertThat(fail(first, "23505")).isInstanceOf(SQLException.class);
+    assertThat(fail(first, "08001")).isExactlyInstanceOf(RetryLaterException.class);
+  }
+
+  @Test
+  void shouldStayFitWhileItsOwnHandlerExhaustsThePool() {
+    try (Reachability.Request handler = reachability.request(false)) {
+      handler.connected();
+      reachability.request(false).close();
+      advance(Duration.ofMinutes(1));
+      assertThat(reachability.isLost()).isFalse();
+    }
+    assertThat(reachability.isLost()).isFalse();
+  }
+
+  private void advance(Duration time) {
+    nanos.addAndGet(time.toNanos());
+  }
+
+  private Throwable fail(Batch batch, String state) {
+    return catchThrowable(
+        () ->
+            retries.run(
+                records -> {
+                  throw new SQLException("failed", state);
+                },
+                batch));
+  }
+}
