@@ -17,8 +17,6 @@
 
   <properties>
     <module.name>io.raftlog.jdbc</module.name>
-    <!-- The compatibility baseline does not include this module. -->
-    <japicmp.skip>true</japicmp.skip>
   </properties>
 
   <dependencies>

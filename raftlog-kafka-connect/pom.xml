@@ -15,11 +15,6 @@
   <name>raftlog: Kafka Connect source</name>
   <description>Copies logs to Kafka topics, exactly once.</description>
 
-  <properties>
-    <!-- The API baseline predates this module. -->
-    <japicmp.skip>true</japicmp.skip>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.raftlog</groupId>

@@ -702,12 +702,6 @@
                       <exclude>*.internal</exclude>
                       <!-- Not exported by its module. -->
                       <exclude>io.raftlog.rocksdb.files</exclude>
-                      <!-- A new annotation element with a default is compatible, but japicmp treats it as a new abstract method. -->
-                      <exclude>io.raftlog.spring.RaftLogListener#delay()</exclude>
-                      <exclude>io.raftlog.spring.RaftLogListener#handlerTimeout()</exclude>
-                      <exclude>io.raftlog.spring.RaftLogListener#commitInterval()</exclude>
-                      <exclude>io.raftlog.spring.RaftLogListener#unknownTypes()</exclude>
-                      <exclude>io.raftlog.spring.RaftLogListener#transactional()</exclude>
                     </excludes>
                     <onlyModified>true</onlyModified>
                     <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>

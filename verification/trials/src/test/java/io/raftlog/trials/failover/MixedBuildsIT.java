@@ -25,7 +25,7 @@ class MixedBuildsIT {
   static Stream<Arguments> earlierNodes() {
     List<String> choices =
         "full".equals(System.getProperty("effort")) ? List.of("n1", "n1,n2") : List.of("n1,n2");
-    return EarlierBuild.given()
+    return EarlierBuild.given(build -> true)
         .flatMap(build -> choices.stream().map(nodes -> Arguments.of(build, nodes)));
   }
 

@@ -10,6 +10,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
@@ -27,10 +28,20 @@ public record EarlierBuild(Path directory) {
   private static final List<String> MODULES =
       List.of("raftlog-core", "raftlog-transport-netty", "raftlog-storage-rocksdb");
 
-  /** The builds that {@code -Dearlier=DIRECTORY,DIRECTORY} names. */
-  public static Stream<EarlierBuild> given() {
-    return Stream.of(System.getProperty("earlier").split(",", -1))
-        .map(directory -> new EarlierBuild(Path.of(directory)));
+  /**
+   * Selects from the builds that {@code -Dearlier=DIRECTORY,DIRECTORY} lists, oldest first. Returns
+   * the oldest and the newest build that a test applies to, so that a new baseline adds little to
+   * the time of CI. With {@code -Deffort=full}, it also returns the builds between them.
+   */
+  public static Stream<EarlierBuild> given(Predicate<EarlierBuild> applies) {
+    List<EarlierBuild> builds =
+        Stream.of(System.getProperty("earlier").split(",", -1))
+            .map(directory -> new EarlierBuild(Path.of(directory)))
+            .filter(applies)
+            .toList();
+    return builds.size() <= 2 || "full".equals(System.getProperty("effort"))
+        ? builds.stream()
+        : Stream.of(builds.get(0), builds.get(builds.size() - 1));
   }
 
   /** Whether the build has state machines, created logs and changes of members. */

@@ -68,15 +68,15 @@ class RollingUpdateIT {
   private final List<String> requests = new ArrayList<>();
 
   static Stream<EarlierBuild> withCatalog() {
-    return EarlierBuild.given().filter(EarlierBuild::hasCatalog);
+    return EarlierBuild.given(EarlierBuild::hasCatalog);
   }
 
   static Stream<EarlierBuild> withoutCatalog() {
-    return EarlierBuild.given().filter(build -> !build.hasCatalog());
+    return EarlierBuild.given(build -> !build.hasCatalog());
   }
 
   static Stream<EarlierBuild> withClients() {
-    return EarlierBuild.given().filter(EarlierBuild::hasClients);
+    return EarlierBuild.given(EarlierBuild::hasClients);
   }
 
   /**
