@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import io.raftlog.internal.support.TextFiles;
 import io.raftlog.internal.support.RateLimit;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
@@ -17,6 +18,8 @@ import org.slf4j.LoggerFactory;
  */
 final class AccessFile implements ClientAccess {
   private static final Logger LOG = LoggerFactory.getLogger(AccessFile.class);
+
+  private static final int MAX_FILE_BYTES = 64 << 20;
 
   private final Path file;
   private final Map<String, String> environment;
@@ -64,10 +67,7 @@ final class AccessFile implements ClientAccess {
 
   private AccessRules read() {
     try {
-      return new AccessRules(file.toString(), Files.readString(file), environment);
-    } catch (CharacterCodingException e) {
-      throw new IllegalArgumentException(
-          "%s is not in UTF-8; save it with that encoding".formatted(file), e);
+      return new AccessRules(file.toString(), TextFiles.read(file, MAX_FILE_BYTES), environment);
     } catch (IOException e) {
       throw new IllegalArgumentException("cannot read the access rules: " + e, e);
     }

@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import io.raftlog.internal.support.TextFiles;
 import io.raftlog.ClientRights.Action;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,14 +45,9 @@ final class AccessRules {
     List<String> lines = text.lines().toList();
     for (int i = 0; i < lines.size(); i++) {
       location = "%s, line %s: ".formatted(fileName, i + 1);
-      String line =
-          lines
-              .get(i)
-              .replace("\uFEFF", "")
-              .replace('\u00A0', ' ')
-              .replaceFirst("(^|\\s)#.*", "")
-              .strip();
+      String line = lines.get(i).replaceFirst("(^|\\s)#.*", "").strip();
       try {
+        check(!TextFiles.isMalformed(line), "the file is not in UTF-8 or UTF-16; save it as UTF-8");
         if (!line.isEmpty()) {
           add(line);
         }

@@ -38,7 +38,7 @@ public interface ClientAccess {
   }
 
   /**
-   * Reads an access control list (ACL) from a UTF-8 file, and reloads it whenever the file changes.
+   * Reads an access control list (ACL) from a text file, and reloads it whenever the file changes.
    * If a changed file is invalid, an error is logged and the previous rules stay in force.
    *
    * <pre>{@code

@@ -88,7 +88,7 @@ class ArchitectureTest {
           MEMORY,
           Set.of(API, SPI),
           TLS,
-          Set.of(API + ".CertificateStatus"));
+          Set.of(API + ".CertificateStatus", INTERNAL + "support.TextFiles"));
 
   /** These folders may use only the named types of the API and the SPIs; the others may use all. */
   private static final Map<String, Set<String>> FEW_EXPORTED_TYPES =

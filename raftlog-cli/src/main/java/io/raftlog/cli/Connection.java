@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.admin.AdminServer;
 import io.raftlog.admin.internal.Protocol;
-import io.raftlog.admin.internal.SavedText;
+import io.raftlog.tls.CredentialFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -126,13 +126,10 @@ final class Connection {
 
   private static SSLSocketFactory trusting(String file) {
     try {
-      InputStream pem =
-          new ByteArrayInputStream(
-              SavedText.read(Path.of(file), Integer.MAX_VALUE).getBytes(UTF_8));
       KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
       trusted.load(null, null);
       for (Certificate authority :
-          CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
+          CredentialFiles.readCertificates(Path.of(file))) {
         trusted.setCertificateEntry("authority-" + trusted.size(), authority);
       }
       TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
@@ -140,7 +137,7 @@ final class Connection {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, trust.getTrustManagers(), null);
       return context.getSocketFactory();
-    } catch (IOException | GeneralSecurityException e) {
+    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
       throw new Failure(Exit.USAGE, "cannot read the certificates of --ca: " + Failure.describe(e));
     }
   }

@@ -3,7 +3,7 @@ package io.raftlog.cli;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftlog.admin.internal.SavedText;
+import io.raftlog.internal.support.TextFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -47,7 +47,7 @@ final class InputLines {
     this.terminal = terminal;
     this.isRaw = isRaw;
     this.maxChars = maxBytes + MARK.length() + 1;
-    Charset charset = isRaw ? UTF_8 : SavedText.skipMark(terminal.in);
+    Charset charset = isRaw ? UTF_8 : TextFiles.skipMark(terminal.in);
     this.isWide = !charset.equals(UTF_8);
     this.in =
         new BufferedReader(

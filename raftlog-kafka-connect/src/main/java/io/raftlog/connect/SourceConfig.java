@@ -1,5 +1,6 @@
 package io.raftlog.connect;
 
+import io.raftlog.tls.CredentialFiles;
 import io.raftlog.RaftLogClient;
 import io.raftlog.netty.NettyClients;
 import io.raftlog.netty.NettyDialer;
@@ -27,9 +28,6 @@ final class SourceConfig extends AbstractConfig {
   static final String LOGS = "raftlog.logs";
   static final String RETRY_TIMEOUT = "raftlog.retry.timeout.ms";
   static final String TOPIC_PREFIX = "topic.prefix";
-
-  /** More than a member accepts, so that a wrong file is rejected without being read to its end. */
-  private static final int MAX_TOKEN_BYTES = 8 << 10;
 
   /** One hour. Connect never restarts a failed task, so this must outlast an ordinary outage. */
   private static final long DEFAULT_RETRY_TIMEOUT_MILLIS = 3_600_000;
@@ -117,12 +115,8 @@ final class SourceConfig extends AbstractConfig {
     if (file == null || token != null) {
       throw new ConfigException("set exactly one of %s and %s".formatted(TOKEN_FILE, TOKEN));
     }
-    try (InputStream in = Files.newInputStream(Path.of(file))) {
-      byte[] bytes = in.readNBytes(MAX_TOKEN_BYTES);
-      // Windows PowerShell writes UTF-16 with a byte order mark, whose first byte never occurs in
-      // UTF-8.
-      boolean isUtf16 = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe;
-      return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+    try {
+      return CredentialFiles.readToken(Path.of(file));
     } catch (IOException e) {
       throw new ConfigException("cannot read the token file: " + e);
     }

@@ -1,5 +1,6 @@
 package io.raftlog.netty;
 
+import io.raftlog.tls.CredentialFiles;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.socket.SocketChannel;
@@ -94,11 +95,11 @@ public final class NettyDialer implements ClientDialer {
   private static SslContext trusting(Path authorities) {
     try {
       return SslContextBuilder.forClient()
-          .trustManager(new ByteArrayInputStream(Files.readAllBytes(authorities)))
+          .trustManager(CredentialFiles.readCertificates(authorities))
           .build();
-    } catch (IOException | IllegalArgumentException e) {
+    } catch (IOException e) {
       throw new IllegalArgumentException(
-          "cannot read certificates in PEM from " + authorities + ": " + e, e);
+          "cannot read the CA certificates in %s: %s".formatted(authorities, e), e);
     }
   }
 

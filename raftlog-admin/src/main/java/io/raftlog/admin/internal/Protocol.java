@@ -1,5 +1,6 @@
 package io.raftlog.admin.internal;
 
+import io.raftlog.tls.CredentialFiles;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import java.io.IOException;
@@ -28,7 +29,6 @@ public final class Protocol {
   public static final Gson JSON = new GsonBuilder().disableHtmlEscaping().create();
 
   private static final Pattern TOKEN = Pattern.compile("[!-~]{16,256}");
-  private static final int MAX_TOKEN_FILE_BYTES = 1_024;
 
   private Protocol() {}
 
@@ -68,6 +68,6 @@ public final class Protocol {
   }
 
   public static String readToken(Path file) throws IOException {
-    return checkToken(SavedText.read(file, MAX_TOKEN_FILE_BYTES));
+    return checkToken(CredentialFiles.readToken(file));
   }
 }

@@ -1,5 +1,7 @@
 package io.raftlog.netty.address;
 
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -24,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * are not, so a different capitalization reaches the operating system. If that lookup fails, the
  * name is resolved as it was configured.
  *
+ * <p>musl compares the names in {@code /etc/hosts} case-sensitively, and would send another spelling
+ * to DNS, which may return a different address. So {@code localhost} and the names in that file keep
+ * their spelling.
+ *
  * <p>A short name has few spellings. They are spread evenly over the cache's lifetime, so that a
  * burst of reconnects cannot fill all of them with the same outdated answer.
  */
@@ -37,17 +43,21 @@ public final class UncachedLookup implements HostLookup {
   /** Limits the entries in the JDK's cache. */
   private static final int MAX_SPELLINGS = 127;
 
+  private static final Pattern LOCALHOST = Pattern.compile("(?i)(.+\\.)?localhost\\.?");
+
   /** Shared by the whole process, like the JDK's cache. */
   private static final HostLookup SHARED =
       new UncachedLookup(
           JDK,
           Optional.ofNullable(System.getProperty("jdk.net.hosts.file")).map(Path::of).orElse(null),
+          Path.of("/etc/hosts"),
           System::nanoTime);
 
   private record Spelling(int bits, long sinceNanos) {}
 
   private final HostLookup cached;
   private final @Nullable Path hostsFile;
+  private final Path systemHostsFile;
   private final LongSupplier clock;
   private final Map<String, Spelling> spellings = new ConcurrentHashMap<>();
 
@@ -57,8 +67,10 @@ public final class UncachedLookup implements HostLookup {
    * @param hostsFile the file that replaces the operating system's resolver, if {@code
    *     jdk.net.hosts.file} is set. JDK 17 matches its names case-sensitively, so it is read
    *     directly
+   * @param systemHostsFile the operating system's hosts file, which need not exist
    */
-  UncachedLookup(HostLookup cached, @Nullable Path hostsFile, LongSupplier clock) {
+  UncachedLookup(HostLookup cached, @Nullable Path hostsFile, Path systemHostsFile, LongSupplier clock) {
+    this.systemHostsFile = systemHostsFile;
     this.cached = cached;
     this.hostsFile = hostsFile;
     this.clock = clock;
@@ -74,10 +86,19 @@ public final class UncachedLookup implements HostLookup {
       return cached.addressesOf(host);
     }
     try {
-      return hostsFile == null ? cached.addressesOf(respell(host)) : read(hostsFile, host);
+      if (hostsFile != null) {
+        List<InetAddress> listed = read(hostsFile, host);
+        return listed.isEmpty() ? cached.addressesOf(host) : listed.toArray(InetAddress[]::new);
+      }
+      return cached.addressesOf(isLocal(host) ? host : respell(host));
     } catch (IOException e) {
       return cached.addressesOf(host);
     }
+  }
+
+  private boolean isLocal(String host) throws IOException {
+    return LOCALHOST.matcher(host).matches()
+        || (Files.isReadable(systemHostsFile) && !read(systemHostsFile, host).isEmpty());
   }
 
   private Spelling currentSpelling(String host, @Nullable Spelling last) {
@@ -111,18 +132,16 @@ public final class UncachedLookup implements HostLookup {
     return new String(name);
   }
 
-  private static InetAddress[] read(Path file, String host) throws IOException {
+  /** Returns a name's addresses in a hosts file, whose comments may be in any encoding. */
+  private static List<InetAddress> read(Path file, String host) throws IOException {
     List<InetAddress> found = new ArrayList<>();
-    for (String line : Files.readAllLines(file)) {
+    for (String line : Files.readAllLines(file, StandardCharsets.ISO_8859_1)) {
       String[] words = line.replaceFirst("#.*", "").strip().split("\\s+", -1);
       byte[] address = NetUtil.createByteArrayFromIpAddressString(words[0]);
       if (address != null && Stream.of(words).skip(1).anyMatch(host::equalsIgnoreCase)) {
         found.add(InetAddress.getByAddress(host, address));
       }
     }
-    if (found.isEmpty()) {
-      throw new UnknownHostException(host);
-    }
-    return found.toArray(InetAddress[]::new);
+    return found;
   }
 }

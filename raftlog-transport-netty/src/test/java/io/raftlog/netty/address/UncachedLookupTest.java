@@ -1,5 +1,6 @@
 package io.raftlog.netty.address;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
@@ -20,15 +21,40 @@ class UncachedLookupTest {
   private final InetAddress[] loopback = {InetAddress.getLoopbackAddress()};
   private long nowNanos;
 
+  @TempDir Path etc;
+
+  private Path hosts() {
+    return etc.resolve("hosts");
+  }
+
   @Test
   void shouldMissTheCacheOfTheRunningJdk() throws Exception {
-    HostLookup lookup = new UncachedLookup(HostLookup.JDK, null, () -> nowNanos);
-    InetAddress first = lookup.addressesOf("localhost")[0];
-    assertThat(lookup.addressesOf("localhost")[0]).isSameAs(first);
+    // "localhost" is the only name that resolves everywhere, so it stands in for a name in DNS.
+    HostLookup jdk = host -> HostLookup.JDK.addressesOf(host.replace("-1", ""));
+    HostLookup lookup = new UncachedLookup(jdk, null, hosts(), () -> nowNanos);
+    InetAddress first = lookup.addressesOf("localhost-1")[0];
+    assertThat(lookup.addressesOf("localhost-1")[0]).isSameAs(first);
 
     nowNanos += TimeUnit.SECONDS.toNanos(1);
 
-    assertThat(lookup.addressesOf("localhost")[0]).isEqualTo(first).isNotSameAs(first);
+    assertThat(lookup.addressesOf("localhost-1")[0]).isEqualTo(first).isNotSameAs(first);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"localhost, true", "app.localhost, true", "orders, true", "Pod, true", "old, false"})
+  void shouldKeepTheSpellingOfLocalhostAndOfNamesInTheHostsFile(String name, boolean isKept)
+      throws Exception {
+    Files.write(hosts(), "# caf\u00e9\r\n127.0.0.3\tPod orders # old\r\n".getBytes(ISO_8859_1));
+    Set<String> requested = new HashSet<>();
+    HostLookup system =
+        host -> {
+          requested.add(host);
+          return loopback;
+        };
+
+    new UncachedLookup(system, null, hosts(), () -> nowNanos).addressesOf(name);
+
+    assertThat(requested).singleElement().matches(host -> host.equals(name) == isKept);
   }
 
   @Test
@@ -42,7 +68,7 @@ class UncachedLookupTest {
           rejected.add(host);
           throw new UnknownHostException(host);
         };
-    HostLookup lookup = new UncachedLookup(caseSensitive, null, () -> nowNanos);
+    HostLookup lookup = new UncachedLookup(caseSensitive, null, hosts(), () -> nowNanos);
 
     for (int second = -200; second < 200; second++) {
       nowNanos = TimeUnit.SECONDS.toNanos(second);
@@ -55,7 +81,7 @@ class UncachedLookupTest {
   @Test
   void shouldFollowChangesOfTheJdksHostsFile(@TempDir Path folder) throws Exception {
     Path file = folder.resolve("hosts");
-    HostLookup lookup = new UncachedLookup(host -> loopback, file, () -> nowNanos);
+    HostLookup lookup = new UncachedLookup(host -> loopback, file, hosts(), () -> nowNanos);
     assertThat(lookup.addressesOf("orders")).isEqualTo(loopback);
 
     Files.writeString(file, "127.0.0.2 old # orders\n\n127.0.0.3\tpod orders\n");
@@ -77,7 +103,7 @@ class UncachedLookupTest {
           assertThat(TimeUnit.NANOSECONDS.toMillis(ageNanos)).isLessThan(maxAgeMillis);
           return loopback;
         };
-    HostLookup lookup = new UncachedLookup(cache, null, () -> nowNanos);
+    HostLookup lookup = new UncachedLookup(cache, null, hosts(), () -> nowNanos);
 
     for (int i = 0; i < 2_000; i++) {
       nowNanos += TimeUnit.MILLISECONDS.toNanos(100);

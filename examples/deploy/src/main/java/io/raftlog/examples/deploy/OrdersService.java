@@ -1,5 +1,6 @@
 package io.raftlog.examples.deploy;
 
+import io.raftlog.tls.CredentialFiles;
 import io.raftlog.ClientAccess;
 import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
@@ -75,7 +76,7 @@ public final class OrdersService {
     if (isSet("HOSTNAME")) {
       builder.id(setting("HOSTNAME"));
     }
-    return builder.token(Files.readString(Path.of(setting("CLIENT_TOKEN_FILE")))).start();
+    return builder.token(CredentialFiles.readToken(Path.of(setting("CLIENT_TOKEN_FILE")))).start();
   }
 
   static Optional<Certificates> certificates(Map<String, String> environment) {
