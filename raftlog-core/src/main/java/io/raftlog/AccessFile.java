@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import java.util.List;
 import io.raftlog.internal.support.TextFiles;
 import io.raftlog.internal.support.RateLimit;
 import java.io.IOException;
@@ -26,12 +27,14 @@ final class AccessFile implements ClientAccess {
   private final RateLimit checks = new RateLimit(TimeUnit.SECONDS.toNanos(1));
   private final RateLimit warnings = RateLimit.forWarnings();
   private volatile Map<String, ClientRights> byDigest;
+  private volatile List<ClientRights> principals;
 
   AccessFile(Path file, Map<String, String> environment) {
     this.file = file;
     this.environment = environment;
     AccessRules rules = read();
     this.byDigest = rules.byDigest();
+    this.principals = rules.principals();
     logWarnings(rules);
   }
 
@@ -43,9 +46,15 @@ final class AccessFile implements ClientAccess {
     return Optional.ofNullable(byDigest.get(Tokens.digest(token)));
   }
 
+  @Override
+  public List<ClientRights> principals() {
+    return principals;
+  }
+
   private void reload() {
     try {
       AccessRules rules = read();
+      principals = rules.principals();
       Map<String, ClientRights> found = rules.byDigest();
       if (!found.equals(byDigest)) {
         byDigest = found;

@@ -58,6 +58,10 @@ final class AccessRules {
     check(!byName.isEmpty(), fileName + " names no principal");
   }
 
+  List<ClientRights> principals() {
+    return List.copyOf(byName.values());
+  }
+
   /** Returns the permissions for the digest of each token. */
   Map<String, ClientRights> byDigest() {
     Map<String, ClientRights> found = new HashMap<>();

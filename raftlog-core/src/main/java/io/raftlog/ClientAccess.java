@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import java.util.List;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,18 @@ public interface ClientAccess {
    * @return the permissions of the token's principal; empty to reject the client
    */
   Optional<ClientRights> authenticate(String token);
+
+  /**
+   * Lists the permissions of all principals, so that a principal with a broad pattern such as {@code
+   * *} does not evict the producer ids that another principal's longer prefix matches. {@link
+   * #ofFile} lists the principals of its file. Override this method if the patterns of your own
+   * principals overlap. It is called often, on a network thread, and must not block or throw.
+   *
+   * @return the principals; empty by default
+   */
+  default List<ClientRights> principals() {
+    return List.of();
+  }
 
   /**
    * Accepts a single token, which all clients share.
@@ -52,7 +65,8 @@ public interface ClientAccess {
    * principal shop
    *   token ${SHOP_TOKEN}
    *   request-ids scoped
-   *   allow all *
+   *   allow read,submit *
+   *   allow append,subscribe * shop-*
    * }</pre>
    *
    * <p><code>${NAME}</code> is replaced with that environment variable. Values may be quoted, and

@@ -152,7 +152,9 @@ public final class ClientRights {
 
   /**
    * Sets the quota of producer ids per log. Every unexpired id that matches the principal's
-   * patterns counts, regardless of who created it.
+   * patterns counts, regardless of who created it, unless another of the {@linkplain
+   * ClientAccess#principals principals} has a more specific pattern for it. At the quota, the
+   * principal's closed and abandoned ids are evicted.
    *
    * @param quota the maximum number of ids; {@link #DEFAULT_MAX_PRODUCERS} by default
    * @return a copy with this quota
@@ -256,12 +258,27 @@ public final class ClientRights {
    * @return whether there is such a rule
    */
   public boolean allows(Action action, String logId, String name) {
+    return specificity(action, logId, name) >= 0;
+  }
+
+  /**
+   * Returns how specific the best rule is that allows an action for a name. A producer id belongs to
+   * the principal with the highest value; see {@link #withMaxProducers}.
+   *
+   * @param action the action
+   * @param logId the log
+   * @param name the producer, subscription or query
+   * @return the length of the longest matching prefix, which is 0 for {@code *}; one more than the
+   *     name's length for an exact name; -1 if no rule allows the action
+   */
+  public int specificity(Action action, String logId, String name) {
+    int best = -1;
     for (Rule rule : rules) {
       if (rule.action() == action && matches(rule.logs(), logId) && matches(rule.names(), name)) {
-        return true;
+        best = Math.max(best, rule.names().length() + (rule.names().endsWith("*") ? -1 : 1));
       }
     }
-    return false;
+    return best;
   }
 
   static boolean isNamePattern(String text) {

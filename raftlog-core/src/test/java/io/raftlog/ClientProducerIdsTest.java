@@ -1,5 +1,10 @@
 package io.raftlog;
 
+import org.junit.jupiter.api.io.TempDir;
+import java.util.Optional;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.io.IOException;
 import static io.raftlog.ServedCluster.LOG;
 import static io.raftlog.ServedCluster.thrownBy;
 import static io.raftlog.TestCluster.SOON;
@@ -53,6 +58,66 @@ class ClientProducerIdsTest {
       assertThat(get(shop.producer("shop-3")).lastSequence()).isZero();
       assertThat(get(shop.producer("shop-0")).lastSequence()).isEqualTo(-1);
       assertThat(thrownBy(shop.producer("shop-5"))).isInstanceOf(AccessRefusedException.class);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"n1", "n2"})
+  void shouldNeitherCountNorEvictIdsThatMatchALongerPrefix(String member, @TempDir Path folder)
+      throws IOException {
+    Path rules =
+        Files.writeString(
+            folder.resolve("rules"),
+            """
+            principal mail
+              token token-of-the-mail-team
+              allow append orders mail-*
+            principal shop
+              token token-of-the-shop-team
+              allow all *
+              max-producers 2
+            """);
+    try (ServedCluster cluster = new ServedCluster(TestCluster.CALM)) {
+      Runnable restartEndpoints =
+          () -> ServedCluster.MEMBERS.forEach(id -> cluster.serve(id, ClientAccess.ofFile(rules)));
+      restartEndpoints.run();
+      try (RaftLogClient mail = cluster.client("mail", "token-of-the-mail-team", "n1")) {
+        appendAndClose(mail.log(LOG), "mail-0");
+        appendAndClose(mail.log(LOG), "mail-1");
+      }
+      // No endpoint has now seen the other principal.
+      restartEndpoints.run();
+      RaftLog shop = cluster.client("shop", "token-of-the-shop-team", member).log(LOG);
+
+      for (int i = 0; i < 4; i++) {
+        appendAndClose(shop, "shop-" + i);
+      }
+
+      assertThat(get(shop.producer("mail-0")).lastSequence()).isZero();
+      assertThat(get(shop.producer("mail-1")).lastSequence()).isZero();
+      assertThat(get(shop.producer("shop-2")).lastSequence()).isZero();
+      assertThat(get(shop.producer("shop-0")).lastSequence()).isEqualTo(-1);
+    }
+  }
+
+  @Test
+  void shouldEvictNothingForACallThatWouldStillBeRejected() {
+    try (ServedCluster cluster = new ServedCluster(TestCluster.CALM)) {
+      cluster.rights.put("any", ClientRights.of("any").allowAll("*").withMaxProducers(2));
+      RaftLog log = cluster.client("any", "any").log(LOG);
+      appendAndClose(log, "import");
+      for (int i = 0; i < 3; i++) {
+        get(cluster.node("n1").log(LOG).append("member-" + i, 0, bytes("x")));
+      }
+      // A new endpoint counts the members' ids immediately.
+      cluster.serve("n2", token -> Optional.of(cluster.rights.get(token)));
+      cluster.payloads("n2");
+      RaftLog other = cluster.client("other", "any", "n2").log(LOG);
+
+      assertThat(thrownBy(other.append("plain", 0, bytes("x"))))
+          .isInstanceOf(AccessRefusedException.class);
+
+      assertThat(get(log.producer("import")).lastSequence()).isZero();
     }
   }
 

@@ -55,9 +55,13 @@ final class ServedCluster implements AutoCloseable {
   }
 
   void serve(String id) {
-    endpoints.put(
-        id,
-        node(id).serveClients(network.listen(), token -> Optional.ofNullable(rights.get(token))));
+    serve(id, token -> Optional.ofNullable(rights.get(token)));
+  }
+
+  /** Replaces a member's endpoint. */
+  void serve(String id, ClientAccess access) {
+    Optional.ofNullable(endpoints.get(id)).ifPresent(ClientEndpoint::close);
+    endpoints.put(id, node(id).serveClients(network.listen(), access));
   }
 
   void stopServing(String id) {

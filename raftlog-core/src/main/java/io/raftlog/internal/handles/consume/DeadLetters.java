@@ -1,5 +1,6 @@
 package io.raftlog.internal.handles.consume;
 
+import java.util.function.BiFunction;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.AppendResult;
@@ -86,6 +87,14 @@ public final class DeadLetters {
   public static boolean isOf(String name, BiPredicate<String, String> source) {
     Matcher parts = HOLD.matcher(name);
     return parts.matches() && source.test(parts.group(1), parts.group(2));
+  }
+
+  /** Applies a function to the log and the group in a name for which {@link #isOf} can be true. */
+  public static <T> Optional<T> sourceOf(String name, BiFunction<String, String, T> function) {
+    Matcher parts = HOLD.matcher(name);
+    return parts.matches()
+        ? Optional.of(function.apply(parts.group(1), parts.group(2)))
+        : Optional.empty();
   }
 
   static void check(String logId, SubscriptionId group, int slices, String targetId) {

@@ -170,7 +170,7 @@ public final class Endpoint implements ClientEndpoint {
         .map(
             log ->
                 logs.computeIfAbsent(
-                    log.backend(), same -> new ServedLog(log, thread, host.timer())));
+                    log.backend(), same -> new ServedLog(log, access, thread, host.timer())));
   }
 
   long nowNanos() {

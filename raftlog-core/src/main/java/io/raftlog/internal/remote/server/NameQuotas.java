@@ -1,5 +1,6 @@
 package io.raftlog.internal.remote.server;
 
+import io.raftlog.ClientAccess;
 import io.raftlog.AccessRefusedException;
 import io.raftlog.ClientRights;
 import io.raftlog.NodeId;
@@ -26,19 +27,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps each principal within its quotas on one log, and keeps clients from filling the table of
- * producers, which would then forget those of others. Owned by the endpoint's thread.
+ * Keeps each principal within its quotas on one log, and keeps clients from filling the producer
+ * table, which would then evict the ids of others. Owned by the endpoint's thread.
  *
- * <p>It counts the names that the log has, so quotas hold across members and restarts. All members
- * admit names at once, so each has only its part of the room under way.
+ * <p>It counts the names in a copy of the log's tables, so quotas hold across members and restarts.
+ * All members admit names concurrently, so each member admits only its part of the free capacity
+ * before it makes a new copy.
  */
 final class NameQuotas {
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** A copy must last until a far client has repeated the call that has caused it. */
+  /** A copy must stay usable until a high-latency client has retried the call that caused it. */
   private static final long USABLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** The least time between two copies of the table, which the loop's thread makes. */
+  /** The minimum time between two copies of the table, which occupy the loop's thread. */
   private static final long COPY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** The part of a log's subscriptions that is kept free for members. */
@@ -52,7 +54,18 @@ final class NameQuotas {
 
   private record Admitted(String principal, long nanos, boolean isSettled) {}
 
+  /**
+   * A principal's part of the current copy.
+   *
+   * @param ofClients the number of its ids; for the pattern {@code *}, only the ids that clients
+   *     registered, because that pattern also matches the ids of members
+   * @param ofAnyone the number of its ids, whoever registered them
+   * @param evictable its unused ids, longest idle first
+   */
+  private record Owned(long ofClients, long ofAnyone, List<ControlRun.Eviction> evictable) {}
+
   private final ReplicaBackend log;
+  private final ClientAccess access;
   private final Executor thread;
   private final TaskTimer timer;
   private final RateLimit copies = new RateLimit(COPY_NANOS);
@@ -61,11 +74,10 @@ final class NameQuotas {
   private final Map<ProducerId, Admitted> admitted = new HashMap<>();
 
   private final Map<String, Integer> admittedByPrincipal = new HashMap<>();
-  private final Map<Permissions, Long> knownByPrincipal = new HashMap<>();
+  private final Map<Permissions, Owned> ownedByPrincipal = new HashMap<>();
   private final Map<String, Integer> slicesUnderWay = new HashMap<>();
   private Set<ProducerId> known = Set.of();
   private Set<ProducerId> knownOfClients = Set.of();
-  private long knownByAnyone;
   private int tableSize;
   private long copiedNanos;
   private boolean isCopying;
@@ -77,8 +89,9 @@ final class NameQuotas {
   /** How many ids of these principals are not evictable; -1 until counted for the current copy. */
   private long usedByClients = -1;
 
-  NameQuotas(ReplicaBackend log, Executor thread, TaskTimer timer) {
+  NameQuotas(ReplicaBackend log, ClientAccess access, Executor thread, TaskTimer timer) {
     this.log = log;
+    this.access = access;
     this.thread = thread;
     this.reclaimer = new ProducerReclaimer(log, thread);
     this.timer = timer;
@@ -89,8 +102,8 @@ final class NameQuotas {
    * Admits a call that may create a producer.
    *
    * @param nonce the nonce of a registration, or 0
-   * @return false if the call must be repeated in a moment
-   * @throws AccessRefusedException when there is no room
+   * @return false if the call must be retried in a moment
+   * @throws AccessRefusedException if a quota is used up
    */
   boolean tryAdmit(Permissions who, ProducerId producer, long nonce) {
     long now = timer.nowNanos();
@@ -110,17 +123,13 @@ final class NameQuotas {
         principals.remove(principals.keySet().iterator().next());
       }
     }
-    long own =
-        matchesAll(who) && !ClientNonces.isOfClient(nonce)
-            ? knownByAnyone
-            : knownByPrincipal.computeIfAbsent(
-                who, same -> known.stream().filter(id -> matches(who, id)).count());
+    Owned owned = ownedByPrincipal.computeIfAbsent(who, this::countOwned);
+    long own = ClientNonces.isOfClient(nonce) ? owned.ofClients() : owned.ofAnyone();
     int maxProducers = log.settings().maxProducers();
     long ownRoom = rights.maxProducers() - own;
-    long commonRoom = commonRoom(own, maxProducers);
-    long room = Math.min(ownRoom, commonRoom);
-    if (room <= 0) {
-      if (!reclaimer.tryReclaim(who, 1 - room + own / EVICTED_PART, now)) {
+    long commonRoom = commonRoom(own, known.size());
+    if (ownRoom <= 0 || commonRoom <= 0) {
+      if (!reclaimer.tryReclaim(who, selectEvictions(owned.evictable(), own, ownRoom), now)) {
         throw rejection(rights, producer, own);
       }
       copySoon(now);
@@ -137,6 +146,31 @@ final class NameQuotas {
     reclaimer.producersChanged(who);
     admittedByPrincipal.merge(rights.principal(), 1, Integer::sum);
     return true;
+  }
+
+  ProducerOwnership ownership(Permissions who) {
+    return new ProducerOwnership(log.logId(), who, access.principals());
+  }
+
+  private Owned countOwned(Permissions who) {
+    ProducerOwnership ownership = ownership(who);
+    Set<ProducerId> ids = new HashSet<>(known);
+    ids.removeIf(id -> id.isInternal() || !ownership.owns(id.toString()));
+    return new Owned(
+        matchesAll(who) ? ids.stream().filter(knownOfClients::contains).count() : ids.size(),
+        ids.size(),
+        reclaimer.evictable().stream().filter(run -> ids.contains(run.producer())).toList());
+  }
+
+  /** Returns the evictions that admit one more id, or none if even all of them would not. */
+  private List<ControlRun.Eviction> selectEvictions(
+      List<ControlRun.Eviction> evictable, long own, long ownRoom) {
+    for (int count = 1; count <= evictable.size(); count++) {
+      if (ownRoom + count > 0 && commonRoom(own - count, known.size() - count) > 0) {
+        return evictable.subList(0, (int) Math.min(evictable.size(), count + own / EVICTED_PART));
+      }
+    }
+    return List.of();
   }
 
   /** Tracks a registration that was admitted, which may open, renew or close a producer. */
@@ -169,14 +203,15 @@ final class NameQuotas {
   }
 
   /**
-   * Returns how many more ids the table can give to a principal that has {@code own} ids. Once 75%
+   * Returns how many more ids the table can give to a principal that has {@code own} of its {@code tableIds}. Once 75%
    * of the table is used, the ids of members and the closed ids of other principals must not lock a
    * principal out. It may then hold as many ids as remain free, and at least 1% of the table.
    */
-  private long commonRoom(long own, int maxProducers) {
+  private long commonRoom(long own, int tableIds) {
+    int maxProducers = log.settings().maxProducers();
     long share = maxProducers - maxProducers / 4L;
-    if (known.size() < share) {
-      return share - known.size();
+    if (tableIds < share) {
+      return share - tableIds;
     }
     if (usedByClients < 0) {
       Set<ProducerId> used = new HashSet<>(known);
@@ -186,7 +221,7 @@ final class NameQuotas {
               .filter(id -> principals.values().stream().anyMatch(who -> matches(who, id)))
               .count();
     }
-    long free = (long) maxProducers - known.size();
+    long free = (long) maxProducers - tableIds;
     return Math.min(share - usedByClients, Math.max((free - own) / 2, maxProducers / 100 - own));
   }
 
@@ -248,10 +283,9 @@ final class NameQuotas {
     known = new HashSet<>(ids);
     known.remove(ProducerReclaimer.CLOCK);
     knownOfClients = ofClients;
-    knownByAnyone = ids.stream().filter(id -> !id.isInternal()).count();
     reclaimer.copied(evictable, clock, copiedNanos);
     usedByClients = -1;
-    knownByPrincipal.clear();
+    ownedByPrincipal.clear();
     admitted.values().removeIf(Admitted::isSettled);
     admitted.keySet().removeIf(known::contains);
     admitted.values().removeIf(call -> copiedNanos - call.nanos() > log.appendTimeoutNanos());
@@ -290,7 +324,7 @@ final class NameQuotas {
    * Admits a call that gives a subscription a number of slices.
    *
    * @return to be run when the call has ended; null if the call must be retried in a moment
-   * @throws AccessRefusedException when there is no room
+   * @throws AccessRefusedException if a quota is used up
    */
   @Nullable Runnable admit(Permissions who, SubscriptionId group, int slices) {
     int added = slices - log.positions().slicesOf(group).size();

@@ -1,5 +1,9 @@
 package io.raftlog.internal.remote.server;
 
+import io.raftlog.internal.support.RateLimit;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.util.ArrayList;
 import io.raftlog.NodeId;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.ProducerId;
@@ -23,6 +27,8 @@ import java.util.concurrent.TimeUnit;
 final class ProducerReclaimer {
   static final ProducerId CLOCK = ProducerId.internal("clock");
 
+  private static final Logger LOG = LoggerFactory.getLogger(Endpoint.class);
+
   /** The maximum number of evictions in flight. */
   private static final int MAX_EVICTIONS = 256;
 
@@ -42,6 +48,7 @@ final class ProducerReclaimer {
   private final ReplicaBackend log;
   private final Executor thread;
   private final Set<ControlRun.Eviction> inFlight = new HashSet<>();
+  private final RateLimit reports = RateLimit.forWarnings();
   private List<ControlRun.Eviction> evictable = List.of();
 
   /** The principals whose evictions have been selected from the current copy. */
@@ -87,31 +94,41 @@ final class ProducerReclaimer {
   }
 
   /**
-   * Starts to free up to {@code count} of a principal's ids.
+   * Starts to evict the selected ids of a principal, or else waits for a tick.
    *
    * @return true if the call should be retried with a newer copy; false if no id can be freed
    */
-  boolean tryReclaim(Permissions who, long count, long nowNanos) {
-    return (olderMembers().isEmpty() && evict(who, count)) || awaitsTick(who, nowNanos);
+  boolean tryReclaim(Permissions who, List<ControlRun.Eviction> selected, long nowNanos) {
+    return (olderMembers().isEmpty() && evict(who, selected, nowNanos)) || awaitsTick(who, nowNanos);
   }
 
-  private boolean evict(Permissions who, long count) {
-    if (evicting.contains(who.rights().principal())) {
-      return true;
+  private boolean evict(Permissions who, List<ControlRun.Eviction> selected, long nowNanos) {
+    if (selected.isEmpty()) {
+      return false;
     }
-    List<ControlRun.Eviction> oldest =
-        evictable.stream()
-            .filter(run -> who.mayAppend(log.logId(), run.producer().toString()))
-            .limit(count)
-            .toList();
-    for (ControlRun.Eviction run : oldest) {
-      evicting.add(who.rights().principal());
-      if (inFlight.size() < MAX_EVICTIONS && inFlight.add(run)) {
-        var unused =
-            log.append(run).whenCompleteAsync((outcome, thrown) -> inFlight.remove(run), thread);
+    String principal = who.rights().principal();
+    if (evicting.add(principal)) {
+      List<ProducerId> sent = new ArrayList<>();
+      for (ControlRun.Eviction run : selected) {
+        if (inFlight.size() < MAX_EVICTIONS && inFlight.add(run)) {
+          sent.add(run.producer());
+          var unused =
+              log.append(run).whenCompleteAsync((outcome, thrown) -> inFlight.remove(run), thread);
+        }
       }
+      logEvictions(principal, sent, nowNanos);
     }
-    return !oldest.isEmpty();
+    return true;
+  }
+
+  private void logEvictions(String principal, List<ProducerId> ids, long nowNanos) {
+    NodeId node = log.replica().config().core().self();
+    if (!ids.isEmpty() && reports.isDue(nowNanos)) {
+      LOG.info(
+          "node={} log={} evicts unused producer ids, because their principal has reached a quota: principal={} count={} first={}. An evicted id cannot resume at its last sequence; raise max-producers or maxProducers to keep ids longer",
+          node, log.logId(), principal, ids.size(), ids.get(0));
+    }
+    ids.forEach(id -> LOG.debug("node={} log={} evicts producer={}", node, log.logId(), id));
   }
 
   private boolean awaitsTick(Permissions who, long nowNanos) {

@@ -129,7 +129,7 @@ final class QuotaWatch {
     Optional<String> principal = Optional.of(rights.principal());
     List<QuotaStatus> quotas = new ArrayList<>();
     if (rights.allows(Action.APPEND, log.id())) {
-      long used = producers.stream().filter(name -> who.mayAppend(log.id(), name)).count();
+      long used = producers.stream().filter(log.names.ownership(who)::owns).count();
       quotas.add(new QuotaStatus("producers", principal, used, rights.maxProducers()));
     }
     if (rights.allows(Action.SUBSCRIBE, log.id())) {

@@ -1,5 +1,6 @@
 package io.raftlog.internal.remote.server;
 
+import io.raftlog.ClientAccess;
 import io.raftlog.Consistency;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
@@ -63,14 +64,14 @@ final class ServedLog {
   private @Nullable CompletableFuture<?> nextBarrier;
   private final Executor thread;
 
-  ServedLog(Host.Log log, Executor thread, TaskTimer timer) {
+  ServedLog(Host.Log log, ClientAccess access, Executor thread, TaskTimer timer) {
     this.backend = log.backend();
     this.machine = log.machine();
     this.config = backend.replica().config();
     this.thread = thread;
     this.scans = new SharedScans(thread, timer);
     this.tail = new TailWaiters(backend, thread, timer);
-    this.names = new NameQuotas(backend, thread, timer);
+    this.names = new NameQuotas(backend, access, thread, timer);
     this.quotas = new QuotaWatch(this, timer.nowNanos());
     this.inFlight = new Budget(() -> backend.maxWaitingBytes() / 2);
     this.waitingReads = new Budget(() -> config.maxWaitingReads() / 2);
