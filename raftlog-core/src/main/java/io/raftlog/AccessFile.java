@@ -1,12 +1,10 @@
 package io.raftlog;
 
-import java.util.List;
-import io.raftlog.internal.support.TextFiles;
 import io.raftlog.internal.support.RateLimit;
+import io.raftlog.internal.support.TextFiles;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,7 @@
 package io.raftlog;
 
-import java.util.List;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -25,10 +25,10 @@ public interface ClientAccess {
   Optional<ClientRights> authenticate(String token);
 
   /**
-   * Lists the permissions of all principals, so that a principal with a broad pattern such as {@code
-   * *} does not evict the producer ids that another principal's longer prefix matches. {@link
-   * #ofFile} lists the principals of its file. Override this method if the patterns of your own
-   * principals overlap. It is called often, on a network thread, and must not block or throw.
+   * Lists the permissions of all principals, so that a principal with a broad pattern such as
+   * {@code *} does not evict the producer ids that another principal's longer prefix matches.
+   * {@link #ofFile} lists the principals of its file. Override this method if the patterns of your
+   * own principals overlap. It is called often, on a network thread, and must not block or throw.
    *
    * @return the principals; empty by default
    */

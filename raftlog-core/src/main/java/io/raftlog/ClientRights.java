@@ -262,8 +262,8 @@ public final class ClientRights {
   }
 
   /**
-   * Returns how specific the best rule is that allows an action for a name. A producer id belongs to
-   * the principal with the highest value; see {@link #withMaxProducers}.
+   * Returns how specific the best rule is that allows an action for a name. A producer id belongs
+   * to the principal with the highest value; see {@link #withMaxProducers}.
    *
    * @param action the action
    * @param logId the log

@@ -1,20 +1,15 @@
 package io.raftlog.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.raftlog.admin.AdminServer;
 import io.raftlog.admin.internal.Protocol;
 import io.raftlog.tls.CredentialFiles;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,8 +123,7 @@ final class Connection {
     try {
       KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
       trusted.load(null, null);
-      for (Certificate authority :
-          CredentialFiles.readCertificates(Path.of(file))) {
+      for (Certificate authority : CredentialFiles.readCertificates(Path.of(file))) {
         trusted.setCertificateEntry("authority-" + trusted.size(), authority);
       }
       TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");

@@ -1,13 +1,6 @@
 package io.raftlog.tls;
 
-import java.security.cert.X509Certificate;
-import java.util.Set;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -15,15 +8,11 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class PemFiles implements Supplier<TlsKeys> {
   private static final String PKCS8_LABEL = "PRIVATE KEY";
-  private static final List<String> KEY_LABELS = List.of(PKCS8_LABEL, "RSA PRIVATE KEY", "EC PRIVATE KEY");
+  private static final List<String> KEY_LABELS =
+      List.of(PKCS8_LABEL, "RSA PRIVATE KEY", "EC PRIVATE KEY");
 
   private final Path chainFile;
   private final Path keyFile;
@@ -96,7 +86,9 @@ final class PemFiles implements Supplier<TlsKeys> {
     return trusted;
   }
 
-  /** The store stays in memory, so JKS suffices. PKCS12 would spend 100 ms on the empty password. */
+  /**
+   * The store stays in memory, so JKS suffices. PKCS12 would spend 100 ms on the empty password.
+   */
   private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
     KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, null);
@@ -109,9 +101,11 @@ final class PemFiles implements Supplier<TlsKeys> {
         KEY_LABELS.stream()
             .filter(each -> pem.text().contains("-----BEGIN " + each + "-----"))
             .findFirst()
-            .orElseThrow(() -> new IllegalArgumentException(
-                "%s has no line -----BEGIN PRIVATE KEY-----; convert a key in another format with `openssl pkcs8 -topk8 -nocrypt`"
-                    .formatted(keyFile)));
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        "%s has no line -----BEGIN PRIVATE KEY-----; convert a key in another format with `openssl pkcs8 -topk8 -nocrypt`"
+                            .formatted(keyFile)));
     if (!label.equals(PKCS8_LABEL) && pem.text().contains("Proc-Type: 4,ENCRYPTED")) {
       throw new IllegalArgumentException(
           "%s is encrypted; remove its password with `openssl pkcs8 -topk8 -nocrypt`"

@@ -93,11 +93,14 @@ final class LogCopy {
 
   private CompletableFuture<ReadResult> startRead(Executor when) {
     long startNanos = System.nanoTime();
-    CompletableFuture<ReadResult> started =
+    return signalWhenDone(
         CompletableFuture.completedFuture(next)
             .thenComposeAsync(
                 offset -> offset == NOT_STARTED ? findStart() : log.read(offset, options), when)
-            .whenComplete((result, thrown) -> readNanos = System.nanoTime() - startNanos);
+            .whenComplete((result, thrown) -> readNanos = System.nanoTime() - startNanos));
+  }
+
+  private CompletableFuture<ReadResult> signalWhenDone(CompletableFuture<ReadResult> started) {
     var unused = started.whenComplete((result, thrown) -> onReady.run());
     return started;
   }
@@ -125,7 +128,10 @@ final class LogCopy {
     return read.isDone();
   }
 
-  /** Returns the records of the read that has ended, and starts the next read. */
+  /**
+   * Returns the records of the read that has ended, and starts the next read. Returns no records
+   * while the subscription is paused.
+   */
   List<SourceRecord> take() {
     hold.checkPermitted();
     ReadResult result;
@@ -134,11 +140,17 @@ final class LogCopy {
     } catch (CompletionException e) {
       throw handleFailure(Failure.of(e));
     }
+    if (!result.records().isEmpty() && isPaused()) {
+      // Keeps the records, and checks again after the backoff.
+      read = signalWhenDone(CompletableFuture.supplyAsync(() -> result, BACKOFF));
+      return new ArrayList<>();
+    }
     if (result.nextOffset() == next && log.status().leader().isEmpty()) {
       // A member that has lost its majority can still answer reads.
       throw retryOrFail("cannot copy log %s: it has no leader".formatted(log.id()), null);
     }
     outageNanos = 0;
+    long first = next == NOT_STARTED ? result.nextOffset() : next;
     next = result.nextOffset();
     read = startRead(Runnable::run);
     String formation = SourceOffset.formationOf(log);
@@ -146,10 +158,15 @@ final class LogCopy {
         result.records().stream()
             .filter(record -> !DeadLetter.isReplayForOtherGroup(record, subscription))
             .toList();
-    hold.onRead(copied, next);
+    hold.onRead(first, copied, next);
     return copied.stream()
         .map(record -> convert(record, formation))
         .collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  private boolean isPaused() {
+    return log.groups().stream()
+        .anyMatch(group -> group.isPaused() && group.name().equals(subscription));
   }
 
   private ConnectException handleFailure(Failure failure) {

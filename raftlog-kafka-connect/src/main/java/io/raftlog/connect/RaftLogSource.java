@@ -8,7 +8,6 @@ import java.util.Objects;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
-import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.ExactlyOnceSupport;
 import org.apache.kafka.connect.source.SourceConnector;
 import org.apache.kafka.connect.util.ConnectorUtils;
@@ -73,15 +72,14 @@ public final class RaftLogSource extends SourceConnector {
     return tasks;
   }
 
+  /**
+   * Moves the subscriptions to the new offsets, before Connect stores them. A log whose offset is
+   * reset starts again at its first retained record.
+   */
   @Override
   public boolean alterOffsets(
       Map<String, String> settings, Map<Map<String, ?>, Map<String, ?>> offsets) {
-    offsets.forEach(
-        (partition, offset) -> {
-          if (SourceOffset.parse(offset).isPresent() && !SourceOffset.isPartition(partition)) {
-            throw new ConnectException("a partition must be {\"log\": NAME}, but was " + partition);
-          }
-        });
+    new OffsetChange(new SourceConfig(settings), offsets).apply();
     return true;
   }
 

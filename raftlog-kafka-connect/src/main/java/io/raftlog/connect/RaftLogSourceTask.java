@@ -5,19 +5,22 @@ import io.raftlog.RaftLogClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Copies some of a connector's logs. Connect creates this class, and calls it from the task's
- * thread.
+ * thread, except for {@link #commitRecord}.
  */
 public final class RaftLogSourceTask extends SourceTask {
   private static final long HOLD_INTERVAL_SECONDS = 2;
@@ -31,6 +34,8 @@ public final class RaftLogSourceTask extends SourceTask {
             thread.setDaemon(true);
             return thread;
           });
+  private final Map<Map<String, ?>, RetentionHold> holdsByPartition = new ConcurrentHashMap<>();
+  private volatile boolean toleratesErrors;
   private @Nullable RaftLogClient client;
 
   /** Creates a task that has not been started. */
@@ -44,6 +49,7 @@ public final class RaftLogSourceTask extends SourceTask {
   @Override
   public void start(Map<String, String> settings) {
     SourceConfig config = new SourceConfig(settings);
+    toleratesErrors = config.toleratesErrors();
     client = config.connect();
     for (String name : config.logs()) {
       Supplier<Optional<SourceOffset>> stored =
@@ -52,6 +58,7 @@ public final class RaftLogSourceTask extends SourceTask {
                   context.offsetStorageReader().offset(SourceOffset.partition(name)));
       RaftLog log = client.log(name);
       RetentionHold hold = new RetentionHold(log, config.subscription(), stored);
+      holdsByPartition.put(SourceOffset.partition(name), hold);
       copies.add(new LogCopy(log, config, hold, stored.get(), finishedReads::release));
       var unused =
           holds.scheduleWithFixedDelay(
@@ -73,6 +80,21 @@ public final class RaftLogSourceTask extends SourceTask {
     copies.remove(ready);
     copies.add(ready);
     return ready.take();
+  }
+
+  /**
+   * Learns what became of a record. Connect passes no metadata for a record that a transform has
+   * dropped, but with {@code errors.tolerance=all} also for a record that has failed.
+   */
+  @Override
+  public void commitRecord(SourceRecord record, @Nullable RecordMetadata metadata) {
+    RetentionHold hold = Objects.requireNonNull(holdsByPartition.get(record.sourcePartition()));
+    long offset = SourceOffset.offsetOf(record);
+    if (metadata != null) {
+      hold.onAcknowledged(offset);
+    } else if (!toleratesErrors) {
+      hold.onDropped(offset);
+    }
   }
 
   @Override

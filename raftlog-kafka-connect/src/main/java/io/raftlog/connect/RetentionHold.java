@@ -5,7 +5,6 @@ import io.raftlog.LogRecord;
 import io.raftlog.RaftLog;
 import io.raftlog.internal.handles.ExportSubscription;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -19,26 +18,24 @@ import org.slf4j.LoggerFactory;
  * Keeps a subscription at the offset that Connect has stored, which holds back retention and shows
  * the lag. Thread-safe.
  *
- * <p>It does not follow {@code SourceTask.commitRecord}, because without transactions that call
- * comes before the offset is stored.
+ * <p>It does not move to the records that Kafka acknowledges, because without transactions an
+ * acknowledgement comes before the offset is stored. It moves beyond the stored offset only across
+ * an unbroken range of {@link SkippedOffsets}, because an earlier record may still be in flight
+ * when Connect drops a later record.
  */
 final class RetentionHold {
   private static final Logger LOG = LoggerFactory.getLogger(RetentionHold.class);
-
-  /** Offsets that hold nothing to copy, such as snapshots. The end is exclusive. */
-  private record Skipped(long fromOffset, long toOffset) {}
 
   private final RaftLog log;
   private final String name;
   private final ExportSubscription subscription;
   private final Supplier<Optional<SourceOffset>> storedOffset;
+  private final SkippedOffsets skipped = new SkippedOffsets();
 
   /** Replaces the stored offset until Connect has stored one. */
   private volatile long initialOffset;
 
-  /** What the task has read since the last record that it copied; null before the start. */
-  private volatile @Nullable Skipped skipped;
-
+  private volatile boolean isStarted;
   private volatile @Nullable AccessRefusedException refusal;
 
   RetentionHold(RaftLog log, String name, Supplier<Optional<SourceOffset>> storedOffset) {
@@ -65,20 +62,31 @@ final class RetentionHold {
   private long startAt(long offset) {
     long first = subscription.resumeOffset(offset);
     initialOffset = offset;
-    skipped = new Skipped(offset, first);
+    skipped.add(offset, first);
+    isStarted = true;
     return first;
   }
 
-  /**
-   * Notes which records of a read are copied, and where the read ended. Called by the task's
-   * thread.
-   */
-  void onRead(List<LogRecord> copied, long nextOffset) {
-    long from =
-        copied.isEmpty()
-            ? Objects.requireNonNull(skipped).fromOffset()
-            : copied.get(copied.size() - 1).offset() + 1;
-    skipped = new Skipped(from, nextOffset);
+  /** Records which offsets of a read are not passed to Connect. The end is exclusive. */
+  void onRead(long fromOffset, List<LogRecord> copied, long toOffset) {
+    long next = fromOffset;
+    for (LogRecord record : copied) {
+      if (next < record.offset()) {
+        skipped.add(next, record.offset());
+      }
+      next = record.offset() + 1;
+    }
+    skipped.add(next, toOffset);
+  }
+
+  /** Records that a transform has dropped a record. */
+  void onDropped(long offset) {
+    skipped.add(offset, offset + 1);
+  }
+
+  /** Records that Kafka has acknowledged a record. */
+  void onAcknowledged(long offset) {
+    skipped.forgetBefore(offset);
   }
 
   /**
@@ -100,13 +108,13 @@ final class RetentionHold {
    * Blocks, and only logs a failure, since the next call retries.
    */
   void advance() {
-    Skipped range = skipped;
-    if (range == null) {
+    if (!isStarted) {
       return;
     }
     try {
       long next = storedOffset.get().map(SourceOffset::next).orElse(initialOffset);
-      subscription.tryMove(next, next == range.fromOffset() ? range.toOffset() : next).get();
+      skipped.forgetBefore(next);
+      subscription.tryMove(next, skipped.endOfRangeAt(next)).get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | RuntimeException e) {

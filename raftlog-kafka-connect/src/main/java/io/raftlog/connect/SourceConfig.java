@@ -1,13 +1,10 @@
 package io.raftlog.connect;
 
-import io.raftlog.tls.CredentialFiles;
 import io.raftlog.RaftLogClient;
 import io.raftlog.netty.NettyClients;
 import io.raftlog.netty.NettyDialer;
+import io.raftlog.tls.CredentialFiles;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +89,11 @@ final class SourceConfig extends AbstractConfig {
   long retryTimeoutMillis() {
     long millis = getLong(RETRY_TIMEOUT);
     return millis < 0 ? Long.MAX_VALUE : millis;
+  }
+
+  /** Whether Connect skips a record that it cannot transform, convert or send. */
+  boolean toleratesErrors() {
+    return "all".equalsIgnoreCase(String.valueOf(originals().get("errors.tolerance")).strip());
   }
 
   String topic(String log) {

@@ -2,8 +2,10 @@ package io.raftlog.connect;
 
 import io.raftlog.RaftLog;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,11 @@ record SourceOffset(long next, @Nullable String formation) {
 
   static Map<String, Object> format(long next, String formation) {
     return Map.of("next", next, "formation", formation);
+  }
+
+  /** Returns the offset in its log of a record that this connector has created. */
+  static long offsetOf(SourceRecord record) {
+    return (Long) Objects.requireNonNull(record.sourceOffset().get("next")) - 1;
   }
 
   /** Returns a log's formation id, which a client knows after its first response. */

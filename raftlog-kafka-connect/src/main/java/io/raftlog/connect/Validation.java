@@ -11,6 +11,7 @@ import io.raftlog.netty.NettyClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigValue;
 
@@ -44,23 +46,50 @@ final class Validation {
     if (isValid()) {
       check(new SourceConfig(properties));
     }
-    List.of("key.converter", "value.converter", "header.converter").forEach(this::checkConverter);
+    List.of("key", "value", "header").forEach(this::checkConverter);
     return new Config(List.copyOf(values.values()));
   }
 
-  private void checkConverter(String key) {
+  private void checkConverter(String part) {
+    String key = part + ".converter";
     String converter = valueOf(key);
     if (converter.isEmpty()) {
       reject(
           key,
           "set %s to %s; the worker's default converter may turn the bytes into Base64"
               .formatted(key, BYTE_CONVERTER));
-    } else if (UNSUITABLE.matcher(converter).matches() && valueOf("transforms").isEmpty()) {
+    } else if (UNSUITABLE.matcher(converter).matches()
+        && transformTypes().noneMatch(type -> mayChange(type, part))) {
       reject(
           key,
-          "%s does not keep a record's bytes; set %s to %s, or add a transform that parses them"
-              .formatted(converter, key, BYTE_CONVERTER));
+          "%s does not keep a record's bytes; set %s to %s, or add a transform that parses the %s"
+              .formatted(converter, key, BYTE_CONVERTER, part));
     }
+  }
+
+  private Stream<String> transformTypes() {
+    return Stream.of(valueOf("transforms").split(",", -1))
+        .filter(alias -> !alias.isBlank())
+        .map(alias -> valueOf("transforms.%s.type".formatted(alias.strip())));
+  }
+
+  /** Whether a transform may give the key, the value or a header a type other than bytes. */
+  private static boolean mayChange(String transform, String part) {
+    String name = transform.replace("org.apache.kafka.connect.transforms.", "");
+    return switch (name) {
+      case "RegexRouter",
+          "TimestampRouter",
+          "Filter",
+          "DropHeaders",
+          "SetSchemaMetadata$Key",
+          "SetSchemaMetadata$Value" ->
+          false;
+      case "InsertHeader", "HeaderFrom$Key", "HeaderFrom$Value" -> part.equals("header");
+      case "ValueToKey" -> part.equals("key");
+      // Kafka's other transforms name their part. An unknown transform may change any part.
+      default ->
+          !name.matches("\\w+\\$(Key|Value)") || name.toLowerCase(Locale.ROOT).endsWith(part);
+    };
   }
 
   private String valueOf(String key) {

@@ -33,14 +33,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.common.metrics.PluginMetrics;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -72,6 +76,7 @@ class RaftLogSourceTest implements SourceTaskContext, OffsetStorageReader {
   private final Map<String, String> settings = new HashMap<>();
   private RaftLogSourceTask task = new RaftLogSourceTask();
   private volatile Map<String, Object> stored;
+  private final AtomicInteger offsetReads = new AtomicInteger();
 
   private void startMember() {
     node =
@@ -142,6 +147,7 @@ class RaftLogSourceTest implements SourceTaskContext, OffsetStorageReader {
 
   @Override
   public <T> Map<String, Object> offset(Map<String, T> partition) {
+    offsetReads.incrementAndGet();
     return stored;
   }
 
@@ -494,6 +500,144 @@ class RaftLogSourceTest implements SourceTaskContext, OffsetStorageReader {
     assertThat(connector.taskConfigs(5))
         .extracting(each -> each.get("raftlog.logs"))
         .containsExactly("a", "b");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RegexRouter, key value header",
+    "org.apache.kafka.connect.transforms.Filter, key value header",
+    "org.apache.kafka.connect.transforms.HoistField$Value, key header",
+    "org.apache.kafka.connect.transforms.Cast$Key, value header",
+    "org.apache.kafka.connect.transforms.InsertHeader, key value",
+    "com.example.Parse$Value, ''"
+  })
+  void shouldCheckTheConverterOfEachPartThatStaysBytes(String transform, String rejected) {
+    settings.put("transforms", "route, other");
+    settings.put("transforms.route.type", "org.apache.kafka.connect.transforms.TimestampRouter");
+    settings.put("transforms.other.type", transform);
+    List<String> parts = List.of("key", "value", "header");
+    parts.forEach(part -> settings.put(part + ".converter", "StringConverter"));
+
+    assertThat(errors().keySet())
+        .containsExactlyInAnyOrderElementsOf(
+            parts.stream().filter(rejected::contains).map(part -> part + ".converter").toList());
+  }
+
+  private void alterOffset(Map<String, ?> offset) {
+    new RaftLogSource()
+        .alterOffsets(settings, Collections.singletonMap(Map.of("log", "orders"), offset));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldStartAtTheFirstRetainedRecordAfterAReset(boolean hadStoredOffset) throws Exception {
+    log.subscription("connect/copy").join().commit(3).join();
+    log.trimBefore(1).join();
+
+    for (int request = 0; request < 2; request++) {
+      if (hadStoredOffset) {
+        alterOffset(null);
+      } else {
+        new RaftLogSource().alterOffsets(settings, Map.of());
+      }
+    }
+
+    assertThat(startAndPoll(2))
+        .extracting(SourceRecord::value)
+        .containsExactly(bytes("b"), bytes("c"));
+  }
+
+  @Test
+  void shouldMoveTheSubscriptionOnlyToARetainedOffset() {
+    alterOffset(Map.of("next", 3));
+    awaitCommitted(3);
+    alterOffset(offsetAt(2));
+    awaitCommitted(2);
+    log.trimBefore(1).join();
+
+    assertThatThrownBy(() -> alterOffset(Map.of("next", 0))).hasMessageContaining("from 1 to 3");
+    assertThatThrownBy(() -> alterOffset(Map.of("next", 4))).hasMessageContaining("from 1 to 3");
+    assertThatThrownBy(() -> alterOffset(Map.of("next", 1, "formation", "other")))
+        .hasMessageContaining("omit it");
+    awaitCommitted(2);
+  }
+
+  @Test
+  void shouldResetALogThatIsNoLongerCopiedWithoutContactingTheCluster() {
+    endpoint.close();
+
+    assertThat(
+            new RaftLogSource()
+                .alterOffsets(settings, Collections.singletonMap(Map.of("log", "deleted"), null)))
+        .isTrue();
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldFailAResetIfTheClusterIsUnreachable() {
+    endpoint.close();
+
+    assertThatThrownBy(() -> alterOffset(null))
+        .isExactlyInstanceOf(ConnectException.class)
+        .hasMessageContaining("offsets are unchanged");
+  }
+
+  /** Waits until the task has applied the stored offset to its subscription at least once. */
+  private void awaitHold() {
+    int before = offsetReads.get();
+    await().atMost(SOON).until(() -> offsetReads.get() >= before + 2);
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldCommitPastDroppedRecordsOnlyWhenKafkaHasTheRecordsBeforeThem() throws Exception {
+    List<SourceRecord> records = startAndPoll(3);
+    task.commitRecord(records.get(2), null);
+    task.commitRecord(records.get(1), null);
+    awaitHold();
+    awaitCommitted(0);
+
+    task.commitRecord(
+        records.get(0), new RecordMetadata(new TopicPartition("t", 0), 0, 0, 0, 0, 0));
+    stored = offsetAt(1);
+
+    awaitCommitted(3);
+    task.stop();
+    log.trimBefore(3).join();
+    log.append("p", 3, bytes("d")).join();
+    assertThat(startAndPoll(1)).extracting(SourceRecord::value).containsExactly(bytes("d"));
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldNotCommitPastRecordsThatMayHaveFailed() throws Exception {
+    settings.put("errors.tolerance", "ALL");
+
+    startAndPoll(3).forEach(record -> task.commitRecord(record, null));
+
+    awaitHold();
+    awaitCommitted(0);
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldCopyNothingWhileItsSubscriptionIsPaused() throws Exception {
+    startAndPoll(3);
+    log.pause("connect/copy").join();
+    log.append("p", 3, bytes("d")).join();
+    for (int poll = 0; poll < 3; poll++) {
+      assertThat(task.poll()).isNullOrEmpty();
+    }
+    task.stop();
+    stored = offsetAt(3);
+    startAndPoll(0);
+    for (int poll = 0; poll < 3; poll++) {
+      assertThat(task.poll()).isNullOrEmpty();
+    }
+
+    log.resume("connect/copy").join();
+
+    assertThat(poll(1)).extracting(SourceRecord::value).containsExactly(bytes("d"));
   }
 
   @Test

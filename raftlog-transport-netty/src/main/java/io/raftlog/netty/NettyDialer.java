@@ -1,6 +1,5 @@
 package io.raftlog.netty;
 
-import io.raftlog.tls.CredentialFiles;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.socket.SocketChannel;
@@ -14,11 +13,10 @@ import io.raftlog.netty.address.LastKnownHosts;
 import io.raftlog.netty.address.UncachedLookup;
 import io.raftlog.spi.ClientChannel;
 import io.raftlog.spi.ClientDialer;
-import java.io.ByteArrayInputStream;
+import io.raftlog.tls.CredentialFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;

@@ -104,7 +104,8 @@ class CredentialFilesTest {
   @Test
   void shouldReadAPkcs7Bundle() throws Exception {
     List<X509Certificate> chain = MEMBER.getCertificatePathList();
-    byte[] der = CertificateFactory.getInstance("X.509").generateCertPath(chain).getEncoded("PKCS7");
+    byte[] der =
+        CertificateFactory.getInstance("X.509").generateCertPath(chain).getEncoded("PKCS7");
     String text =
         "-----BEGIN PKCS7-----\n%s\n-----END PKCS7-----\n"
             .formatted(Base64.getMimeEncoder().encodeToString(der));

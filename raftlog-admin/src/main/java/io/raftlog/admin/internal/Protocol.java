@@ -1,8 +1,8 @@
 package io.raftlog.admin.internal;
 
-import io.raftlog.tls.CredentialFiles;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
+import io.raftlog.tls.CredentialFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,11 +1,10 @@
 package io.raftlog.netty.address;
 
-import java.nio.charset.StandardCharsets;
-import java.util.regex.Pattern;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * are not, so a different capitalization reaches the operating system. If that lookup fails, the
  * name is resolved as it was configured.
  *
- * <p>musl compares the names in {@code /etc/hosts} case-sensitively, and would send another spelling
- * to DNS, which may return a different address. So {@code localhost} and the names in that file keep
- * their spelling.
+ * <p>musl compares the names in {@code /etc/hosts} case-sensitively, and would send another
+ * spelling to DNS, which may return a different address. So {@code localhost} and the names in that
+ * file keep their spelling.
  *
  * <p>A short name has few spellings. They are spread evenly over the cache's lifetime, so that a
  * burst of reconnects cannot fill all of them with the same outdated answer.
@@ -69,7 +69,8 @@ public final class UncachedLookup implements HostLookup {
    *     directly
    * @param systemHostsFile the operating system's hosts file, which need not exist
    */
-  UncachedLookup(HostLookup cached, @Nullable Path hostsFile, Path systemHostsFile, LongSupplier clock) {
+  UncachedLookup(
+      HostLookup cached, @Nullable Path hostsFile, Path systemHostsFile, LongSupplier clock) {
     this.systemHostsFile = systemHostsFile;
     this.cached = cached;
     this.hostsFile = hostsFile;

@@ -1,6 +1,5 @@
 package io.raftlog.examples.deploy;
 
-import io.raftlog.tls.CredentialFiles;
 import io.raftlog.ClientAccess;
 import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
@@ -13,9 +12,9 @@ import io.raftlog.netty.NettyDialer;
 import io.raftlog.netty.NettyTransport;
 import io.raftlog.rocksdb.RocksDbStorage;
 import io.raftlog.tls.Certificates;
+import io.raftlog.tls.CredentialFiles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;

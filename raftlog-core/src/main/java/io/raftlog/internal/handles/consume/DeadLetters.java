@@ -1,6 +1,5 @@
 package io.raftlog.internal.handles.consume;
 
-import java.util.function.BiFunction;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.AppendResult;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

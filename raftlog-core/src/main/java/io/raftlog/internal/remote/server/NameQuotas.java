@@ -1,7 +1,7 @@
 package io.raftlog.internal.remote.server;
 
-import io.raftlog.ClientAccess;
 import io.raftlog.AccessRefusedException;
+import io.raftlog.ClientAccess;
 import io.raftlog.ClientRights;
 import io.raftlog.NodeId;
 import io.raftlog.internal.format.entry.ClientNonces;
@@ -203,9 +203,10 @@ final class NameQuotas {
   }
 
   /**
-   * Returns how many more ids the table can give to a principal that has {@code own} of its {@code tableIds}. Once 75%
-   * of the table is used, the ids of members and the closed ids of other principals must not lock a
-   * principal out. It may then hold as many ids as remain free, and at least 1% of the table.
+   * Returns how many more ids the table can give to a principal that has {@code own} of its {@code
+   * tableIds}. Once 75% of the table is used, the ids of members and the closed ids of other
+   * principals must not lock a principal out. It may then hold as many ids as remain free, and at
+   * least 1% of the table.
    */
   private long commonRoom(long own, int tableIds) {
     int maxProducers = log.settings().maxProducers();

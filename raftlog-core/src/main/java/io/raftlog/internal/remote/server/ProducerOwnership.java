@@ -29,13 +29,15 @@ final class ProducerOwnership {
 
   boolean owns(String producer) {
     int own = specificity(who.rights(), producer);
-    return who.mayAppend(logId, producer) && others.stream().noneMatch(other -> specificity(other, producer) > own);
+    return who.mayAppend(logId, producer)
+        && others.stream().noneMatch(other -> specificity(other, producer) > own);
   }
 
   /** The id of a dead-letter producer is also matched by the pattern of its consumer group. */
   private int specificity(ClientRights rights, String producer) {
     int ofGroup =
-        DeadLetters.sourceOf(producer, (log, group) -> rights.specificity(Action.SUBSCRIBE, log, group))
+        DeadLetters.sourceOf(
+                producer, (log, group) -> rights.specificity(Action.SUBSCRIBE, log, group))
             .orElse(-1);
     return Math.max(ofGroup, rights.specificity(Action.APPEND, logId, producer));
   }

@@ -1,19 +1,19 @@
 package io.raftlog.internal.remote.server;
 
-import io.raftlog.internal.support.RateLimit;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.ArrayList;
 import io.raftlog.NodeId;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.handles.ReplicaBackend;
 import io.raftlog.internal.replica.port.FeatureLevels;
+import io.raftlog.internal.support.RateLimit;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Frees producer ids for a principal that has reached a quota, before {@link NameQuotas} rejects
@@ -99,7 +99,8 @@ final class ProducerReclaimer {
    * @return true if the call should be retried with a newer copy; false if no id can be freed
    */
   boolean tryReclaim(Permissions who, List<ControlRun.Eviction> selected, long nowNanos) {
-    return (olderMembers().isEmpty() && evict(who, selected, nowNanos)) || awaitsTick(who, nowNanos);
+    return (olderMembers().isEmpty() && evict(who, selected, nowNanos))
+        || awaitsTick(who, nowNanos);
   }
 
   private boolean evict(Permissions who, List<ControlRun.Eviction> selected, long nowNanos) {
@@ -126,7 +127,11 @@ final class ProducerReclaimer {
     if (!ids.isEmpty() && reports.isDue(nowNanos)) {
       LOG.info(
           "node={} log={} evicts unused producer ids, because their principal has reached a quota: principal={} count={} first={}. An evicted id cannot resume at its last sequence; raise max-producers or maxProducers to keep ids longer",
-          node, log.logId(), principal, ids.size(), ids.get(0));
+          node,
+          log.logId(),
+          principal,
+          ids.size(),
+          ids.get(0));
     }
     ids.forEach(id -> LOG.debug("node={} log={} evicts producer={}", node, log.logId(), id));
   }

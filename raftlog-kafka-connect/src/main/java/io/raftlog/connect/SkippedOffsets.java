@@ -1,0 +1,38 @@
+package io.raftlog.connect;
+
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The offsets of one log that will never reach Kafka: snapshots, timers, other groups' replayed
+ * records, and records that a transform has dropped. Connect stores no offset for them.
+ * Thread-safe.
+ */
+final class SkippedOffsets {
+  /** Maps the first offset of each unbroken range to its end, which is exclusive. */
+  private final TreeMap<Long, Long> ranges = new TreeMap<>();
+
+  /** Adds a range that overlaps no earlier range. Ranges may be added in any order. */
+  synchronized void add(long fromOffset, long toOffset) {
+    if (fromOffset < toOffset) {
+      Map.Entry<Long, Long> before = ranges.lowerEntry(fromOffset);
+      Long endOfNext = ranges.remove(toOffset);
+      ranges.put(
+          before != null && before.getValue() == fromOffset ? before.getKey() : fromOffset,
+          endOfNext == null ? toOffset : endOfNext);
+    }
+  }
+
+  /**
+   * Forgets the ranges that begin before an offset, which the stored offset has reached or will
+   * reach.
+   */
+  synchronized void forgetBefore(long offset) {
+    ranges.headMap(offset).clear();
+  }
+
+  /** Returns the end of the range that begins at an offset, or that offset if there is no range. */
+  synchronized long endOfRangeAt(long offset) {
+    return ranges.getOrDefault(offset, offset);
+  }
+}
