@@ -63,7 +63,7 @@ public final class RaftLogJdbcAutoConfiguration {
   @DependsOnDatabaseInitialization
   ListenerTransactions raftLogListenerTransactions(
       ApplicationDatabase database, BeanFactory beans, AddedProperties added) {
-    return new SpringTransactions(database, beans, added.jdbc().listenerThreads());
+    return new SpringTransactions(database, beans, added.jdbc());
   }
 
   @Bean

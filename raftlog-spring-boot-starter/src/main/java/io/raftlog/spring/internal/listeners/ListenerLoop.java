@@ -4,6 +4,7 @@ import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.ConsumerStatus;
 import io.raftlog.DeadLetter;
+import io.raftlog.ExternalStore;
 import io.raftlog.LogRecord;
 import io.raftlog.NodeClosedException;
 import io.raftlog.OffsetTrimmedException;
@@ -128,13 +129,14 @@ public final class ListenerLoop implements Runnable {
   }
 
   private ConsumerFeed consume(RaftLog log, ListenerTransactions transactions) {
-    ConsumeOptions options = transactions.limit(listener.options(retries));
+    ConsumeOptions options = transactions.configure(listener.options(retries));
     var handler =
         transactions.wrap(
             log, listener.subscription(), options, records -> calls.invoke(records, transactions));
     return log.consumeBatches(
         listener.subscription(),
-        options,
+        // The lambda below hides that the handler also checks the database for lost commits.
+        handler instanceof ExternalStore store ? options.withStore(store) : options,
         records -> {
           allAttached.get(); // This listener may append to the logs of the other listeners.
           calls.handle(records, handler);

@@ -22,8 +22,8 @@ public interface ListenerTransactions {
     action.run();
   }
 
-  /** Limits a listener's threads, because each transaction occupies a pooled connection. */
-  default ConsumeOptions limit(ConsumeOptions options) {
+  /** Applies the settings under {@code raftlog.jdbc} to a listener's options. */
+  default ConsumeOptions configure(ConsumeOptions options) {
     return options;
   }
 

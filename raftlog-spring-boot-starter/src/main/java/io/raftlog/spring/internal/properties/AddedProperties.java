@@ -1,5 +1,6 @@
 package io.raftlog.spring.internal.properties;
 
+import io.raftlog.StoreTracking;
 import io.raftlog.spring.RaftLogListener.UnknownTypes;
 import io.raftlog.spring.RaftLogProperties;
 import java.time.Duration;
@@ -60,11 +61,15 @@ public record AddedProperties(
    *     ends it.
    * @param listenerThreads Maximum number of concurrent transactions of each transactional listener
    *     on this instance.
+   * @param storeTracking For which transactional listeners the log records what the database has
+   *     committed, so that lost commits block the listener: auto (new consumer groups), on
+   *     (existing groups too) or off. Members cannot be downgraded afterwards.
    */
   public record Jdbc(
       @DefaultValue("embedded") InitializeSchema initializeSchema,
       @DefaultValue("30s") Duration idleTimeout,
-      @DefaultValue("4") int listenerThreads) {
+      @DefaultValue("4") int listenerThreads,
+      @DefaultValue("auto") StoreTracking storeTracking) {
     public Jdbc {
       Assert.isTrue(
           listenerThreads >= 1, "listener-threads must be at least 1, but was " + listenerThreads);

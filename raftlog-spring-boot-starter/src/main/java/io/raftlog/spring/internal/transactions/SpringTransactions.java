@@ -8,6 +8,7 @@ import io.raftlog.RetryLaterException;
 import io.raftlog.jdbc.Transactions;
 import io.raftlog.spring.internal.listeners.ListenerMethod;
 import io.raftlog.spring.internal.listeners.ListenerTransactions;
+import io.raftlog.spring.internal.properties.AddedProperties;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -62,12 +63,13 @@ public final class SpringTransactions implements ListenerTransactions {
   private final ApplicationDatabase database;
   private final BeanFactory beans;
   private final PlatformTransactionManager manager;
-  private final int maxThreads;
+  private final AddedProperties.Jdbc settings;
 
-  public SpringTransactions(ApplicationDatabase database, BeanFactory beans, int maxThreads) {
+  public SpringTransactions(
+      ApplicationDatabase database, BeanFactory beans, AddedProperties.Jdbc settings) {
     this.database = database;
     this.beans = beans;
-    this.maxThreads = maxThreads;
+    this.settings = settings;
     manager = beans.getBean(PlatformTransactionManager.class);
   }
 
@@ -98,8 +100,11 @@ public final class SpringTransactions implements ListenerTransactions {
   }
 
   @Override
-  public ConsumeOptions limit(ConsumeOptions options) {
-    return options.withThreads(Math.min(options.threads(), maxThreads));
+  public ConsumeOptions configure(ConsumeOptions options) {
+    // Each transaction occupies a pooled connection.
+    return options
+        .withThreads(Math.min(options.threads(), settings.listenerThreads()))
+        .withStoreTracking(settings.storeTracking());
   }
 
   @Override
