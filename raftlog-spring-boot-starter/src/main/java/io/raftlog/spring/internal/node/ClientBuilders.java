@@ -13,11 +13,11 @@ import io.raftlog.spring.RaftLogProperties;
 import io.raftlog.spring.internal.StartFailure;
 import io.raftlog.spring.internal.properties.AddedProperties;
 import io.raftlog.spring.internal.tls.BundleCertificates;
+import io.raftlog.tls.CredentialFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,14 +175,15 @@ public final class ClientBuilders {
       return () -> token;
     }
     Path path = Path.of(Objects.requireNonNull(file));
-    Assert.isTrue(
-        !read(prefix, path).isEmpty(), "%s.token-file %s is empty".formatted(prefix, path));
+    read(prefix, path);
     return () -> read(prefix, path);
   }
 
   private static String read(String prefix, Path tokenFile) {
     try {
-      return Files.readString(tokenFile).replace("\uFEFF", "").strip();
+      return CredentialFiles.readToken(tokenFile);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("%s.token-file: %s".formatted(prefix, e.getMessage()), e);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read %s.token-file: %s".formatted(prefix, e), e);
     }
