@@ -5,6 +5,7 @@ import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.GroupsView;
 import io.raftlog.admin.internal.LetterHold;
 import io.raftlog.admin.internal.NodeView;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Describes the consumer groups' backlog. Its warnings never change an exit code. */
 final class GroupReport {
+  /** Five times Connect's default interval for storing offsets. */
+  private static final Duration CONNECTOR_LAG = Duration.ofMinutes(5);
+
   private final GroupsView view;
   private final List<String> gaps;
 
@@ -111,7 +115,7 @@ final class GroupReport {
             remedy);
   }
 
-  private static Optional<String> idleWarning(GroupsView.Group group, List<NodeView.Log> replicas) {
+  static Optional<String> idleWarning(GroupsView.Group group, List<NodeView.Log> replicas) {
     long lag =
         replicas.stream()
             .flatMap(log -> log.subscriptions().stream())
@@ -128,6 +132,15 @@ final class GroupReport {
                   Values.count(lag, "record"),
                   Values.word(group.log()),
                   Values.word(group.name())));
+    }
+    if (group.name().startsWith("connect/")) {
+      // A connector is not listed as a consumer, and lags until Connect has stored its offsets.
+      return Optional.ofNullable(group.lagMillis())
+          .filter(millis -> millis > CONNECTOR_LAG.toMillis())
+          .map(
+              millis ->
+                  "%s lags by %s, of which the oldest is more than %s minutes old. Unless its Kafka connector is catching up, check the connector's status in Connect. If the connector was deleted, run `raftlog subscriptions remove`"
+                      .formatted(subject, Values.count(lag, "record"), CONNECTOR_LAG.toMinutes()));
     }
     boolean hasConsumer =
         replicas.stream()

@@ -456,6 +456,8 @@ class RepairCommandsTest {
 
     awaitAllAt(3);
     assertThat(shell.ok("status")).contains("Healthy");
+    log.subscription("connect/copy").join().close();
+    assertThat(shell.ok("status")).contains("Healthy").doesNotContain("WARNING");
     log.subscription("retired").join().close();
     assertThat(shell.ok("status")).contains("lags by 3 records and has no consumer");
     log.subscription("outbox/old").join().close();
