@@ -101,8 +101,12 @@ final class Deployment implements AutoCloseable {
     start("broker", kafka, "kafka.Kafka", settings);
   }
 
-  /** Starts a worker that halts at one of the {@link KillPoints}. */
+  /** Starts a worker with exactly-once support, which halts at one of the {@link KillPoints}. */
   Process startWorker(String killPoint) throws IOException {
+    return startWorker(killPoint, true);
+  }
+
+  Process startWorker(String killPoint, boolean isExactlyOnce) throws IOException {
     String settings =
         write(
             "worker",
@@ -112,7 +116,8 @@ final class Deployment implements AutoCloseable {
         plugin.path=../../raftlog-kafka-connect/target/plugin
         plugin.discovery=service_load
         group.id=workers
-        exactly.once.source.support=enabled
+        exactly.once.source.support=%s
+        offset.flush.interval.ms=500
         key.converter=org.apache.kafka.connect.json.JsonConverter
         value.converter=org.apache.kafka.connect.json.JsonConverter
         config.storage.topic=configs
@@ -127,7 +132,7 @@ final class Deployment implements AutoCloseable {
         heartbeat.interval.ms=1000
         scheduled.rebalance.max.delay.ms=0
         """
-                .formatted(broker, rest));
+                .formatted(broker, rest, isExactlyOnce ? "enabled" : "disabled"));
     return start(
         "worker",
         kafka.with("-Dkill=" + killPoint),

@@ -5,14 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.Gson;
+import com.google.gson.reflect.TypeToken;
 import io.raftlog.Message;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogClient;
+import io.raftlog.SubscriptionStatus;
 import io.raftlog.netty.NettyClients;
 import java.io.File;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,11 +24,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -81,13 +83,13 @@ class KafkaConnectIT {
   }
 
   private Map<String, String> settings(String log) throws IOException {
-    Properties sample = new Properties();
-    sample.load(
-        new StringReader(
-            Files.readString(Path.of("../../docs/use/kafka-connect.md"))
-                .split("```(properties)?\n", -1)[2]));
-    Map<String, String> settings = new HashMap<>();
-    sample.forEach((key, value) -> settings.put((String) key, (String) value));
+    String sample =
+        Files.readString(Path.of("../../docs/use/kafka-connect.md")).split("```json\n", -1)[1];
+    Map<String, String> settings =
+        new Gson()
+            .fromJson(
+                sample.substring(0, sample.indexOf("```")),
+                new TypeToken<HashMap<String, String>>() {});
     settings.remove("raftlog.ca.file");
     settings.putAll(
         Map.of(
@@ -140,7 +142,11 @@ class KafkaConnectIT {
   }
 
   private List<ConsumerRecord<byte[], byte[]>> readAll(String isolation) {
-    TopicPartition topic = new TopicPartition("shop.orders", 0);
+    return readAll("shop.orders", isolation);
+  }
+
+  private List<ConsumerRecord<byte[], byte[]>> readAll(String name, String isolation) {
+    TopicPartition topic = new TopicPartition(name, 0);
     List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
     try (KafkaConsumer<byte[], byte[]> reader = reader(isolation)) {
       reader.assign(List.of(topic));
@@ -204,6 +210,115 @@ class KafkaConnectIT {
     }
     assertThat(readAll("read_uncommitted").size()).as("with aborted records").isGreaterThan(50_000);
     assertKcatReads(50_000);
+  }
+
+  /** Both kinds of worker share one deployment, whose start takes longer than the checks. */
+  @Test
+  void shouldPassFilteredRecordsAndFollowChangedOffsetsWithAndWithoutExactlyOnce()
+      throws Exception {
+    for (boolean isExactlyOnce : List.of(false, true)) {
+      deployment.startWorker("never", isExactlyOnce);
+      deployment.awaitWorker();
+      checkFilterAndOffsets(isExactlyOnce ? "transactional" : "plain", isExactlyOnce);
+      deployment.kill("worker");
+    }
+  }
+
+  private void checkFilterAndOffsets(String name, boolean isExactlyOnce) throws Exception {
+    RaftLog log = client.log(name);
+    Producer producer = log.producer("shop").join();
+    Consumer<String> append =
+        text -> {
+          Message message = Message.of(text.getBytes(UTF_8));
+          producer
+              .append(text.equals("dropped") ? message.withHeader("drop", new byte[1]) : message)
+              .join();
+        };
+    Stream.of("a", "dropped", "b", "dropped", "dropped").forEach(append);
+    Map<String, String> settings = filteringSettings(name, isExactlyOnce);
+    Map<String, String> garbling = new HashMap<>(settings);
+    garbling.put("value.converter", "org.apache.kafka.connect.storage.StringConverter");
+    assertThat(deployment.request("PUT", "/connectors/wrong/config", garbling).body())
+        .contains("configuration is invalid", "does not keep a record");
+
+    create(name, settings);
+    awaitCopy(log, 5, "a", "b");
+    // A later transaction contains only dropped records.
+    append.accept("dropped");
+    awaitCopy(log, 6, "a", "b");
+
+    changeOffsets(name, "DELETE", Map.of());
+    awaitCopy(log, 6, "a", "b", "a", "b");
+    Map<String, ?> offset = Map.of("partition", Map.of("log", name), "offset", Map.of("next", 2));
+    changeOffsets(name, "PATCH", Map.of("offsets", List.of(offset)));
+    awaitCopy(log, 6, "a", "b", "a", "b", "b");
+
+    stop(name);
+    log.trimBefore(6).join();
+    append.accept("c");
+    awaitSuccess("PUT", name + "/resume", Map.of());
+    awaitCopy(log, 7, "a", "b", "a", "b", "b", "c");
+    awaitSuccess("DELETE", name, Map.of());
+  }
+
+  private Map<String, String> filteringSettings(String log, boolean isExactlyOnce)
+      throws IOException {
+    Map<String, String> settings = settings(log);
+    settings.put("exactly.once.support", isExactlyOnce ? "required" : "requested");
+    settings.put("transforms", "filter");
+    settings.put("transforms.filter.type", "org.apache.kafka.connect.transforms.Filter");
+    settings.put("transforms.filter.predicate", "marked");
+    settings.put("predicates", "marked");
+    settings.put(
+        "predicates.marked.type", "org.apache.kafka.connect.transforms.predicates.HasHeaderKey");
+    settings.put("predicates.marked.name", "drop");
+    return settings;
+  }
+
+  /** Waits for the connector's committed offset, and for the values in its topic. */
+  private void awaitCopy(RaftLog log, long committedOffset, String... values) {
+    await()
+        .atMost(LIMIT)
+        .pollInterval(Duration.ofMillis(500))
+        .untilAsserted(
+            () -> {
+              assertThat(log.subscriptions())
+                  .extracting(SubscriptionStatus::position)
+                  .containsExactly(committedOffset);
+              assertThat(readAll("shop." + log.id(), "read_committed"))
+                  .extracting(record -> new String(record.value(), UTF_8))
+                  .containsExactly(values);
+            });
+  }
+
+  private void changeOffsets(String name, String method, Map<String, ?> body) {
+    stop(name);
+    awaitSuccess(method, name + "/offsets", body);
+    awaitSuccess("PUT", name + "/resume", Map.of());
+  }
+
+  private void stop(String name) {
+    awaitSuccess("PUT", name + "/stop", Map.of());
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () ->
+                assertThat(
+                        deployment
+                            .request("GET", "/connectors/" + name + "/status", Map.of())
+                            .body())
+                    .contains("STOPPED", "\"tasks\":[]"));
+  }
+
+  /** Retries, because a worker rejects requests during a rebalance. */
+  private void awaitSuccess(String method, String path, Map<String, ?> body) {
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () -> {
+              var response = deployment.request(method, "/connectors/" + path, body);
+              assertThat(response.statusCode()).as(response.body()).isLessThan(300);
+            });
   }
 
   private void create(String name, Map<String, String> settings) throws Exception {

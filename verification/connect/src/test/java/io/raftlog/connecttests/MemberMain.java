@@ -29,6 +29,8 @@ final class MemberMain {
             .storage(RocksDbStorage.at(Path.of(args[3])))
             .log("orders", LogOptions.builder().retention(Retention.NEEDED).build())
             .log("backlog")
+            .log("plain")
+            .log("transactional")
             .start()) {
       node.serveClients(
           NettyClients.listen(args[2]),
