@@ -12,8 +12,8 @@ import io.raftlog.spring.internal.transactions.OutboxRelays;
 import io.raftlog.spring.internal.transactions.SpringTransactions;
 import java.util.Objects;
 import javax.sql.DataSource;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -46,8 +46,17 @@ public final class RaftLogJdbcAutoConfiguration {
   @Bean
   @Lazy(false)
   @DependsOnDatabaseInitialization // Otherwise a lazy Flyway would find our tables in its schema.
-  ApplicationDatabase raftLogApplicationDatabase(DataSource dataSource, AddedProperties added) {
-    return new ApplicationDatabase(dataSource, added.jdbc());
+  ApplicationDatabase raftLogApplicationDatabase(
+      DataSource dataSource,
+      RaftLogProperties properties,
+      AddedProperties added,
+      ConfigurableListableBeanFactory beans) {
+    // Other contexts can share the log if the application has its own node, or serves clients.
+    boolean isLogPrivate =
+        properties.inMemory()
+            && beans.containsBeanDefinition("raftLogNode")
+            && !beans.containsBeanDefinition("raftLogClientEndpoint");
+    return new ApplicationDatabase(dataSource, added.jdbc(), isLogPrivate);
   }
 
   @Bean
@@ -62,7 +71,7 @@ public final class RaftLogJdbcAutoConfiguration {
   @Lazy
   @DependsOnDatabaseInitialization
   ListenerTransactions raftLogListenerTransactions(
-      ApplicationDatabase database, BeanFactory beans, AddedProperties added) {
+      ApplicationDatabase database, ConfigurableListableBeanFactory beans, AddedProperties added) {
     return new SpringTransactions(database, beans, added.jdbc());
   }
 

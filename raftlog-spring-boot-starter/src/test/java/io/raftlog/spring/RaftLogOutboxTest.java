@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.micrometer.observation.Observation;
 import io.raftlog.LogRecord;
+import io.raftlog.jdbc.Database;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
 import io.raftlog.spring.internal.payloads.Payloads;
 import io.raftlog.spring.internal.payloads.TypeNames;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,7 @@ import org.springframework.boot.sql.init.dependency.DatabaseInitializationDepend
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -262,4 +265,35 @@ class RaftLogOutboxTest {
 
   @Import(DatabaseInitializationDependencyConfigurer.class)
   static class Migrations {}
+
+  @Test
+  void shouldRejectARowThatARoutingDataSourceSendsToAnotherDatabase() throws SQLException {
+    ThreadLocal<String> tenant = new ThreadLocal<>();
+    var routing =
+        new AbstractRoutingDataSource() {
+          @Override
+          protected Object determineCurrentLookupKey() {
+            return tenant.get();
+          }
+        };
+    try (var other = new TestDatabase()) {
+      Database.of(other).createTables();
+      routing.setTargetDataSources(Map.of("other", other));
+      routing.setDefaultTargetDataSource(database.getTargetDataSource());
+      routing.afterPropertiesSet();
+      database.setTargetDataSource(routing);
+      try (var context = start()) {
+        RaftLogOutbox outbox = context.getBean(RaftLogOutbox.class);
+        tenant.set("other");
+        assertThatThrownBy(() -> database.commit(() -> outbox.add("test", "stranded")))
+            .isInstanceOf(IllegalStateException.class)
+            .hasMessageContaining("database");
+        tenant.remove();
+
+        database.commit(() -> outbox.add("test", "a"));
+        awaitRecords("test", "a");
+        assertThat(other.jdbc.queryForList("SELECT * FROM raftlog_outbox")).isEmpty();
+      }
+    }
+  }
 }

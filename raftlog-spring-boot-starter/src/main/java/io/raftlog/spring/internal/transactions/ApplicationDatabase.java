@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,9 +29,17 @@ public final class ApplicationDatabase implements SmartInitializingSingleton {
 
   private final DataSource dataSource;
   private final AddedProperties.Jdbc settings;
+  private final String nameSuffix;
   private final SingletonSupplier<Database> database = SingletonSupplier.of(this::initialize);
 
-  public ApplicationDatabase(DataSource dataSource, AddedProperties.Jdbc settings) {
+  /**
+   * With {@code isLogPrivate}, the rows in raftlog's tables get names that no other application
+   * context uses. They describe a log that begins and ends with this context, while the database
+   * may be shared with cached test contexts and with later runs.
+   */
+  public ApplicationDatabase(
+      DataSource dataSource, AddedProperties.Jdbc settings, boolean isLogPrivate) {
+    nameSuffix = isLogPrivate ? "#" + UUID.randomUUID().toString().substring(0, 8) : "";
     // Transaction managers bind their connection to the target of this proxy.
     this.dataSource =
         dataSource instanceof TransactionAwareDataSourceProxy proxy
@@ -55,7 +64,8 @@ public final class ApplicationDatabase implements SmartInitializingSingleton {
   }
 
   private Database initialize() {
-    Database opened = Database.of(dataSource).withIdleTimeout(settings.idleTimeout());
+    Database shared = Database.of(dataSource).withIdleTimeout(settings.idleTimeout());
+    Database opened = nameSuffix.isEmpty() ? shared : shared.withNameSuffix(nameSuffix);
     boolean createsTables =
         switch (settings.initializeSchema()) {
           case ALWAYS -> true;
@@ -95,8 +105,21 @@ public final class ApplicationDatabase implements SmartInitializingSingleton {
     }
   }
 
-  /** Returns the first row of each outbox and log. Unlike GROUP BY, this skips over a backlog. */
+  /** Returns the first row of each outbox and log, except the rows of other in-memory logs. */
   List<FirstRow> firstRows() {
+    return allFirstRows().stream()
+        .filter(row -> row.outbox().endsWith(nameSuffix))
+        .map(
+            row ->
+                new FirstRow(
+                    row.log(),
+                    row.outbox().substring(0, row.outbox().length() - nameSuffix.length()),
+                    row.isOverdue()))
+        .toList();
+  }
+
+  /** Unlike GROUP BY, these queries skip over a backlog. */
+  private List<FirstRow> allFirstRows() {
     JdbcTemplate jdbc = new JdbcTemplate(dataSource);
     String select =
         "SELECT log, name, GREATEST(added, due) < CURRENT_TIMESTAMP - INTERVAL '30' SECOND FROM raftlog_outbox";
@@ -119,6 +142,8 @@ public final class ApplicationDatabase implements SmartInitializingSingleton {
   List<String> relayedLogs(String outbox) {
     return new JdbcTemplate(dataSource)
         .queryForList(
-            "SELECT log FROM raftlog_mark WHERE name = ?", String.class, "outbox/" + outbox);
+            "SELECT log FROM raftlog_mark WHERE name = ?",
+            String.class,
+            "outbox/" + outbox + nameSuffix);
   }
 }
