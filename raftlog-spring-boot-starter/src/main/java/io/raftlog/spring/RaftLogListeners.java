@@ -14,6 +14,7 @@ import io.raftlog.spring.internal.listeners.ListenerRoutes;
 import io.raftlog.spring.internal.listeners.ListenerSearch;
 import io.raftlog.spring.internal.listeners.ListenerTransactions;
 import io.raftlog.spring.internal.observation.Observations;
+import io.raftlog.spring.internal.transactions.DeclaredTransactions;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Comparator;
@@ -41,6 +42,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.Environment;
 import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
 
 /**
  * Finds the {@link RaftLogListener} methods of the application, starts and stops them, and reports
@@ -245,7 +247,10 @@ public final class RaftLogListeners implements SmartInitializingSingleton, Smart
 
   private ListenerTransactions transactionsOf(ListenerMethod listener) {
     if (!listener.annotation().transactional()) {
-      return ListenerTransactions.NONE;
+      return ClassUtils.isPresent(
+              "org.springframework.jdbc.core.JdbcTemplate", beans.getBeanClassLoader())
+          ? new DeclaredTransactions(beans)
+          : ListenerTransactions.NONE;
     }
     ListenerTransactions transactions =
         beans.getBeanProvider(ListenerTransactions.class).getIfAvailable();

@@ -7,6 +7,9 @@ import io.raftlog.Batch;
 import io.raftlog.StartAt;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +23,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.ApplicationContext;
 import org.springframework.dao.CannotAcquireLockException;
+import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.CannotGetJdbcConnectionException;
+import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -226,5 +231,83 @@ class TransactionalListenerTest {
         .hasMessageContaining("must be void");
     assertThatThrownBy(() -> Contexts.on(cluster.leader(), new Batches()))
         .hasMessageContaining("DataSource");
+  }
+
+  class Impatient {
+    @Transactional(timeoutString = "${TIMEOUT}")
+    @RaftLogListener(
+        log = "test",
+        subscription = "s",
+        transactional = true,
+        deadLetterLog = "dead",
+        attempts = 1)
+    public void bill(String item) {
+      if (item.equals("huge")) {
+        database.jdbc.execute("SELECT SUM(x * RAND()) FROM SYSTEM_RANGE(1, 100000000000)");
+      }
+      store(item);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldApplyTheTimeoutOfTheTransactionalAnnotation() {
+    try (var context = database.start(cluster.leader(), new Impatient(), "TIMEOUT=3")) {
+      append(context, "huge", "a");
+
+      awaitRecords("dead", "huge");
+      cluster.awaitAsserted(() -> assertThat(database.items()).containsExactly("a"));
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldNotCountTheWaitForTheSlicesLockTowardsTheTimeout() throws SQLException {
+    database.jdbc.execute("SET DEFAULT_LOCK_TIMEOUT 60000");
+    database.jdbc.execute("SET LOCK_TIMEOUT 60000");
+    try (var context = database.start(cluster.leader(), new Impatient(), "TIMEOUT=2");
+        Connection previousOwner = database.getConnection()) {
+      append(context, "a");
+      cluster.await(() -> status(context).handled() == 1);
+      previousOwner.setAutoCommit(false);
+      previousOwner.createStatement().execute("SELECT * FROM raftlog_position FOR UPDATE");
+
+      append(context, "b");
+      long releaseNanos = System.nanoTime() + Duration.ofSeconds(3).toNanos();
+      cluster.await(() -> System.nanoTime() - releaseNanos > 0);
+      previousOwner.rollback();
+
+      cluster.awaitAsserted(() -> assertThat(database.items()).containsExactly("a", "b"));
+      assertThat(status(context).failures()).isZero();
+    }
+  }
+
+  class NotExactlyOnce {
+    @Transactional
+    @RaftLogListener(log = "test", subscription = "s", deadLetterLog = "dead", attempts = 1)
+    public void bill(String item) {
+      if (!failures.isEmpty()) {
+        throw failures.remove();
+      }
+      store(item);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldWaitOutFailuresWithoutAnSqlStateInAListenerThatIsOnlyAnnotated() {
+    TransactionSystemException failedRollback = new TransactionSystemException("closed");
+    failedRollback.initApplicationException(new IllegalStateException("the query has failed"));
+    failures.add(failedRollback);
+    failures.add(
+        new CannotGetJdbcConnectionException("wrong password", new SQLException("", "28P01")));
+    failures.add(new CannotAcquireLockException("busy"));
+    failures.add(new DataAccessResourceFailureException("down"));
+    try (var context = database.start(cluster.leader(), new NotExactlyOnce())) {
+      append(context, "a", "much too long");
+
+      awaitRecords("dead", "much too long");
+      assertThat(database.items()).containsExactly("a");
+    }
   }
 }

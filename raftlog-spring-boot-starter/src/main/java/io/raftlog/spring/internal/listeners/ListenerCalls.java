@@ -42,6 +42,10 @@ public final class ListenerCalls {
     return listener.name();
   }
 
+  List<ListenerMethod> methods() {
+    return listener.methods();
+  }
+
   void handle(List<LogRecord> records) throws Exception {
     handle(records, batch -> invoke(batch, ListenerTransactions.NONE));
   }

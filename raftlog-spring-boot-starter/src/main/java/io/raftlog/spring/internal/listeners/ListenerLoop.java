@@ -132,7 +132,7 @@ public final class ListenerLoop implements Runnable {
     ConsumeOptions options = transactions.configure(listener.options(retries));
     var handler =
         transactions.wrap(
-            log, listener.subscription(), options, records -> calls.invoke(records, transactions));
+            log, calls.methods(), options, records -> calls.invoke(records, transactions));
     return log.consumeBatches(
         listener.subscription(),
         // The lambda below hides that the handler also checks the database for lost commits.

@@ -103,6 +103,10 @@ public final class ListenerRoutes {
     return name;
   }
 
+  List<ListenerMethod> methods() {
+    return methods;
+  }
+
   /** Returns the first method. All methods have the same attributes. */
   public ListenerMethod first() {
     return methods.get(0);

@@ -11,7 +11,7 @@ import java.util.List;
  * Thread-safe.
  */
 public interface ListenerTransactions {
-  /** For listeners that are not transactional. */
+  /** For an application without spring-jdbc, and for listeners without a subscription. */
   ListenerTransactions NONE = new ListenerTransactions() {};
 
   /** Rejects a method whose changes would not be part of the listener's transaction. */
@@ -27,10 +27,13 @@ public interface ListenerTransactions {
     return options;
   }
 
-  /** Returns a handler that passes the records that are not applied yet to the given handler. */
+  /**
+   * Wraps the handler that calls a listener's methods, to add transactions and to classify SQL
+   * failures.
+   */
   default ConsumeHandler<List<LogRecord>> wrap(
       RaftLog log,
-      String subscription,
+      List<ListenerMethod> methods,
       ConsumeOptions options,
       ConsumeHandler<List<LogRecord>> handler) {
     return handler;

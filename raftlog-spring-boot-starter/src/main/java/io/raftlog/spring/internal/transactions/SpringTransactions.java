@@ -10,7 +10,6 @@ import io.raftlog.spring.internal.listeners.ListenerMethod;
 import io.raftlog.spring.internal.listeners.ListenerTransactions;
 import io.raftlog.spring.internal.properties.AddedProperties;
 import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -18,20 +17,14 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
-import org.springframework.dao.DataAccessResourceFailureException;
-import org.springframework.dao.OptimisticLockingFailureException;
-import org.springframework.dao.RecoverableDataAccessException;
-import org.springframework.dao.TransientDataAccessException;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceUtils;
-import org.springframework.transaction.CannotCreateTransactionException;
-import org.springframework.transaction.NestedTransactionNotSupportedException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
-import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -43,7 +36,7 @@ import org.springframework.util.Assert;
 public final class SpringTransactions implements ListenerTransactions {
   private static final Logger LOG = LoggerFactory.getLogger(SpringTransactions.class);
 
-  private static final Duration OUTAGE_BACKOFF = Duration.ofSeconds(1);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final Set<Integer> ESCAPING_PROPAGATIONS =
       Set.of(
           TransactionDefinition.PROPAGATION_REQUIRES_NEW,
@@ -63,10 +56,12 @@ public final class SpringTransactions implements ListenerTransactions {
   private final ApplicationDatabase database;
   private final BeanFactory beans;
   private final PlatformTransactionManager manager;
+  private final DeclaredTransactions declarations;
   private final AddedProperties.Jdbc settings;
 
   public SpringTransactions(
-      ApplicationDatabase database, BeanFactory beans, AddedProperties.Jdbc settings) {
+      ApplicationDatabase database, ConfigurableBeanFactory beans, AddedProperties.Jdbc settings) {
+    declarations = new DeclaredTransactions(beans);
     this.database = database;
     this.beans = beans;
     this.settings = settings;
@@ -76,10 +71,7 @@ public final class SpringTransactions implements ListenerTransactions {
   @Override
   public void check(ListenerMethod listener) {
     database.open();
-    TransactionAttribute declared =
-        new AnnotationTransactionAttributeSource(false)
-            .getTransactionAttribute(
-                listener.method(), AopProxyUtils.ultimateTargetClass(listener.bean()));
+    TransactionAttribute declared = declarations.of(listener);
     if (declared == null) {
       return;
     }
@@ -110,26 +102,61 @@ public final class SpringTransactions implements ListenerTransactions {
   @Override
   public ConsumeHandler<List<LogRecord>> wrap(
       RaftLog log,
-      String subscription,
+      List<ListenerMethod> methods,
       ConsumeOptions options,
       ConsumeHandler<List<LogRecord>> handler) {
+    int timeoutSeconds = timeoutOf(methods);
     return database
         .open()
-        .withTransactions(this::run)
+        .withTransactions(work -> run(work, timeoutSeconds))
         .transactional(
             log,
-            subscription,
+            methods.get(0).subscription(),
             options,
             (connection, records) -> {
+              checkTimeLeft(timeoutSeconds);
               try {
                 handler.handle(records);
                 // JPA defers its statements, but the offset must be written last.
                 new TransactionTemplate(manager).executeWithoutResult(TransactionStatus::flush);
               } catch (Exception e) {
-                throwIfOutage(e);
-                throw e;
+                throw SqlStates.addTo(e);
               }
             });
+  }
+
+  /**
+   * Returns the timeout of {@code @Transactional}, which Spring ignores when a method joins an
+   * existing transaction. The methods of a listener share each transaction, so the longest timeout
+   * applies, and a method without a timeout counts as unlimited.
+   */
+  private int timeoutOf(List<ListenerMethod> methods) {
+    int longest = TransactionDefinition.TIMEOUT_DEFAULT;
+    for (ListenerMethod method : methods) {
+      TransactionAttribute declared = declarations.of(method);
+      if (declared == null || declared.getTimeout() <= 0) {
+        return TransactionDefinition.TIMEOUT_DEFAULT;
+      }
+      longest = Math.max(longest, declared.getTimeout());
+    }
+    return longest;
+  }
+
+  /**
+   * The transaction's timeout also runs while it waits for the slice's lock, which a previous owner
+   * may hold. That wait must not cost the record an attempt, so start a new transaction.
+   */
+  private void checkTimeLeft(int timeoutSeconds) {
+    if (timeoutSeconds > 0
+        && TransactionSynchronizationManager.getResource(database.dataSource())
+            instanceof ConnectionHolder holder
+        && holder.getDeadline() != null
+        && holder.getDeadline().getTime() - System.currentTimeMillis() < timeoutSeconds * 500L) {
+      throw new RetryLaterException(
+          "the transaction spent over half of its timeout of %d s waiting for the database"
+              .formatted(timeoutSeconds),
+          RETRY_DELAY);
+    }
   }
 
   @Override
@@ -137,14 +164,18 @@ public final class SpringTransactions implements ListenerTransactions {
     TransactionSynchronizationManager.registerSynchronization(new OnCommit(action));
   }
 
-  private void run(Transactions.Work work) throws Exception {
-    TransactionStatus status = begin();
+  private void run(Transactions.Work work, int timeoutSeconds) throws Exception {
+    DefaultTransactionDefinition definition =
+        new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+    definition.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED);
+    definition.setTimeout(timeoutSeconds);
+    TransactionStatus status = manager.getTransaction(definition);
     AtomicBoolean isCommitted = new AtomicBoolean();
     try {
       Connection connection = boundConnection();
       onCommit(() -> isCommitted.set(true));
       work.run(connection);
-      manager.commit(status);
+      commit(status);
     } catch (Exception | Error e) {
       if (isCommitted.get()) {
         // The records are applied, so they must not become dead letters.
@@ -152,19 +183,7 @@ public final class SpringTransactions implements ListenerTransactions {
         return;
       }
       rollBack(status, e);
-      throwIfOutage(e);
       throw e;
-    }
-  }
-
-  private TransactionStatus begin() {
-    DefaultTransactionDefinition definition =
-        new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
-    definition.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED);
-    try {
-      return manager.getTransaction(definition);
-    } catch (RuntimeException e) {
-      throw outage(e);
     }
   }
 
@@ -173,9 +192,17 @@ public final class SpringTransactions implements ListenerTransactions {
       throw new RetryLaterException(
           "the primary transaction manager (%s) does not manage the primary DataSource; configure both for the same database"
               .formatted(manager.getClass().getName()),
-          OUTAGE_BACKOFF);
+          RETRY_DELAY);
     }
     return DataSourceUtils.getConnection(database.dataSource());
+  }
+
+  private void commit(TransactionStatus status) throws Exception {
+    try {
+      manager.commit(status);
+    } catch (RuntimeException e) {
+      throw SqlStates.addTo(e);
+    }
   }
 
   /** A rollback fails if the connection is broken, which may also have caused the first failure. */
@@ -185,45 +212,7 @@ public final class SpringTransactions implements ListenerTransactions {
         manager.rollback(status);
       }
     } catch (RuntimeException e) {
-      e.addSuppressed(failure);
-      throw outage(e);
+      failure.addSuppressed(e);
     }
-  }
-
-  private static void throwIfOutage(Throwable failure) {
-    if (ListenerMethod.findRetryLater(failure).isEmpty() && isOutage(failure)) {
-      throw outage(failure);
-    }
-  }
-
-  /** Recognizes Spring's exceptions. raftlog-jdbc recognizes the SQL states of an outage itself. */
-  private static boolean isOutage(Throwable failure) {
-    return ListenerMethod.causesOf(failure).noneMatch(SpringTransactions::mayBePermanent)
-        && ListenerMethod.causesOf(failure)
-            .anyMatch(
-                cause ->
-                    cause instanceof CannotCreateTransactionException
-                        || cause instanceof DataAccessResourceFailureException
-                        || cause instanceof RecoverableDataAccessException
-                        || cause instanceof TransientDataAccessException);
-  }
-
-  /**
-   * Spring groups these failures with outages, but a record can cause them on every attempt. SQL
-   * state class 54 is an exceeded limit, such as a value that is too large for an index.
-   */
-  private static boolean mayBePermanent(Throwable cause) {
-    return cause instanceof OptimisticLockingFailureException
-        || cause instanceof NestedTransactionNotSupportedException
-        || (cause instanceof SQLException sql
-            && String.valueOf(sql.getSQLState()).startsWith("54"));
-  }
-
-  /** Omits the failure's message, which may contain data of the record. */
-  private static RetryLaterException outage(Throwable failure) {
-    return new RetryLaterException(
-        "the database is unavailable or busy: " + failure.getClass().getName(),
-        OUTAGE_BACKOFF,
-        failure);
   }
 }

@@ -1,0 +1,70 @@
+package io.raftlog.spring.internal.transactions;
+
+import io.raftlog.spring.internal.listeners.ListenerMethod;
+import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
+import org.springframework.dao.DataAccessResourceFailureException;
+import org.springframework.dao.PessimisticLockingFailureException;
+import org.springframework.dao.RecoverableDataAccessException;
+import org.springframework.dao.TransientDataAccessResourceException;
+import org.springframework.jdbc.CannotGetJdbcConnectionException;
+import org.springframework.transaction.CannotCreateTransactionException;
+import org.springframework.transaction.NestedTransactionNotSupportedException;
+import org.springframework.transaction.TransactionSystemException;
+
+/**
+ * Expresses Spring's exceptions as SQL states. raftlog-jdbc then decides from the state whether a
+ * failure uses a delivery attempt; the starter makes no such decision.
+ */
+final class SqlStates {
+  private static final String NO_CONNECTION = "08001";
+  private static final String CONNECTION_LOST = "08006";
+  private static final String LOCK_CONFLICT = "40001";
+
+  private SqlStates() {}
+
+  /** Returns the failure itself, or an {@link SQLException} that has the failure as its cause. */
+  static Exception addTo(Exception failure) {
+    if (ListenerMethod.findRetryLater(failure).isPresent()) {
+      return failure;
+    }
+    // The text omits the failure's message, which may contain data of the record.
+    String text = failure.getClass().getName();
+    if (ListenerMethod.causesOf(failure).anyMatch(SqlStates::isFailureToConnect)) {
+      // Even with a state of its own, such as a wrong password, this is not the record's fault.
+      return new SQLTransientConnectionException(text, NO_CONNECTION, failure);
+    }
+    if (failure instanceof TransactionSystemException rollback
+        && rollback.getApplicationException() instanceof Exception original) {
+      // The rollback has failed, and Spring has replaced the listener's exception.
+      return hasState(original) ? original : new SQLException(text, CONNECTION_LOST, failure);
+    }
+    if (hasState(failure)) {
+      return failure;
+    }
+    if (ListenerMethod.causesOf(failure).anyMatch(SqlStates::isResourceFailure)) {
+      return new SQLException(text, CONNECTION_LOST, failure);
+    }
+    return ListenerMethod.causesOf(failure)
+            .anyMatch(PessimisticLockingFailureException.class::isInstance)
+        ? new SQLException(text, LOCK_CONFLICT, failure)
+        : failure;
+  }
+
+  private static boolean hasState(Throwable failure) {
+    return ListenerMethod.causesOf(failure)
+        .anyMatch(cause -> cause instanceof SQLException sql && sql.getSQLState() != null);
+  }
+
+  private static boolean isFailureToConnect(Throwable cause) {
+    return cause instanceof CannotGetJdbcConnectionException
+        || (cause instanceof CannotCreateTransactionException
+            && !(cause instanceof NestedTransactionNotSupportedException));
+  }
+
+  private static boolean isResourceFailure(Throwable cause) {
+    return cause instanceof DataAccessResourceFailureException
+        || cause instanceof RecoverableDataAccessException
+        || cause instanceof TransientDataAccessResourceException;
+  }
+}
