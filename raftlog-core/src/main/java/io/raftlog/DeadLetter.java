@@ -11,8 +11,9 @@ import java.util.regex.Pattern;
  * to the source log. All header values are UTF-8 text.
  *
  * <p>A dead-letter record has the key, payload and headers of the failed record, followed by {@link
- * #LOG}, {@link #SUBSCRIPTION}, {@link #OFFSET} and {@link #EXCEPTION}. If these headers would
- * exceed the size limit, they are stored in an empty record that follows it.
+ * #LOG}, {@link #SUBSCRIPTION}, {@link #OFFSET}, {@link #EXCEPTION}, {@link #ROOT_CAUSE} and {@link
+ * #INSTANCE}. If these headers would exceed the size limit, the first four are stored in an empty
+ * record that follows it.
  *
  * <p>A replayed copy has a new offset, and {@link RaftLog#consume} delivers it only to the consumer
  * group that failed. It has the headers {@link #REPLAY_OFFSET}, {@link #REPLAY_LOG} and {@link
@@ -30,6 +31,12 @@ public final class DeadLetter {
 
   /** The header with the class and message of the last exception, truncated to 1,000 characters. */
   public static final String EXCEPTION = "raftlog-exception";
+
+  /** Like {@link #EXCEPTION}, for that exception's innermost cause, or itself if it has none. */
+  public static final String ROOT_CAUSE = "raftlog-root-cause";
+
+  /** The header that names the member or client on which the last attempt failed. */
+  public static final String INSTANCE = "raftlog-instance";
 
   /**
    * The header of a replayed copy with the offset of the original record, in decimal. The value

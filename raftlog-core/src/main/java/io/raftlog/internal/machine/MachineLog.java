@@ -31,9 +31,6 @@ import org.slf4j.LoggerFactory;
 
 /** The replica as a state machine uses it. Any thread. */
 public final class MachineLog {
-  /** Names the header with a command's request id, which also sets the limits of their table. */
-  public static final String REQUEST_HEADER = "raftlog.request";
-
   /** The snapshot offset of a log that has had no machine, as far as this node knows. */
   static final long UNCLAIMED = -1;
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * the id. A scoped id adds a second header with the principal's name in UTF-8.
  */
 record Request(RequestId id, long expiryNanos, int maxRequests, long maxBytes) {
-  private static final String HEADER = MachineLog.REQUEST_HEADER;
+  private static final String HEADER = RecordBodies.REQUEST_HEADER;
   private static final String SCOPE_HEADER = "raftlog.scope";
   private static final int FIXED_BYTES = 8 + 4 + 8;
   private static final int MAX_ID_BYTES = 255;

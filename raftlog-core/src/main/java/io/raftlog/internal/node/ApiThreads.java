@@ -1,5 +1,6 @@
 package io.raftlog.internal.node;
 
+import io.raftlog.internal.handles.consume.Timings;
 import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.internal.handles.consume.Consumers;
@@ -25,8 +26,6 @@ final class ApiThreads {
   /** Most subscribers that are called at the same time; others wait for a thread. */
   private static final int MAX_DELIVERY_THREADS = 256;
 
-  /** How long closing waits for the consumers. */
-  private static final int CONSUMER_CLOSE_SECONDS = 3;
 
   final NodeTimer timer;
   final Callbacks callbacks;
@@ -63,7 +62,7 @@ final class ApiThreads {
     if (!NonBlockingThread.isCurrent()) {
       NodeThreads.uninterruptibly(
           () -> {
-            if (!done.await(CONSUMER_CLOSE_SECONDS, TimeUnit.SECONDS)) {
+            if (!done.await(Timings.NODE_CLOSE_NANOS, TimeUnit.NANOSECONDS)) {
               LOG.warn(
                   "node={} is closing before its consumers have finished and committed; their last records will be redelivered",
                   id);

@@ -15,6 +15,9 @@ import java.util.zip.CRC32C;
  * instance must not change the arrays while the instance is in use.
  */
 public final class RecordBodies {
+  /** Names the header with a command's request id, which also sets the limits of their table. */
+  public static final String REQUEST_HEADER = "raftlog.request";
+
   /** Never changed. */
   private static final BitSet NONE = new BitSet();
 

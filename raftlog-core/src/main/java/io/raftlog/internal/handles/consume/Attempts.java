@@ -34,28 +34,48 @@ final class Attempts {
    */
   private static final int SMALL_BATCH = 16;
 
-  /** The handler's total time for suspect records after which it gets small batches. */
-  private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** Suspect records first run concurrently, so one crash does not single out a record. */
   private static final int MIN_CRASHES = 2;
 
-  /**
-   * The history of one record.
-   *
-   * @param used the failed attempts
-   * @param setbacks all failures in a row, including those that use no attempt
-   * @param cause the last failure of the handler; null if the last attempt ended its process
-   */
-  private record Tried(
-      long offset,
-      int used,
-      int setbacks,
-      @Nullable Throwable cause,
-      @Nullable ConsumerProblem problem) {}
+  /** How the last call with a record has ended. */
+  private enum Ending {
+    /** This owner has made no call, and knows of no crash. */
+    UNKNOWN,
+    /** The process of an earlier owner ended during the call. */
+    CRASHED,
+    /** The handler threw or timed out on this owner, so the record is not suspect. */
+    SURVIVED
+  }
+
+  /** The history of one record. */
+  private static final class Tried {
+    final long offset;
+    Ending ending = Ending.UNKNOWN;
+
+    /** The failed attempts. */
+    int used;
+
+    /** All failures in a row, including those that use no attempt. */
+    int setbacks;
+
+    /** The handler's last failure that used an attempt. */
+    @Nullable Throwable cause;
+
+    @Nullable ConsumerProblem problem;
+
+    /** The kind of the last wait that the next owner must continue, and when that wait ends. */
+    AttemptNote.Kind waitKind = AttemptNote.Kind.BACKOFF;
+
+    long dueMillis;
+
+    Tried(long offset) {
+      this.offset = offset;
+    }
+  }
 
   private final ConsumeCall call;
-  private Tried last = new Tried(-1, 0, 0, null, null);
+  private Tried last = new Tried(-1);
 
   /** Records before this offset are delivered one at a time, because their batch failed. */
   private long singlyUntil;
@@ -72,55 +92,64 @@ final class Attempts {
     this.call = call;
   }
 
+  /** Returns the history of a record, and forgets that of the previous record. */
   private Tried at(long offset) {
-    return last.offset == offset ? last : new Tried(offset, 0, 0, null, null);
+    if (last.offset != offset) {
+      last = new Tried(offset);
+    }
+    return last;
   }
 
   /** Continues the count of the previous owner. */
   void inherit(AttemptNote note, long offset) {
-    if (note.kind() != AttemptNote.Kind.CLEAN) {
-      suspectBacklog();
+    Tried tried = at(offset);
+    if (note.kind() == AttemptNote.Kind.WORKING || note.kind() == AttemptNote.Kind.CALLING) {
+      suspectUntil = call.log().endOffset();
     }
     if (note.kind() == AttemptNote.Kind.CALLING) {
       String text =
           "the process ended during attempt %s of this record; fix the handler, or skip the record"
               .formatted(note.attempts());
-      last =
-          new Tried(
-              offset,
-              note.attempts(),
-              0,
-              null,
-              note.attempts() < MIN_CRASHES ? null : failure(offset, text));
+      tried.ending = Ending.CRASHED;
+      tried.used = note.attempts();
+      tried.problem = note.attempts() < MIN_CRASHES ? null : failure(offset, text);
     } else if (note.attempts() > 0) {
       singlyUntil = offset + 1; // in a batch, its failure would not count
       // This instance may have a corrected handler, so it gets at least one attempt.
-      String text = "the record failed %s times on previous owners".formatted(note.attempts());
-      last =
-          new Tried(
-              offset,
-              Math.min(note.attempts(), call.options().attempts() - 1),
-              0,
-              new IllegalStateException(text),
-              failure(offset, text));
+      tried.used = Math.min(note.attempts(), call.options().attempts() - 1);
+      tried.problem =
+          failure(offset, "the record failed %s times on previous owners".formatted(note.attempts()));
+    }
+    if (note.kind() == AttemptNote.Kind.POSTPONED) {
+      tried.problem =
+          ConsumerProblem.retryLater(offset, "the previous owner's handler has requested a wait");
     }
   }
 
-  /** Examines the next records one at a time, here or on the next owner. */
-  void suspectBacklog() {
-    suspectUntil = call.log().endOffset();
-    cleared = 0;
-    clearedNanos = 0;
-  }
-
-  boolean isSuspect(long offset) {
+  /** Whether the slice is being examined, so that its records are delivered in small calls. */
+  boolean isExamining(long offset) {
     return offset < suspectUntil
         && cleared < Math.max(SUSPECT_RECORDS, call.handling().maxRecords());
   }
 
+  /** Whether a call with this record must be noted first, because it may end the process. */
+  boolean isSuspect(long offset) {
+    return isExamining(offset) && !(last.offset == offset && last.ending == Ending.SURVIVED);
+  }
+
+  /** Ends the suspicion against a record whose call has failed without ending the process. */
+  void survived(long offset) {
+    Tried tried = at(offset);
+    if (tried.ending == Ending.CRASHED) {
+      // Crashes alone no longer justify a dead letter.
+      tried.used = Math.min(tried.used, call.options().attempts() - 1);
+    }
+    tried.ending = Ending.SURVIVED;
+  }
+
   /** Returns the maximum number of suspect records for the next handler call. */
   int suspectsPerCall(long offset) {
-    boolean isSlow = cleared >= SMALL_BATCH && clearedNanos >= SLOW_NANOS;
+    boolean isSlow = cleared >= SMALL_BATCH && clearedNanos >= Timings.PROMPT_NANOS;
     return isSlow && offset >= singlyUntil && used(offset) == 0
         ? Math.min(SMALL_BATCH, call.handling().maxRecords())
         : 1;
@@ -133,7 +162,7 @@ final class Attempts {
 
   /** Whether the last attempt for a record ended its process. */
   boolean hasCrashed(long offset) {
-    return last.offset == offset && last.used > 0 && last.cause == null;
+    return last.offset == offset && last.ending == Ending.CRASHED;
   }
 
   int used(long offset) {
@@ -141,7 +170,7 @@ final class Attempts {
   }
 
   int setbacks(long offset) {
-    return at(offset).setbacks;
+    return last.offset == offset ? last.setbacks : 0;
   }
 
   boolean areExhausted(long offset) {
@@ -164,13 +193,10 @@ final class Attempts {
 
   /** Counts a failed call with one record. A failure that must not be retried uses all attempts. */
   void failed(long offset, Throwable cause, String text, boolean mayRetry) {
-    last =
-        new Tried(
-            offset,
-            mayRetry ? used(offset) + 1 : call.options().attempts(),
-            setbacks(offset) + 1,
-            cause,
-            failure(offset, text));
+    Tried tried = at(offset);
+    tried.used = mayRetry ? tried.used + 1 : call.options().attempts();
+    tried.cause = cause;
+    postponed(offset, failure(offset, text));
   }
 
   private ConsumerProblem failure(long offset, String text) {
@@ -180,8 +206,16 @@ final class Attempts {
 
   /** Notes a failure that uses no attempt. */
   void postponed(long offset, @Nullable ConsumerProblem problem) {
-    Tried before = at(offset);
-    last = new Tried(offset, before.used, before.setbacks + 1, before.cause, problem);
+    Tried tried = at(offset);
+    tried.setbacks++;
+    tried.problem = problem;
+  }
+
+  /** Remembers a wait that the next owner must continue. */
+  void waits(long offset, AttemptNote.Kind kind, long dueMillis) {
+    Tried tried = at(offset);
+    tried.waitKind = kind;
+    tried.dueMillis = dueMillis;
   }
 
   void batchFailed(SliceBatch batch) {
@@ -198,7 +232,17 @@ final class Attempts {
 
   /** What the next owner must know, while no call is running. */
   AttemptNote note(long offset) {
-    AttemptNote.Kind kind = isSuspect(offset) ? AttemptNote.Kind.WORKING : AttemptNote.Kind.CLEAN;
-    return new AttemptNote(hasCrashed(offset) ? AttemptNote.Kind.CALLING : kind, used(offset));
+    int used = used(offset);
+    if (hasCrashed(offset)) {
+      return new AttemptNote(AttemptNote.Kind.CALLING, used);
+    }
+    boolean isWaiting = last.offset == offset && last.dueMillis > call.ports().wallMillis();
+    if (!isWaiting && isExamining(offset)) {
+      return new AttemptNote(AttemptNote.Kind.WORKING, used);
+    }
+    // Without a due time, the next owner would wait for the whole backoff again.
+    return isWaiting || used > 0
+        ? new AttemptNote(last.waitKind, used, last.dueMillis)
+        : AttemptNote.NONE;
   }
 }

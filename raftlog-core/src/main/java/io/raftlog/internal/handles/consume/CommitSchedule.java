@@ -8,11 +8,7 @@ import java.util.concurrent.TimeUnit;
  * they share one entry. Owned by the consumer's serial tasks.
  */
 final class CommitSchedule {
-  /** The commit interval while a slice is urgent; see {@link #isUrgent}. */
-  private static final long URGENT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** How often offsets are committed that have passed only records of other slices. */
-  private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final ConsumeCall call;
   private final Runnable wakeUp;
@@ -45,7 +41,7 @@ final class CommitSchedule {
    */
   boolean trySweep(long handled) {
     long now = call.nowNanos();
-    long period = Math.floorDiv(now, SWEEP_NANOS);
+    long period = Math.floorDiv(now, Timings.SWEEP_NANOS);
     if (period == sweepPeriod) {
       return false;
     }
@@ -67,7 +63,7 @@ final class CommitSchedule {
     committedNanos = now;
     long pause = pauseNanos(slices, now);
     // A tick ends a longer pause. A task for it would keep the timer of a closed node alive.
-    if (pause <= Consumers.TICK_NANOS) {
+    if (pause <= Timings.TICK_NANOS) {
       call.ports().threads().executeLater(wakeUp, pause);
     }
   }
@@ -75,7 +71,7 @@ final class CommitSchedule {
   private long pauseNanos(Collection<Slice> slices, long now) {
     for (Slice slice : slices) {
       if (isUrgent(slice, now)) {
-        return Math.min(URGENT_NANOS, intervalNanos);
+        return Math.min(Timings.URGENT_COMMIT_NANOS, intervalNanos);
       }
     }
     return intervalNanos;
@@ -90,6 +86,6 @@ final class CommitSchedule {
     return (slice.isCommitDue
             && slice.attempts.problem(slice.position) != null
             && !slice.claim.hasCommitted(slice.position))
-        || (slice.position < backlogEnd && now - claimedNanos < SWEEP_NANOS + 2 * intervalNanos);
+        || (slice.position < backlogEnd && now - claimedNanos < Timings.SWEEP_NANOS + 2 * intervalNanos);
   }
 }

@@ -38,10 +38,10 @@ record ConsumerHeartbeat(
    * @param attachment of a client's consumer, the number of the client's connection, which grows
    *     when the client moves; 0 for a member's own
    */
-  record Entry(GroupMember presence, ConsumerStatus status, long attachment) {
+  record Entry(GroupMember member, ConsumerStatus status, long attachment) {
     Entry of(NodeId instance, long newAttachment) {
       return new Entry(
-          presence,
+          member,
           new ConsumerStatus(
               status.name(),
               instance,
@@ -69,7 +69,7 @@ record ConsumerHeartbeat(
               out.writeLong(echo.stampNanos());
               Fields.writeList(consumers, ConsumerHeartbeat::writeEntry, out);
               Fields.writeList(grants, ConsumerHeartbeat::writeGrant, out);
-              boolean hasUnfit = consumers.stream().anyMatch(entry -> !entry.presence().isFit());
+              boolean hasUnfit = consumers.stream().anyMatch(entry -> !entry.member().isFit());
               if (hasUnfit || consumers.stream().anyMatch(entry -> entry.attachment() != 0)) {
                 for (Entry entry : consumers) {
                   out.writeUTF(entry.status().node().value());
@@ -78,7 +78,7 @@ record ConsumerHeartbeat(
               }
               if (hasUnfit) {
                 for (Entry entry : consumers) {
-                  out.writeBoolean(entry.presence().isFit());
+                  out.writeBoolean(entry.member().isFit());
                 }
               }
             }));
@@ -111,21 +111,21 @@ record ConsumerHeartbeat(
     for (int i = 0; i < named.size() && in.available() > 0; i++) {
       Entry entry = named.get(i);
       if (!in.readBoolean()) {
-        named.set(i, new Entry(entry.presence().unfit(), entry.status(), entry.attachment()));
+        named.set(i, new Entry(entry.member().unfit(), entry.status(), entry.attachment()));
       }
     }
     return new ConsumerHeartbeat(session, stampNanos, echo, named, grants);
   }
 
   private static void writeEntry(Entry entry, DataOutputStream out) throws IOException {
-    GroupMember presence = entry.presence();
-    out.writeLong(presence.id());
-    out.writeUTF(presence.logId());
-    out.writeUTF(presence.name());
-    out.writeShort(presence.slices());
-    out.writeLong(presence.leaseNanos());
-    out.writeBoolean(presence.isWilling());
-    writeSlices(presence.held(), out);
+    GroupMember member = entry.member();
+    out.writeLong(member.id());
+    out.writeUTF(member.logId());
+    out.writeUTF(member.name());
+    out.writeShort(member.slices());
+    out.writeLong(member.leaseNanos());
+    out.writeBoolean(member.isWilling());
+    writeSlices(member.held(), out);
     ConsumerStatus status = entry.status();
     BitSet owned = new BitSet();
     status.slices().forEach(owned::set);
@@ -139,7 +139,7 @@ record ConsumerHeartbeat(
   }
 
   private static Entry readEntry(NodeId from, DataInputStream in) throws IOException {
-    GroupMember presence =
+    GroupMember member =
         new GroupMember(
             in.readLong(),
             in.readUTF(),
@@ -148,14 +148,14 @@ record ConsumerHeartbeat(
             in.readLong(),
             in.readBoolean(),
             readSlices(in));
-    if (!SubscriptionId.of(presence.name()).canHave(presence.slices())
-        || presence.held().length() > presence.slices()) {
-      throw new IOException("invalid slices in the heartbeat of %s".formatted(presence));
+    if (!SubscriptionId.of(member.name()).canHave(member.slices())
+        || member.held().length() > member.slices()) {
+      throw new IOException("invalid slices in the heartbeat of %s".formatted(member));
     }
     return new Entry(
-        presence,
+        member,
         new ConsumerStatus(
-            presence.name(),
+            member.name(),
             from,
             ConsumerStatus.State.valueOf(in.readUTF()),
             readSlices(in).stream().boxed().toList(),

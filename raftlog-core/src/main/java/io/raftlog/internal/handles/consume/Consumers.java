@@ -58,32 +58,24 @@ public final class Consumers {
   /** Most consumers of a node: its report lists them all. */
   static final int MAX_CONSUMERS = 1_000;
 
-  /** How soon a new leader, an ended lease and a seek are noticed. */
-  static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** How long a client's news wait, which bounds the work that a client can cause. */
-  private static final long GUEST_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** A lease is renewed five times, so that it survives the loss of a report. */
-  private static final int RENEWALS = 5;
 
-  /** Renewals also carry the statuses, which must not be older. */
-  private static final long LONGEST_RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** A subscription on a log that this node leads in a term. */
   private record Group(String logId, long term, String name) {}
 
   /** A consumer, and the node that reports it. */
   private record Member(NodeId node, ConsumerHeartbeat.Entry entry) {
-    GroupMember presence() {
-      return entry.presence();
+    GroupMember member() {
+      return entry.member();
     }
   }
 
   private final ConsumerPorts ports;
   private final DeliveryThreads threads;
   private final Peers peers;
-  private final RemoteConsumers guests;
+  private final RemoteConsumers remoteConsumers;
   private final long startNanos;
   private final Map<Long, GroupConsumer> own = new ConcurrentSkipListMap<>();
   private final SuspectCalls suspects = new SuspectCalls();
@@ -111,7 +103,7 @@ public final class Consumers {
     this.ports = ports;
     this.threads = ports.threads();
     this.peers = new Peers(ports, this::wakeUp);
-    this.guests = new RemoteConsumers(ports, peers.session());
+    this.remoteConsumers = new RemoteConsumers(ports, peers.session());
     this.startNanos = threads.nowNanos();
     this.renewedNanos = startNanos;
   }
@@ -135,7 +127,7 @@ public final class Consumers {
     own.put(consumer.id(), consumer);
     RaftLogException cause = closing;
     if (cause != null) {
-      consumer.fail(cause);
+      consumer.closeWithNode(cause);
     }
     consumer.subscribe();
     consumer.tick(log.status());
@@ -156,9 +148,9 @@ public final class Consumers {
   public List<ConsumerStatus> statuses(String logId) {
     Stream<ConsumerHeartbeat.Entry> here =
         own.values().stream()
-            .map(each -> new ConsumerHeartbeat.Entry(each.presence(), each.status(), 0));
-    return members(Stream.concat(here, guests.live()).toList(), threads.nowNanos()).stream()
-        .filter(member -> member.presence().logId().equals(logId))
+            .map(each -> new ConsumerHeartbeat.Entry(each.member(), each.status(), 0));
+    return members(Stream.concat(here, remoteConsumers.live()).toList(), threads.nowNanos()).stream()
+        .filter(member -> member.member().logId().equals(logId))
         .map(member -> member.entry().status())
         .filter(status -> status.state() != ConsumerStatus.State.STOPPED)
         .sorted(Comparator.comparing(ConsumerStatus::name).thenComparing(ConsumerStatus::node))
@@ -185,7 +177,7 @@ public final class Consumers {
       if (consumer != null) {
         consumer.grant(grant, sinceNanos);
       } else {
-        guests.grant(grant, sinceNanos, threads.nowNanos());
+        remoteConsumers.grant(grant, sinceNanos, threads.nowNanos());
       }
     }
   }
@@ -194,22 +186,22 @@ public final class Consumers {
    * Returns what takes the reports of a client's connection. It throws for a malformed report. Of
    * those that wait for the timer, only the newest counts.
    */
-  public Consumer<ByteBuffer> visit(ClientSession visitor) {
+  public Consumer<ByteBuffer> visit(ClientSession connection) {
     AtomicReference<@Nullable ConsumerHeartbeat> newest = new AtomicReference<>();
     Set<Long> reported = new HashSet<>();
     Runnable take =
         () -> {
           ConsumerHeartbeat report = Objects.requireNonNull(newest.getAndSet(null));
-          if (guests.receive(visitor, report, reported, threads.nowNanos())) {
-            wakeUp(GUEST_NANOS);
+          if (remoteConsumers.receive(connection, report, reported, threads.nowNanos())) {
+            wakeUp(Timings.CLIENT_NEWS_NANOS);
           }
           reported.clear();
-          report.consumers().forEach(entry -> reported.add(entry.presence().id()));
+          report.consumers().forEach(entry -> reported.add(entry.member().id()));
         };
     return bytes -> {
-      ConsumerHeartbeat report = RemoteConsumers.decode(visitor.client(), bytes);
+      ConsumerHeartbeat report = RemoteConsumers.decode(connection.client(), bytes);
       if (newest.getAndSet(report) == null) {
-        threads.executeLater(take, GUEST_NANOS);
+        threads.executeLater(take, Timings.CLIENT_NEWS_NANOS);
       }
     };
   }
@@ -227,16 +219,16 @@ public final class Consumers {
         .map(
             consumer ->
                 "consumer \"%s\" has ended because log %s was restored or created again; call consume again, close its feed, or restart this instance"
-                    .formatted(consumer.presence().name(), consumer.log().logId()));
+                    .formatted(consumer.member().name(), consumer.log().logId()));
   }
 
   private boolean isReplaced(GroupConsumer old) {
     return own.values().stream()
-        .map(GroupConsumer::presence)
+        .map(GroupConsumer::member)
         .anyMatch(
             each ->
                 each.logId().equals(old.log().logId())
-                    && each.name().equals(old.presence().name()));
+                    && each.name().equals(old.member().name()));
   }
 
   private void wakeUp() {
@@ -275,7 +267,7 @@ public final class Consumers {
   private void planTick() {
     if (cancelTicks == null && !terms.isEmpty()) {
       Runnable tick = this::tick;
-      cancelTicks = threads.repeat(() -> Callbacks.run(tick), TICK_NANOS);
+      cancelTicks = threads.repeat(() -> Callbacks.run(tick), Timings.TICK_NANOS);
     }
   }
 
@@ -295,9 +287,9 @@ public final class Consumers {
       return;
     }
     long now = threads.nowNanos();
-    guests.expire(now);
+    remoteConsumers.expire(now);
     List<ConsumerHeartbeat.Entry> entries =
-        Stream.concat(ownEntries().stream(), guests.live()).toList();
+        Stream.concat(ownEntries().stream(), remoteConsumers.live()).toList();
     List<Member> members = members(entries, now);
 
     Map<String, List<Member>> byLog = groupBy(members, GroupMember::logId);
@@ -310,7 +302,7 @@ public final class Consumers {
             members.stream()
                 .collect(
                     Collectors.toMap(
-                        member -> member.presence().id(),
+                        member -> member.member().id(),
                         member -> member.entry().status().node())));
     plans.values().forEach(plan -> plan.beginRound(loads));
     byLog.forEach(
@@ -326,11 +318,11 @@ public final class Consumers {
 
     long intervalNanos =
         members.stream()
-            .mapToLong(member -> member.presence().leaseNanos() / RENEWALS)
-            .reduce(LONGEST_RENEWAL_NANOS, Math::min);
+            .mapToLong(member -> member.member().leaseNanos() / Timings.RENEWALS)
+            .reduce(Timings.LONGEST_RENEWAL_NANOS, Math::min);
     boolean isRenewal = now - renewedNanos >= intervalNanos;
     renewedNanos = isRenewal ? now : renewedNanos;
-    roundNanos = guests.nextLeaseEnd(peers.nextLeaseEnd(now, renewedNanos + intervalNanos));
+    roundNanos = remoteConsumers.nextLeaseEnd(peers.nextLeaseEnd(now, renewedNanos + intervalNanos));
     peers.report(concerned, entries, grants, isRenewal, now);
     grant(grants.getOrDefault(ports.self(), List.of()), now);
     if (closing != null && entries.stream().allMatch(entry -> entry.attachment() != 0)) {
@@ -346,7 +338,7 @@ public final class Consumers {
     BiConsumer<NodeId, ConsumerHeartbeat.Entry> add =
         (node, entry) ->
             byId.merge(
-                entry.presence().id(),
+                entry.member().id(),
                 new Member(node, entry),
                 (known, other) -> entry.attachment() > known.entry().attachment() ? other : known);
     here.forEach(entry -> add.accept(ports.self(), entry));
@@ -365,7 +357,7 @@ public final class Consumers {
         }
         count.decrementAndGet();
       } else {
-        entries.add(new ConsumerHeartbeat.Entry(consumer.presence(), status, 0));
+        entries.add(new ConsumerHeartbeat.Entry(consumer.member(), status, 0));
       }
     }
     lost.removeIf(old -> !old.hasLostItsLog() || isReplaced(old));
@@ -380,7 +372,7 @@ public final class Consumers {
     return members.stream()
         .collect(
             Collectors.groupingBy(
-                member -> key.apply(member.presence()), TreeMap::new, Collectors.toList()));
+                member -> key.apply(member.member()), TreeMap::new, Collectors.toList()));
   }
 
   private void plan(
@@ -399,7 +391,7 @@ public final class Consumers {
               Group group = new Group(log.logId(), term, name);
               SliceAssignor plan = plans.getOrDefault(group, new SliceAssignor());
               nextPlans.put(group, plan);
-              List<GroupMember> live = members.stream().map(Member::presence).toList();
+              List<GroupMember> live = members.stream().map(Member::member).toList();
               SliceAssignor.Shares shares =
                   log.positions().marks().isPaused(SubscriptionId.of(name))
                       ? new SliceAssignor.Shares()
@@ -415,7 +407,7 @@ public final class Consumers {
                     .computeIfAbsent(member.node(), node -> new ArrayList<>())
                     .add(
                         new ConsumerHeartbeat.Grant(
-                            member.presence().id(), term, shares.of(member.presence())));
+                            member.member().id(), term, shares.of(member.member())));
               }
             });
   }
@@ -423,7 +415,7 @@ public final class Consumers {
   /** Ends all consumers. The result completes when they have committed, and the peers are told. */
   public CompletableFuture<Void> beginClose(RaftLogException cause) {
     closing = cause;
-    own.values().forEach(consumer -> consumer.fail(cause));
+    own.values().forEach(consumer -> consumer.closeWithNode(cause));
     wakeUp();
     return closed;
   }

@@ -1,5 +1,6 @@
 package io.raftlog.internal.handles.consume;
 
+import io.raftlog.internal.format.entry.RecordBodies;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.AppendResult;
@@ -52,6 +53,9 @@ public final class DeadLetters {
   private static final Pattern HOLD = Pattern.compile("(?s)dead-letters(?:-[0-9]+)?/([^/]+)/(.+)");
 
   private static final int MAX_EXCEPTION_CHARS = 1_000;
+
+  /** The name under which a dead letter keeps the request id of a command. */
+  private static final String SOURCE_REQUEST = "raftlog-source-request";
 
   /** Commits the source's position. */
   interface Source {
@@ -227,12 +231,18 @@ public final class DeadLetters {
       copy = copy.withKey(bytesOf(key));
     }
     for (Header header : record.headers()) {
-      copy = copy.withHeader(header.name(), bytesOf(header.value()));
+      // Only a member may write a request id, and the dead letter is no command.
+      boolean isRequestId = header.name().equals(RecordBodies.REQUEST_HEADER);
+      copy = copy.withHeader(isRequestId ? SOURCE_REQUEST : header.name(), bytesOf(header.value()));
     }
     try {
-      return writer.append(withSource(copy, record, failure));
+      return writer.append(
+          withSource(copy, record, failure)
+              .withHeader(DeadLetter.ROOT_CAUSE, textOf(Delivery.causesOf(failure).reduce((outer, inner) -> inner).orElse(failure)))
+              .withHeader(DeadLetter.INSTANCE, call.ports().self().value().getBytes(UTF_8)));
     } catch (IllegalArgumentException e) {
-      // The record has no room for more headers, so an empty record after it has them.
+      // The record is too large for more headers, so an empty record after it has them. A replay
+      // by an earlier build recognizes that record only if it has no other than these four headers.
       return writer.appendMessages(
           List.of(copy, withSource(Message.of(new byte[0]), record, failure)));
     }
@@ -245,16 +255,16 @@ public final class DeadLetters {
   }
 
   private Message withSource(Message message, LogRecord record, Throwable failure) {
-    String exception = failure.toString();
     return message
         .withHeader(DeadLetter.LOG, call.logId().getBytes(UTF_8))
         .withHeader(DeadLetter.SUBSCRIPTION, call.group().toString().getBytes(UTF_8))
         .withHeader(DeadLetter.OFFSET, Long.toString(record.offset()).getBytes(UTF_8))
-        .withHeader(
-            DeadLetter.EXCEPTION,
-            exception
-                .substring(0, Math.min(exception.length(), MAX_EXCEPTION_CHARS))
-                .getBytes(UTF_8));
+        .withHeader(DeadLetter.EXCEPTION, textOf(failure));
+  }
+
+  private static byte[] textOf(Throwable failure) {
+    String text = failure.toString();
+    return text.substring(0, Math.min(text.length(), MAX_EXCEPTION_CHARS)).getBytes(UTF_8);
   }
 
   void close() {

@@ -1,5 +1,7 @@
 package io.raftlog.internal.handles.consume;
 
+import java.util.stream.Stream;
+import java.util.ArrayList;
 import io.raftlog.LogRecord;
 import io.raftlog.RetryLaterException;
 import java.util.List;
@@ -125,14 +127,20 @@ final class Delivery {
   }
 
   private static @Nullable RetryLaterException findRetryLater(Throwable thrown) {
-    Throwable cause = thrown;
-    for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
-      if (cause instanceof RetryLaterException later) {
-        return later;
-      }
-      cause = cause.getCause();
+    return causesOf(thrown)
+        .filter(RetryLaterException.class::isInstance)
+        .map(RetryLaterException.class::cast)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Returns an exception and its causes, from the outermost to the root cause. */
+  static Stream<Throwable> causesOf(Throwable thrown) {
+    List<Throwable> causes = new ArrayList<>();
+    for (Throwable each = thrown; each != null && causes.size() < MAX_CAUSES; each = each.getCause()) {
+      causes.add(each);
     }
-    return null;
+    return causes.stream();
   }
 
   private boolean mayRetry(Throwable failure) {

@@ -18,10 +18,7 @@ final class Fitness {
   /** Each timed-out call that ignores its interrupt occupies one of the instance's 256 threads. */
   private static final int MAX_ABANDONED_CALLS = 64;
 
-  private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** A consumer without slices cannot see whether a stall is over, so it stays unfit this long. */
-  private static final long PROBATION_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final ConsumeCall call;
   private final List<Delivery> abandoned = new ArrayList<>(0);
@@ -46,7 +43,7 @@ final class Fitness {
     unclaimedSinceNanos = since(isUnclaimed, unclaimedSinceNanos, now);
     if (hasExhaustedDisk(log)) {
       cause = "this member's disk is exhausted, so it receives no records; free disk space";
-    } else if (now - laggingSinceNanos.orElse(now) >= MAX_LAG_NANOS) {
+    } else if (now - laggingSinceNanos.orElse(now) >= Timings.MAX_LAG_NANOS) {
       cause =
           "the replica that serves this instance has been behind the leader for 5 s; check its disk and network";
     } else if (!mayCallHandler()) {
@@ -59,7 +56,7 @@ final class Fitness {
         stalled(cause);
       }
     }
-    if (now - lastStallNanos >= PROBATION_NANOS) {
+    if (now - lastStallNanos >= Timings.PROBATION_NANOS) {
       lastStall = null;
     }
   }
@@ -81,7 +78,7 @@ final class Fitness {
       }
       hung += Stalls.hungBatch(slice, call.options(), now) == null ? 0 : 1;
     }
-    if (now - unclaimedSinceNanos.orElse(now) >= Stalls.SLOW_NANOS) {
+    if (now - unclaimedSinceNanos.orElse(now) >= Timings.SLOW_NANOS) {
       return "no assigned slice could be claimed for 10 s; check this instance's log, permissions and callback executor";
     }
     return hung >= call.options().threads() && hung < call.options().slices()
@@ -89,9 +86,9 @@ final class Fitness {
         : reads.stall(now);
   }
 
-  void timedOut(Delivery delivery) {
+  /** Counts a timed-out call until its thread is free again. */
+  void abandoned(Delivery delivery) {
     abandoned.add(delivery);
-    stalled("a handler call exceeded its timeout");
   }
 
   void setReported(@Nullable String why) {

@@ -1,21 +1,14 @@
 package io.raftlog.internal.handles.consume;
 
-import io.raftlog.AccessRefusedException;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.ConsumerStatus;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeClosedException;
-import io.raftlog.OffsetOutOfRangeException;
-import io.raftlog.ProducerFencedException;
-import io.raftlog.RaftLogException;
 import io.raftlog.ReadOptions;
 import io.raftlog.RetryLaterException;
-import io.raftlog.SubscriptionFencedException;
-import io.raftlog.TooManySubscriptionsException;
 import io.raftlog.UnfitInstanceException;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.handles.port.LogPort;
-import io.raftlog.internal.replica.port.LogDroppedException;
 import io.raftlog.internal.replica.tables.GroupMarks;
 import io.raftlog.internal.support.AppendGate;
 import io.raftlog.internal.support.ConsumerProblem;
@@ -28,155 +21,69 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One call of {@link io.raftlog.RaftLog#consume}: owns the slices that the leader grants it. Any
- * thread may call. The state is owned by serial tasks, after each of which {@link #step} does what
- * has become possible.
+ * One call of {@link io.raftlog.RaftLog#consume}: owns the slices that the leader assigns to it,
+ * and passes through the states of its {@link Lifecycle}. Any thread may call. The state is owned
+ * by serial tasks, after each of which {@link #step} does what has become possible.
  */
 final class GroupConsumer implements ConsumerFeed, SliceOwner {
   private static final Logger LOG = LoggerFactory.getLogger(GroupConsumer.class);
-
-  /** How long a closed consumer waits for its handler before it releases the slice. */
-  private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-  /** The time that {@link Seeks#skipTrimmed} gets between its claim and its commit. */
-  private static final long SKIP_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  private static final long CLAIM_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private final ConsumeCall call;
   private final long id;
   private final Runnable onChange;
   private final SerialTasks tasks = new SerialTasks();
   private final Executor serial = task -> tasks.execute(() -> run(task));
+  private final Lifecycle lifecycle = new Lifecycle();
   private final Map<Integer, Slice> slices = new TreeMap<>();
+  private final Assignment assignment;
+  private final GroupClaims claims;
   private final SliceReads reads;
   private final SliceWork work;
   private final Fitness fitness;
-  private final SliceCountChange countChange;
-  private final SubscriptionId pauseMark;
-
   private final StatusReporter status;
+  private final SubscriptionId pauseMark;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
-  private volatile boolean isEnding;
-  private volatile long endingNanos;
-  private volatile boolean isClosedByApplication;
-  private volatile @Nullable Throwable failure;
-  private volatile long leaseEndNanos;
-  private volatile GroupMember presence;
 
-  private ConsumerHeartbeat.Grant grant;
-  private boolean isWilling;
+  /** What heartbeats tell the leader about this consumer. */
+  private volatile GroupMember member;
 
-  /**
-   * Whether a leader has ever accepted this consumer. A later denial may be a mistake in the ACL.
-   */
-  private boolean wasAdmitted;
+  /** Whether the replica has caught up and the dead-letter log exists, as of the last tick. */
+  private boolean wantsSlices;
 
   /** Set after a heap shortage, which may have interrupted any change of a slice. */
   private boolean mustReclaim;
 
-  private final GroupCreation creation;
-
-  /** The last attempt to create the subscription or to change its slice count. */
-  private CompletableFuture<?> creating = CompletableFuture.completedFuture(null);
-
-  /** Holds this instance's appends until the subscription exists. */
-  private final AppendGate gate;
-
-  private final CompletableFuture<Void> subscribed = new CompletableFuture<>();
-
-  private long nextClaimNanos;
-
-  /** Why no slice can be claimed; empty if nothing is known. */
-  private String problem = "";
-
-  private @Nullable ConsumerProblem reported;
-
   GroupConsumer(ConsumeCall call, AppendGate gate, SuspectCalls suspects, Runnable onChange) {
-    this.gate = gate;
-    this.creation = new GroupCreation(call);
     this.call = call;
     this.id = call.ports().nonce();
     this.onChange = onChange;
     this.pauseMark = GroupMarks.pauseOf(call.group());
+    this.assignment = new Assignment(call);
+    this.claims = new GroupClaims(call, lifecycle, gate, serial, this::fail);
     this.fitness = new Fitness(call);
-    this.countChange = new SliceCountChange(call, serial, this::fail);
     this.work = new SliceWork(call, this, fitness, suspects);
     this.reads = new SliceReads(call, slices.values(), this::wakeUp);
-    this.grant = new ConsumerHeartbeat.Grant(id, 0, new BitSet());
-    this.leaseEndNanos = call.nowNanos();
-    this.nextClaimNanos = leaseEndNanos;
-    this.presence = currentPresence();
     this.status = new StatusReporter(call, work);
-    var unused = ended.whenComplete((closed, thrown) -> beginStop());
+    this.member = currentMember();
+    var unused = ended.whenComplete((closed, thrown) -> beginClose(Timings.FEED_CLOSE_NANOS, null));
   }
 
   /** Starts to create the subscription. Later appends of this instance wait for the result. */
   void subscribe() {
-    gate.holdUntil(subscribed);
+    claims.holdAppends();
     wakeUp();
-  }
-
-  private void create() {
-    creating =
-        creation
-            .attempt()
-            .handleAsync(
-                (done, thrown) -> {
-                  if (thrown == null) {
-                    problem = "";
-                    subscribed.complete(null);
-                  } else {
-                    creationFailed(Futures.cause(thrown));
-                  }
-                  return null;
-                },
-                serial);
-  }
-
-  private void creationFailed(Throwable cause) {
-    LogStatus log = call.log().status();
-    if (log.isAlive() && !log.caughtUp() && !(cause instanceof RaftLogException)) {
-      // A client's log does not exist yet, or its token was rejected. Appends fail for that too.
-      gate.failWaiting(cause);
-      nextClaimNanos = call.nowNanos() + CLAIM_PAUSE_NANOS;
-      problem = "cannot subscribe: " + cause.getMessage();
-    } else {
-      failed(cause);
-    }
-  }
-
-  /** Retries the first creation, or gives it up when the consumer has ended. */
-  private void pursueSubscription() {
-    if (subscribed.isDone() || !creating.isDone()) {
-      return;
-    }
-    if (ended.isDone()) {
-      subscribed.completeExceptionally(
-          Objects.requireNonNullElseGet(
-              Futures.failureOf(ended),
-              () ->
-                  new NodeClosedException(
-                      NodeClosedException.Reason.HANDLE_CLOSED,
-                      "consumer \"%s\" was closed before its subscription was confirmed"
-                          .formatted(call.group()))));
-    } else if (!isEnding && call.nowNanos() - nextClaimNanos >= 0) {
-      create();
-    }
   }
 
   @Override
   public CompletableFuture<Void> subscribed() {
     return Futures.unwrapped(
-        subscribed, subscribed.isDone() ? Runnable::run : call.ports()::complete);
+        claims.subscribed, claims.subscribed.isDone() ? Runnable::run : call.ports()::complete);
   }
 
   long id() {
@@ -187,8 +94,8 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
     return call.log();
   }
 
-  GroupMember presence() {
-    return presence;
+  GroupMember member() {
+    return member;
   }
 
   @Override
@@ -198,26 +105,51 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
 
   @Override
   public void setProblem(@Nullable RetryLaterException cause) {
+    boolean isUnfit = cause instanceof UnfitInstanceException;
+    String unfitness = cause != null && isUnfit ? String.valueOf(cause.getMessage()) : null;
+    ConsumerProblem other = cause == null || isUnfit ? null : ConsumerProblem.reported(cause);
     serial.execute(
         () -> {
-          boolean isUnfit = cause instanceof UnfitInstanceException;
-          fitness.setReported(isUnfit ? cause.getMessage() : null);
-          reported = cause == null || isUnfit ? null : ConsumerProblem.reported(cause);
+          fitness.setReported(unfitness);
+          status.setReported(other);
         });
   }
 
   @Override
   public void close() {
-    isClosedByApplication = true;
+    lifecycle.closedByApplication();
     ended.complete(null);
   }
 
-  /** Whether the consumer has ended with its log, and the application has not closed it since. */
+  /** Ends the consumer because its node or client is closing, which waits only briefly. */
+  void closeWithNode(Throwable cause) {
+    beginClose(Timings.NODE_CLOSE_CALL_NANOS, null);
+    fail(cause);
+  }
+
+  /** Ends the consumer with a cause. */
+  private void fail(Throwable cause) {
+    boolean isFailure = !(cause instanceof NodeClosedException);
+    if (beginClose(Timings.FEED_CLOSE_NANOS, isFailure ? cause : null) && isFailure) {
+      if (hasLostItsLog()) {
+        LOG.warn(
+            "{} has ended because its log was deleted or restored; to continue, get the log again and call consume, or restart this instance",
+            call.label());
+      } else {
+        LOG.error("{} has ended", call.label(), cause);
+      }
+    }
+    call.ports().complete(() -> ended.completeExceptionally(cause));
+  }
+
+  private boolean beginClose(long waitNanos, @Nullable Throwable failure) {
+    boolean isFirst = lifecycle.tryClose(call.nowNanos() + waitNanos, failure);
+    wakeUp();
+    return isFirst;
+  }
+
   boolean hasLostItsLog() {
-    Throwable cause = failure;
-    return cause != null
-        && cause.getCause() instanceof LogDroppedException
-        && !isClosedByApplication;
+    return lifecycle.hasLostItsLog();
   }
 
   @Override
@@ -232,71 +164,58 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
 
   @Override
   public boolean mayHandle(long nowNanos) {
-    return !isEnding
-        && nowNanos - leaseEndNanos < 0
+    return !lifecycle.isEnding()
+        && assignment.hasLease(nowNanos)
         && call.log().positions().get(pauseMark) == null;
   }
 
   @Override
   public boolean isCloseOverdue() {
-    return isEnding && call.nowNanos() - endingNanos >= CLOSE_NANOS;
+    return lifecycle.isCloseOverdue(call.nowNanos());
   }
 
   @Override
   public void wakeUp() {
-    tasks.execute(() -> run(() -> {}));
+    serial.execute(() -> {});
   }
 
-  private void beginStop() {
-    if (!isEnding) {
-      endingNanos = call.nowNanos();
-    }
-    isEnding = true;
+  @Override
+  public void claimed() {
+    claims.clearProblem();
     wakeUp();
   }
 
-  /** Ends the consumer with a cause. */
-  void fail(Throwable cause) {
-    if (!isEnding && !(cause instanceof NodeClosedException)) {
-      failure = cause;
-      if (hasLostItsLog()) {
-        LOG.warn(
-            "{} has ended because its log was deleted or restored; to continue, get the log again and call consume, or restart this instance",
-            call.label());
-      } else {
-        LOG.error("{} has ended", call.label(), cause);
-      }
-    }
-    call.ports().complete(() -> ended.completeExceptionally(cause));
-    beginStop();
+  @Override
+  public void failed(Throwable cause) {
+    claims.failed(cause);
   }
 
-  /** Handles a member's rejection of this client's consumer. Each heartbeat asks again. */
+  /**
+   * Handles a member's rejection of this client's consumer. If the consumer was accepted before,
+   * the cause may be a mistake in the ACL, so it keeps asking with each heartbeat.
+   */
   void rejected(RuntimeException cause) {
     serial.execute(
         () -> {
-          if (wasAdmitted) {
-            problem = cause.toString();
+          if (assignment.wasAdmitted()) {
+            claims.report(cause.toString());
           } else {
             fail(cause);
           }
         });
   }
 
-  /** Takes a leader's answer to the report of a time. */
+  /** Takes a leader's assignment, whose lease counts from the given time. */
   void grant(ConsumerHeartbeat.Grant next, long sinceNanos) {
     tasks.execute(
         () -> {
-          // A higher term counts only for its lease: it may be of a deleted log of the same name.
-          if (next.term() >= grant.term() || call.nowNanos() - leaseEndNanos >= 0) {
-            if (granted().isEmpty()) {
+          if (assignment.accepts(next)) {
+            if (assigned().isEmpty()) {
               // After a pause of the process, others may have owned the slices meanwhile.
               slices.values().forEach(slice -> slice.isRetired = true);
             }
-            wasAdmitted = true;
-            leaseEndNanos = sinceNanos + call.options().lease().toNanos();
-            if (!next.equals(grant)) {
-              run(() -> grant = next);
+            if (assignment.renew(next, sinceNanos)) {
+              run(() -> {});
             }
           }
         });
@@ -307,56 +226,48 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
     tasks.execute(
         () -> {
           if (!isAtRest(logStatus)) {
-            run(() -> look(logStatus));
+            run(() -> check(logStatus));
           }
         });
   }
 
-  /**
-   * Whether each granted slice is owned and waits for a record, so that a step would do nothing.
-   */
+  /** Whether each assigned slice is owned and waits for a record, so a step would do nothing. */
   private boolean isAtRest(LogStatus logStatus) {
-    if (!fitness.isAtRest(logStatus)
+    if (lifecycle.state() != Lifecycle.State.RUNNING
+        || !fitness.isAtRest(logStatus)
         || mustReclaim
-        || !hasLease()
+        || !assignment.hasLease(call.nowNanos())
         || status.hasProblem()
         || !logStatus.isAlive()
-        || !isWilling
-        || !subscribed.isDone()
-        || !problem.isEmpty()
-        || !hasDeadLetterLog()) {
+        || !wantsSlices
+        || claims.problem() != null
+        || !claims.hasDeadLetterLog()) {
       return false;
     }
     return slices.values().stream()
-            .allMatch(slice -> slice.isAtRest(logStatus.endOffset()) && !isOld(slice))
-        && granted().equals(presence.held())
-        && granted().cardinality() == slices.size();
+            .allMatch(slice -> slice.isAtRest(logStatus.endOffset()) && !slice.hasOldCount)
+        && assigned().equals(member.held())
+        && assigned().cardinality() == slices.size();
   }
 
-  private void look(LogStatus logStatus) {
-    if (!logStatus.isAlive() && !isEnding) {
+  private void check(LogStatus logStatus) {
+    if (!logStatus.isAlive() && !lifecycle.isEnding()) {
       Throwable cause = Futures.failureOf(call.log().readEnd(ReadOptions.DEFAULT));
       Optional.ofNullable(cause).map(Futures::cause).ifPresent(this::fail);
     }
-    isWilling = (logStatus.caughtUp() || !slices.isEmpty()) && hasDeadLetterLog();
+    wantsSlices = (logStatus.caughtUp() || !slices.isEmpty()) && claims.hasDeadLetterLog();
     if (work.commits.trySweep(work.handled.sum())) {
       slices.values().forEach(slice -> slice.isCommitDue = true);
     }
     fitness.check(logStatus, slices.values(), reads, isUnclaimed());
   }
 
-  private boolean hasDeadLetterLog() {
-    String missing =
-        call.options()
-            .deadLetters()
-            .filter(target -> call.ports().log(target).isEmpty())
-            .orElse(null);
-    if (missing != null) {
-      problem =
-          "waits for the dead letter log \"%s\"; create it with `raftlog logs create %s`. A client also needs the read and append permissions for that log"
-              .formatted(missing, missing);
-    }
-    return missing == null;
+  /** While the slice count is being changed, only the owner of slice 0 has anything to claim. */
+  private boolean isUnclaimed() {
+    return !assigned().isEmpty()
+        && !status.ownsSlices()
+        && (assigned().get(0)
+            || call.log().positions().get(call.group().slice(0, call.options().slices())) != null);
   }
 
   private void run(Runnable task) {
@@ -366,7 +277,7 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
     } catch (RuntimeException | Error e) {
       if (Futures.cause(e) instanceof OutOfMemoryError) {
         mustReclaim = true;
-      } else if (isEnding) {
+      } else if (lifecycle.isEnding()) {
         throw e;
       } else {
         fail(e);
@@ -376,164 +287,115 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
 
   private void step() {
     pursueSubscription();
-    if (status.isStopped()) {
+    if (lifecycle.state() == Lifecycle.State.STOPPED) {
       return;
     }
-    BitSet granted = granted();
-    if (!problem.isEmpty()
-        && hasLease()
-        && subscribed.isDone()
-        && holdsAll(granted)
-        && (isWilling || (!fitness.isFit() && hasDeadLetterLog()))) {
-      problem = "";
+    BitSet assigned = assigned();
+    if (claims.problem() != null && hasRecovered(assigned)) {
+      claims.clearProblem();
     }
-    if (!granted.get(0)) {
-      countChange.reset();
+    if (!assigned.get(0)) {
+      claims.countChange.reset();
     }
-    slices.values().forEach(slice -> retireIfLost(slice, granted));
+    slices.values().forEach(slice -> retireIfLost(slice, assigned));
     mustReclaim = false;
     reads.collect();
     int freeThreads = work.advance(slices.values());
-    slices.values().removeIf(slice -> work.tryRelease(slice, isEnding));
-    int[] missing = granted.stream().filter(index -> !slices.containsKey(index)).toArray();
-    if (missing.length > 0 && mayClaim()) {
-      claim(missing);
+    slices.values().removeIf(slice -> work.tryRelease(slice, lifecycle.isEnding()));
+    int[] missing = assigned.stream().filter(index -> !slices.containsKey(index)).toArray();
+    if (missing.length > 0 && claims.isDue() && assignment.isOfCurrentLeader()) {
+      claims.claim(missing, slices.values(), this::claim);
     }
     reads.fetch(freeThreads);
     publish();
   }
 
-  private boolean holdsAll(BitSet granted) {
-    return granted.stream()
-        .mapToObj(slices::get)
-        .allMatch(slice -> slice != null && slice.claim.isHeld() && !slice.isRetired);
+  /** Retries the first creation, or gives it up when the consumer has ended. */
+  private void pursueSubscription() {
+    if (claims.subscribed.isDone() || claims.isCreating()) {
+      return;
+    }
+    if (ended.isDone()) {
+      claims.subscribed.completeExceptionally(
+          Objects.requireNonNullElseGet(
+              Futures.failureOf(ended),
+              () ->
+                  new NodeClosedException(
+                      NodeClosedException.Reason.HANDLE_CLOSED,
+                      "consumer \"%s\" was closed before its subscription was confirmed"
+                          .formatted(call.group()))));
+    } else if (lifecycle.state() == Lifecycle.State.SUBSCRIBING && claims.isDue()) {
+      claims.create();
+    }
   }
 
-  /** While the slice count is being changed, only the owner of slice 0 has anything to claim. */
-  private boolean isUnclaimed() {
-    return !granted().isEmpty()
-        && !status.ownsSlices()
-        && (granted().get(0)
-            || call.log().positions().get(call.group().slice(0, call.options().slices())) != null);
+  /** Whether nothing is left of the cause for which no slice could be claimed. */
+  private boolean hasRecovered(BitSet assigned) {
+    return assignment.hasLease(call.nowNanos())
+        && claims.subscribed.isDone()
+        && assigned.stream()
+            .mapToObj(slices::get)
+            .allMatch(slice -> slice != null && slice.claim.isHeld() && !slice.isRetired)
+        && (wantsSlices || (!fitness.isFit() && claims.hasDeadLetterLog()));
   }
 
-  private void retireIfLost(Slice slice, BitSet granted) {
+  private void retireIfLost(Slice slice, BitSet assigned) {
     boolean isFenced = slice.isFenced();
     if (isFenced && slice.claim.isTrimmed()) {
-      nextClaimNanos = call.nowNanos() + SKIP_NANOS;
+      claims.pause(Timings.WRITE_NANOS); // Seeks.skipTrimmed has claimed it, and must still commit
     }
     if (isFenced
         || mustReclaim
-        || !granted.get(grantedAs(slice))
-        || (isOld(slice) && slice.claim.isHeld() && countChange.isDue())) {
+        || !assigned.get(slice.assignedAs())
+        || (slice.hasOldCount && slice.claim.isHeld() && claims.countChange.isDue())) {
       slice.isRetired = true;
     }
   }
 
-  /** Whether a slice belongs to the count that this consumer is about to replace. */
-  private boolean isOld(Slice slice) {
-    return slice.count != call.options().slices();
+  private BitSet assigned() {
+    return mayHandle(call.nowNanos()) ? assignment.slices() : new BitSet();
   }
 
-  private int grantedAs(Slice slice) {
-    return isOld(slice) ? 0 : slice.index;
-  }
-
-  private boolean hasLease() {
-    return call.nowNanos() - leaseEndNanos < 0;
-  }
-
-  private BitSet granted() {
-    return mayHandle(call.nowNanos()) ? grant.slices() : new BitSet();
-  }
-
-  /** A grant of an earlier leader lets slices stay, but the present one may have other plans. */
-  private boolean mayClaim() {
-    return call.nowNanos() - nextClaimNanos >= 0
-        && creating.isDone()
-        && call.log().status().term() <= grant.term();
-  }
-
-  private void claim(int[] missing) {
-    int count = call.options().slices();
-    if (slices.values().stream().anyMatch(this::isOld)) {
-      return;
-    }
-    int stored = call.log().positions().slicesOf(call.group()).size();
-    if (stored == 0) {
-      create();
-    } else if (stored == count) {
-      countChange.reset();
-      IntStream.of(missing).forEach(index -> claim(index, count));
-    } else if (missing[0] == 0 && slices.isEmpty()) {
-      creating =
-          countChange.step(() -> IntStream.range(0, stored).forEach(index -> claim(index, stored)));
-    }
-  }
-
-  private void claim(int index, int count) {
-    Slice slice = new Slice(call, index, count);
-    slices.put(index, slice);
+  private void claim(Slice slice) {
+    slices.put(slice.index, slice);
     work.claim(slice);
   }
 
-  @Override
-  public void claimed() {
-    problem = "";
-    wakeUp();
-  }
-
-  @Override
-  public void failed(Throwable cause) {
-    countChange.reset();
-    nextClaimNanos = call.nowNanos() + CLAIM_PAUSE_NANOS;
-    if (cause instanceof SubscriptionFencedException || cause instanceof ProducerFencedException) {
-      return;
-    }
-    if (cause instanceof TooManySubscriptionsException
-        || (cause instanceof AccessRefusedException && !subscribed.isDone())
-        || cause instanceof OffsetOutOfRangeException) {
-      fail(cause);
-    } else if (!isEnding && call.log().status().isAlive()) {
-      problem = cause.toString();
-    }
-  }
-
   private void publish() {
-    GroupMember last = presence;
-    presence = currentPresence();
-    boolean isStopped = isEnding && slices.isEmpty();
+    GroupMember last = member;
+    member = currentMember();
+    boolean isStopped = lifecycle.isEnding() && slices.isEmpty();
     if (!isStopped) {
       status.update(
           slices.values(),
-          leaseEndNanos,
-          problem.isEmpty() ? null : ConsumerProblem.of(problem),
-          fitness.problem(!presence.held().isEmpty()),
-          reported,
-          countChange.problem());
+          assignment.leaseEndNanos(),
+          claims.problem(),
+          fitness.problem(!member.held().isEmpty()),
+          claims.countChange.problem());
     } else {
-      status.stopped(failure);
+      status.stopped(lifecycle.failure());
+      lifecycle.stopped();
       call.ports()
           .complete(
               () -> {
                 var unused = ended.whenComplete((closed, thrown) -> stopped.complete(null));
               });
     }
-    if (isStopped || !presence.equals(last)) {
+    if (isStopped || !member.equals(last)) {
       onChange.run();
     }
   }
 
-  private GroupMember currentPresence() {
-    BitSet held = (BitSet) granted().clone();
-    slices.values().forEach(slice -> held.set(grantedAs(slice)));
+  private GroupMember currentMember() {
+    BitSet held = (BitSet) assigned().clone();
+    slices.values().forEach(slice -> held.set(slice.assignedAs()));
     return new GroupMember(
         id,
         call.logId(),
         call.group().toString(),
         call.options().slices(),
         call.options().lease().toNanos(),
-        isWilling && !isEnding,
+        wantsSlices && !lifecycle.isEnding(),
         held,
         fitness.isFit());
   }

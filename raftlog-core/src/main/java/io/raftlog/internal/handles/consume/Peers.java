@@ -19,14 +19,14 @@ final class Peers {
   private record Heard(ConsumerHeartbeat report, long nanos) {
     Stream<ConsumerHeartbeat.Entry> live(long nowNanos) {
       return report.consumers().stream()
-          .filter(entry -> nowNanos - nanos < entry.presence().leaseNanos());
+          .filter(entry -> nowNanos - nanos < entry.member().leaseNanos());
     }
   }
 
   /** What the leader must learn without delay: a consumer's state, and its client's connection. */
-  private record Presence(GroupMember member, long attachment) {}
+  private record MemberState(GroupMember member, long attachment) {}
 
-  private record Sent(List<Presence> presences, List<ConsumerHeartbeat.Grant> grants) {}
+  private record Sent(List<MemberState> states, List<ConsumerHeartbeat.Grant> grants) {}
 
   private final ConsumerPorts ports;
   private final Runnable onNews;
@@ -59,14 +59,14 @@ final class Peers {
     if (last == null
         || !isKnown
         || !knowsUs
-        || !presences(last.live(nowNanos)).equals(presences(report.consumers().stream()))) {
+        || !states(last.live(nowNanos)).equals(states(report.consumers().stream()))) {
       onNews.run();
     }
     return knowsUs;
   }
 
-  private static List<Presence> presences(Stream<ConsumerHeartbeat.Entry> entries) {
-    return entries.map(entry -> new Presence(entry.presence(), entry.attachment())).toList();
+  private static List<MemberState> states(Stream<ConsumerHeartbeat.Entry> entries) {
+    return entries.map(entry -> new MemberState(entry.member(), entry.attachment())).toList();
   }
 
   /** When the next lease of another node's consumer ends, unless a time is earlier. */
@@ -75,7 +75,7 @@ final class Peers {
         .flatMapToLong(
             last ->
                 last.live(nowNanos)
-                    .mapToLong(entry -> last.nanos() + entry.presence().leaseNanos()))
+                    .mapToLong(entry -> last.nanos() + entry.member().leaseNanos()))
         .reduce(latestNanos, Nanos::earlier);
   }
 
@@ -103,12 +103,12 @@ final class Peers {
       Map<NodeId, List<ConsumerHeartbeat.Grant>> grants,
       boolean isRenewal,
       long nowNanos) {
-    List<Presence> presences = presences(own.stream());
+    List<MemberState> states = states(own.stream());
     Set<NodeId> all = new TreeSet<>(concerned);
     all.addAll(unanswered);
     all.addAll(sent.keySet()); // they learn that the last consumer is gone
     for (NodeId peer : all) {
-      Sent next = new Sent(presences, grants.getOrDefault(peer, List.of()));
+      Sent next = new Sent(states, grants.getOrDefault(peer, List.of()));
       if (unanswered.remove(peer) || isRenewal || !next.equals(sent.get(peer))) {
         Heard last = heard.get(peer);
         ConsumerHeartbeat.Echo echo =

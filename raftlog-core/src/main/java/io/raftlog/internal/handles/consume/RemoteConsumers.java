@@ -19,21 +19,21 @@ import org.jspecify.annotations.Nullable;
  * The consumers of the clients that this member serves. The member reports them as its own, and
  * passes their grants on. Owned by the timer's thread; any thread may call {@link #live}.
  *
- * <p>A guest stays for its lease after its last report, also when its connection has closed: its
+ * <p>A remote stays for its lease after its last report, also when its connection has closed: its
  * client may still be working. The client's lease ends first. It counts from the sending of that
  * report, or from an earlier moment if the leader has last heard this member before its arrival.
  */
 final class RemoteConsumers {
-  /** Most guests of a member: its report lists them all. One principal may have half of them. */
-  static final int MAX_GUESTS = 4_096;
+  /** Most remoteConsumers of a member: its report lists them all. One principal may have half of them. */
+  static final int MAX_CONSUMERS = 4_096;
 
-  private record Guest(
+  private record RemoteConsumer(
       ConsumerHeartbeat.Entry entry,
-      ClientSession visitor,
+      ClientSession connection,
       ConsumerHeartbeat.Echo echo,
       long arrivedNanos) {
     long leaseEndNanos() {
-      return arrivedNanos + entry.presence().leaseNanos();
+      return arrivedNanos + entry.member().leaseNanos();
     }
   }
 
@@ -42,7 +42,7 @@ final class RemoteConsumers {
 
   private final ConsumerPorts ports;
   private final long session;
-  private final Map<Long, Guest> guests = new ConcurrentSkipListMap<>();
+  private final Map<Long, RemoteConsumer> remoteConsumers = new ConcurrentSkipListMap<>();
   private final Map<Long, Granted> grants = new HashMap<>();
 
   RemoteConsumers(ConsumerPorts ports, long session) {
@@ -58,7 +58,7 @@ final class RemoteConsumers {
     ConsumerHeartbeat report = ConsumerHeartbeat.decode(client, bytes);
     for (ConsumerHeartbeat.Entry entry : report.consumers()) {
       var unused =
-          ConsumeOptions.DEFAULT.withLease(Duration.ofNanos(entry.presence().leaseNanos()));
+          ConsumeOptions.DEFAULT.withLease(Duration.ofNanos(entry.member().leaseNanos()));
       if (entry.status().problem().length() > ConsumerProblem.MAX_CHARS) {
         throw new IllegalArgumentException("the status of a consumer is too long");
       }
@@ -72,32 +72,32 @@ final class RemoteConsumers {
    * @param before the consumers in the connection's previous report
    */
   boolean receive(
-      ClientSession visitor, ConsumerHeartbeat report, Set<Long> before, long nowNanos) {
+      ClientSession connection, ConsumerHeartbeat report, Set<Long> before, long nowNanos) {
     Set<Long> gone = new HashSet<>(before);
-    report.consumers().forEach(entry -> gone.remove(entry.presence().id()));
+    report.consumers().forEach(entry -> gone.remove(entry.member().id()));
     boolean isNews = false;
     for (long id : gone) {
-      Guest last = guests.get(id);
-      isNews |= last != null && last.visitor().equals(visitor) && remove(id);
+      RemoteConsumer last = remoteConsumers.get(id);
+      isNews |= last != null && last.connection().equals(connection) && remove(id);
     }
     boolean hasNew =
-        report.consumers().stream().anyMatch(e -> !guests.containsKey(e.presence().id()));
-    long room = hasNew ? roomOf(visitor.principal()) : 0;
+        report.consumers().stream().anyMatch(e -> !remoteConsumers.containsKey(e.member().id()));
+    long room = hasNew ? roomOf(connection.principal()) : 0;
     ConsumerHeartbeat.Echo echo = new ConsumerHeartbeat.Echo(report.session(), report.stampNanos());
     for (ConsumerHeartbeat.Entry entry : report.consumers()) {
-      GroupMember presence = entry.presence();
-      Guest last = guests.get(presence.id());
-      if (admits(visitor, presence, last, room)) {
+      GroupMember member = entry.member();
+      RemoteConsumer last = remoteConsumers.get(member.id());
+      if (admits(connection, member, last, room)) {
         room -= last == null ? 1 : 0;
-        ConsumerHeartbeat.Entry named = entry.of(visitor.client(), visitor.attachment());
-        guests.put(presence.id(), new Guest(named, visitor, echo, nowNanos));
-        isNews |= last == null || !last.entry().presence().equals(presence);
+        ConsumerHeartbeat.Entry named = entry.of(connection.client(), connection.attachment());
+        remoteConsumers.put(member.id(), new RemoteConsumer(named, connection, echo, nowNanos));
+        isNews |= last == null || !last.entry().member().equals(member);
         if (last != null && last.entry().attachment() != named.attachment()) {
           // The client may be back from another member. The old grant would then shorten its lease.
-          grants.remove(presence.id());
+          grants.remove(member.id());
           isNews = true;
         }
-        pass(presence.id(), nowNanos);
+        pass(member.id(), nowNanos);
       }
     }
     return isNews;
@@ -105,37 +105,37 @@ final class RemoteConsumers {
 
   private long roomOf(String principal) {
     long own =
-        guests.values().stream().filter(g -> g.visitor().principal().equals(principal)).count();
-    return Math.min(MAX_GUESTS - guests.size(), MAX_GUESTS / 2 - own);
+        remoteConsumers.values().stream().filter(g -> g.connection().principal().equals(principal)).count();
+    return Math.min(MAX_CONSUMERS - remoteConsumers.size(), MAX_CONSUMERS / 2 - own);
   }
 
   private boolean admits(
-      ClientSession visitor, GroupMember presence, @Nullable Guest last, long room) {
-    if (!visitor.mayConsume(presence.logId(), presence.name())) {
-      visitor.refuse(
-          presence.id(),
+      ClientSession connection, GroupMember member, @Nullable RemoteConsumer last, long room) {
+    if (!connection.mayConsume(member.logId(), member.name())) {
+      connection.refuse(
+          member.id(),
           true,
           "principal \"%s\" may not consume \"%s\" on log %s; it needs the read and subscribe permissions"
-              .formatted(visitor.principal(), presence.name(), presence.logId()));
+              .formatted(connection.principal(), member.name(), member.logId()));
       return false;
     }
     if (last != null) {
-      return last.visitor().principal().equals(visitor.principal())
-          && last.entry().attachment() <= visitor.attachment();
+      return last.connection().principal().equals(connection.principal())
+          && last.entry().attachment() <= connection.attachment();
     }
     if (room <= 0) {
-      visitor.refuse(
-          presence.id(),
+      connection.refuse(
+          member.id(),
           false,
           "member %s rejected the consumer: consumer limit reached (%s for all clients, and half as many per principal)"
-              .formatted(ports.self(), MAX_GUESTS));
+              .formatted(ports.self(), MAX_CONSUMERS));
     }
-    return room > 0 && ports.port(presence.logId()).isPresent();
+    return room > 0 && ports.port(member.logId()).isPresent();
   }
 
-  /** Takes a grant, if it is for a guest. The client's next report fetches an unchanged one. */
+  /** Takes a grant, if it is for a remote. The client's next report fetches an unchanged one. */
   void grant(ConsumerHeartbeat.Grant grant, long sinceNanos, long nowNanos) {
-    if (guests.containsKey(grant.consumer())) {
+    if (remoteConsumers.containsKey(grant.consumer())) {
       Granted last = grants.put(grant.consumer(), new Granted(grant, sinceNanos));
       if (last == null || !last.grant().equals(grant)) {
         pass(grant.consumer(), nowNanos);
@@ -144,15 +144,15 @@ final class RemoteConsumers {
   }
 
   private void pass(long id, long nowNanos) {
-    Guest guest = guests.get(id);
+    RemoteConsumer remote = remoteConsumers.get(id);
     Granted granted = grants.get(id);
-    if (guest != null && granted != null) {
-      long earlierNanos = Math.max(0, guest.arrivedNanos() - granted.sinceNanos());
+    if (remote != null && granted != null) {
+      long earlierNanos = Math.max(0, remote.arrivedNanos() - granted.sinceNanos());
       ConsumerHeartbeat.Echo echo =
           new ConsumerHeartbeat.Echo(
-              guest.echo().session(), guest.echo().stampNanos() - earlierNanos);
-      guest
-          .visitor()
+              remote.echo().session(), remote.echo().stampNanos() - earlierNanos);
+      remote
+          .connection()
           .grant(
               new ConsumerHeartbeat(session, nowNanos, echo, List.of(), List.of(granted.grant()))
                   .encode());
@@ -161,24 +161,24 @@ final class RemoteConsumers {
 
   private boolean remove(long id) {
     grants.remove(id);
-    return guests.remove(id) != null;
+    return remoteConsumers.remove(id) != null;
   }
 
-  /** Forgets the guests whose leases have ended. */
+  /** Forgets the remoteConsumers whose leases have ended. */
   void expire(long nowNanos) {
-    List.copyOf(guests.values()).stream()
-        .filter(guest -> nowNanos - guest.leaseEndNanos() >= 0)
-        .forEach(guest -> remove(guest.entry().presence().id()));
+    List.copyOf(remoteConsumers.values()).stream()
+        .filter(remote -> nowNanos - remote.leaseEndNanos() >= 0)
+        .forEach(remote -> remove(remote.entry().member().id()));
   }
 
   /** When the next lease ends, unless a time is earlier. */
   long nextLeaseEnd(long latestNanos) {
-    return guests.values().stream()
-        .mapToLong(Guest::leaseEndNanos)
+    return remoteConsumers.values().stream()
+        .mapToLong(RemoteConsumer::leaseEndNanos)
         .reduce(latestNanos, Nanos::earlier);
   }
 
   Stream<ConsumerHeartbeat.Entry> live() {
-    return guests.values().stream().map(Guest::entry);
+    return remoteConsumers.values().stream().map(RemoteConsumer::entry);
   }
 }

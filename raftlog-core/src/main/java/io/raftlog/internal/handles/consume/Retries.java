@@ -1,5 +1,6 @@
 package io.raftlog.internal.handles.consume;
 
+import java.util.Objects;
 import io.raftlog.CorruptedLogException;
 import io.raftlog.Failure;
 import io.raftlog.LogRecord;
@@ -18,16 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides what follows a failure of a slice: a retry, a wait or a dead letter. Owned by the
- * consumer's serial tasks; any thread may read the counts.
+ * Carries out what follows a failure of a slice: a retry, a wait or a dead letter. {@link
+ * FailureRule} decides that for a handler call. Owned by the consumer's serial tasks; any thread may
+ * read the counts.
  */
 final class Retries {
   private static final Logger LOG = LoggerFactory.getLogger(Retries.class);
-  private static final Backoff DEAD_LETTER_BACKOFF = Backoff.ofMillis(200, 5_000);
-  private static final long MAX_RETRY_LATER_NANOS = TimeUnit.DAYS.toNanos(1);
 
-  /** After a handler timeout, the leader gets this time to assign the slice to another instance. */
-  private static final long HANDOVER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** This many temporary read failures in a row are not reported. */
   private static final int QUIET_READ_FAILURES = 10;
@@ -37,74 +35,113 @@ final class Retries {
 
   private final ConsumeCall call;
   private final SliceSteps steps;
+  private final Fitness fitness;
 
-  Retries(ConsumeCall call, SliceSteps steps) {
+  Retries(ConsumeCall call, SliceSteps steps, Fitness fitness) {
     this.call = call;
     this.steps = steps;
+    this.fitness = fitness;
   }
 
-  /** Without a dead-letter log, a record that keeps crashing waits, so that it can be skipped. */
+  /** Continues with the attempts and the wait of a slice's previous owner. */
   void inherit(Slice slice, AttemptNote note) {
-    slice.attempts.inherit(note, slice.position);
-    if (slice.attempts.hasCrashed(slice.position)) {
+    long offset = slice.position;
+    slice.attempts.inherit(note, offset);
+    if (slice.attempts.hasCrashed(offset)) {
       LOG.warn(
           "{} offset={} the previous owner ended during attempt {} of this record",
           call.label(),
-          slice.position,
+          offset,
           note.attempts());
-      if (call.options().deadLetters().isEmpty() && slice.attempts.areExhausted(slice.position)) {
-        steps.waitFor(slice, call.options().maxBackoff().toNanos());
+      if (call.options().deadLetters().isEmpty() && slice.attempts.areExhausted(offset)) {
+        steps.waitFor(slice, call.options().maxBackoff().toNanos()); // time to skip the record
       }
-    } else if (slice.attempts.isSuspect(slice.position)) {
+    } else if (slice.attempts.isSuspect(offset)) {
       LOG.info(
           "{} offset={} an earlier owner ended before it committed; the next records are delivered one at a time, in case one of them caused that",
           call.label(),
-          slice.position);
+          offset);
+    } else if (note.isWait()) {
+      continueWait(slice, note);
+    } else if (note.attempts() > 0) {
+      // The previous owner has not stored a due time, as in an earlier build.
+      waitOnAnyOwner(slice, AttemptNote.Kind.BACKOFF, call.backoffNanos(note.attempts()), 0);
     }
   }
 
-  void handlerFailed(Slice slice, Delivery.Failed failed) {
-    RetryLaterException later = failed.later();
-    if (later == null) {
-      count(slice, failed, failed.cause().getClass().getName(), 0);
-      return;
+  /** The backoff of a new deployment applies immediately if it is shorter. */
+  private void continueWait(Slice slice, AttemptNote note) {
+    long nanos = TimeUnit.MILLISECONDS.toNanos(note.dueMillis() - call.ports().wallMillis());
+    if (note.kind() == AttemptNote.Kind.BACKOFF) {
+      nanos = Math.min(nanos, call.options().maxBackoff().toNanos());
     }
-    slice.attempts.postponed(
-        slice.position,
-        later instanceof UnfitInstanceException
-            ? ConsumerProblem.reported(later)
-            : ConsumerProblem.retryLater(slice.position, String.valueOf(later.getMessage())));
-    long nanos = TimeUnit.NANOSECONDS.convert(later.delay());
-    steps.waitFor(slice, Math.max(Consumers.TICK_NANOS, Math.min(nanos, MAX_RETRY_LATER_NANOS)));
+    slice.attempts.waits(
+        slice.position, note.kind(), call.ports().wallMillis() + nanos / 1_000_000);
+    if (nanos > 0) {
+      steps.waitFor(slice, nanos);
+    }
+  }
+
+  /** Starts a wait that the next owner continues. This owner waits for at least a minimum. */
+  private void waitOnAnyOwner(Slice slice, AttemptNote.Kind kind, long nanos, long minNanos) {
+    long millis = TimeUnit.NANOSECONDS.toMillis(nanos) + 2; // both terms are rounded down
+    slice.attempts.waits(slice.position, kind, call.ports().wallMillis() + millis);
+    steps.waitFor(slice, Math.max(nanos, minNanos));
+  }
+
+  void threw(Slice slice, Delivery.Failed failed) {
+    follow(
+        slice,
+        FailureRule.Failure.thrown(failed.later()),
+        failed,
+        failed.later() == null
+            ? failed.cause().getClass().getName()
+            : String.valueOf(failed.later().getMessage()));
   }
 
   void timedOut(Slice slice, SliceBatch batch) {
     String text =
         "the handler exceeded its timeout of %s ms"
             .formatted(call.options().handlerTimeout().orElseThrow().toMillis());
-    if (batch.size() > 1) {
-      slice.attempts.suspectBacklog();
-    }
-    count(
+    follow(
         slice,
+        FailureRule.Failure.TIMEOUT,
         new Delivery.Failed(batch, new TimeoutException(text), true, null),
-        text,
-        HANDOVER_NANOS);
+        text);
   }
 
-  private void count(Slice slice, Delivery.Failed failed, String text, long minWaitNanos) {
+  private void follow(Slice slice, FailureRule.Failure failure, Delivery.Failed failed, String text) {
+    slice.attempts.survived(slice.position);
+    FailureRule.Outcome outcome =
+        FailureRule.decide(
+            failure, failed.batch().size(), slice.attempts.used(slice.position), slice.isRetired);
+    if (outcome.isUnfit()) {
+      fitness.stalled(text);
+    }
+    // An unfit instance gives the leader time to assign the slice to another one.
+    long minNanos = outcome.isUnfit() ? Timings.WRITE_NANOS : 0;
+    switch (outcome.next()) {
+      case DELIVER_SINGLY -> deliverSingly(slice, failed);
+      case USE_ATTEMPT -> useAttempt(slice, failed, text, minNanos);
+      case WAIT -> waitAsRequested(slice, Objects.requireNonNull(failed.later()), outcome.isUnfit());
+      case HAND_OVER -> {}
+    }
+  }
+
+  private void deliverSingly(Slice slice, Delivery.Failed failed) {
+    failures.incrementAndGet();
+    slice.attempts.batchFailed(failed.batch());
+    LOG.warn(
+        "{} offset={} a batch has failed; its records are redelivered one at a time",
+        call.label(),
+        slice.position,
+        failed.cause());
+    steps.waitFor(slice, call.backoffNanos(1));
+  }
+
+  private void useAttempt(Slice slice, Delivery.Failed failed, String text, long minWaitNanos) {
     failures.incrementAndGet();
     long offset = slice.position;
-    if (failed.batch().size() > 1) {
-      slice.attempts.batchFailed(failed.batch());
-      LOG.warn(
-          "{} offset={} a batch has failed; its records are redelivered one at a time",
-          call.label(),
-          offset,
-          failed.cause());
-      steps.waitFor(slice, Math.max(minWaitNanos, call.backoffNanos(1)));
-      return;
-    }
     boolean hasDeadLetters = call.options().deadLetters().isPresent();
     slice.attempts.failed(offset, failed.cause(), text, failed.mayRetry() || !hasDeadLetters);
     if (!hasDeadLetters || !slice.attempts.areExhausted(offset)) {
@@ -115,7 +152,21 @@ final class Retries {
           offset,
           used,
           failed.cause());
-      steps.waitFor(slice, Math.max(minWaitNanos, call.backoffNanos(used)));
+      waitOnAnyOwner(slice, AttemptNote.Kind.BACKOFF, call.backoffNanos(used), minWaitNanos);
+    }
+  }
+
+  private void waitAsRequested(Slice slice, RetryLaterException later, boolean isUnfit) {
+    long requested = TimeUnit.NANOSECONDS.convert(later.delay());
+    long nanos = Math.max(Timings.TICK_NANOS, Math.min(requested, Timings.MAX_RETRY_LATER_NANOS));
+    long offset = slice.position;
+    if (isUnfit) {
+      slice.attempts.postponed(offset, ConsumerProblem.reported(later));
+      steps.waitFor(slice, nanos); // another instance need not wait
+    } else {
+      slice.attempts.postponed(
+          offset, ConsumerProblem.retryLater(offset, String.valueOf(later.getMessage())));
+      waitOnAnyOwner(slice, AttemptNote.Kind.POSTPONED, nanos, 0);
     }
   }
 
@@ -138,11 +189,10 @@ final class Retries {
               offset,
               "cannot write the dead letter to log %s, because the disks of %s are full; free disk space, or skip the record"
                   .formatted(target, full)));
-      steps.waitFor(slice, TimeUnit.SECONDS.toNanos(1));
+      steps.waitFor(slice, Timings.WRITE_NANOS);
       return true;
     }
     Throwable cause = slice.attempts.cause(offset);
-    slice.restartAt(offset);
     slice.state =
         steps.write(
             Slice.Write.DEAD_LETTER,
@@ -155,7 +205,7 @@ final class Retries {
                   offset,
                   target,
                   cause);
-              slice.moveTo(offset + 1);
+              slice.pass(offset);
               slice.claim.committed(offset + 1);
             },
             failure -> deadLetterFailed(slice, target, failure));
@@ -167,13 +217,14 @@ final class Retries {
    */
   private void deadLetterFailed(Slice slice, String target, Throwable failure) {
     long offset = slice.position;
-    long nanos = DEAD_LETTER_BACKOFF.delayNanos(slice.attempts.setbacks(offset) - 1L);
+    long nanos = Timings.DEAD_LETTER_BACKOFF.delayNanos(slice.attempts.setbacks(offset) - 1L);
     slice.attempts.postponed(
         offset,
         ConsumerProblem.at(
             offset,
             "cannot write the dead letter to log %s; fix the cause, or skip the record: %s"
                 .formatted(target, failure)));
+    slice.restartAt(offset);
     steps.waitFor(slice, nanos, () -> steps.claim(slice, note -> {}));
   }
 
@@ -198,6 +249,7 @@ final class Retries {
       problem = ConsumerProblem.of("cannot read offset %s: %s".formatted(offset, cause));
     }
     slice.attempts.postponed(offset, problem);
-    steps.waitFor(slice, isTemporary ? 2 * Consumers.TICK_NANOS : call.backoffNanos(setbacks + 1L));
+    slice.restartAt(offset);
+    steps.waitFor(slice, isTemporary ? Timings.RETRY_PAUSE_NANOS : call.backoffNanos(setbacks + 1L));
   }
 }

@@ -12,11 +12,7 @@ import org.jspecify.annotations.Nullable;
  * thread on the leader.
  */
 final class Seniority {
-  /** Long enough for the slices of a crashed consumer to catch up on their new owner. */
-  private static final long CAUTION_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** A consumer of this age always counts as established. */
-  private static final long ESTABLISHED_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** When a consumer last left, and when that consumer had joined. */
   private record Departure(long leftNanos, long joinedNanos) {}
@@ -38,8 +34,8 @@ final class Seniority {
   boolean isEstablished(GroupMember consumer, long nowNanos) {
     long joined = joinedNanos.getOrDefault(consumer.id(), nowNanos);
     return last == null
-        || nowNanos - last.leftNanos >= CAUTION_NANOS
+        || nowNanos - last.leftNanos >= Timings.CAUTION_NANOS
         || joined - last.joinedNanos <= 0
-        || nowNanos - joined >= ESTABLISHED_NANOS;
+        || nowNanos - joined >= Timings.ESTABLISHED_NANOS;
   }
 }

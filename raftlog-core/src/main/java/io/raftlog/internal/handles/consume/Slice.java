@@ -25,8 +25,8 @@ final class Slice {
   /** The handler has the slice's records. */
   record Delivering(Delivery delivery) implements State {}
 
-  /** Waits for a backoff or a delay, and holds no records. */
-  record Waiting(long untilNanos, Runnable then) implements State {}
+  /** Waits for a backoff, or for the delay of the next record. */
+  record Waiting(long untilNanos, boolean isDelay, Runnable then) implements State {}
 
   /** Waits for a write to the log. The future's value is the step that follows. */
   record Writing(Write what, CompletableFuture<Runnable> then, long sinceNanos) implements State {}
@@ -46,6 +46,10 @@ final class Slice {
 
   final int index;
   final int count;
+
+  /** Whether the slice belongs to the count that its consumer is about to replace. */
+  final boolean hasOldCount;
+
   final SliceClaim claim;
   final Attempts attempts;
 
@@ -83,6 +87,7 @@ final class Slice {
   Slice(ConsumeCall call, int index, int count) {
     this.index = index;
     this.count = count;
+    this.hasOldCount = count != call.options().slices();
     this.claim = new SliceClaim(call, call.group().slice(index, count));
     this.attempts = new Attempts(call);
   }
@@ -104,6 +109,13 @@ final class Slice {
     batchFrom = offset;
   }
 
+  /** Continues after the next record, which has become a dead letter. */
+  void pass(long offset) {
+    position = offset + 1;
+    batchFrom = position;
+    dropHandled();
+  }
+
   /** Removes the handled records from the first chunk. */
   void dropHandled() {
     Chunk first = chunks.element();
@@ -121,6 +133,11 @@ final class Slice {
     }
   }
 
+  /** The assigned slice that covers this one. The owner of slice 0 holds all of an old count. */
+  int assignedAs() {
+    return hasOldCount ? 0 : index;
+  }
+
   boolean isIdle() {
     return state instanceof Idle;
   }
@@ -129,11 +146,12 @@ final class Slice {
     return state instanceof Writing writing && writing.what == what;
   }
 
+  /** A slice that has dropped its records during a wait takes none until the wait ends. */
   boolean takesRecords() {
     return claim.isHeld()
         && !isRetired
         && readFailure == null
-        && (isIdle() || state instanceof Delivering || isWriting(Write.NOTE));
+        && (isIdle() || !chunks.isEmpty());
   }
 
   /** Whether another claim, a seek or a removal has replaced this owner. */

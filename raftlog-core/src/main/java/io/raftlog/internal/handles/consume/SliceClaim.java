@@ -30,7 +30,7 @@ final class SliceClaim {
 
   private final ConsumeCall call;
   private volatile long generation;
-  private volatile long nonce;
+  private volatile Start noted = new Start(-1, AttemptNote.NONE);
   private volatile boolean isClosed;
   private long committed = -1;
   private @Nullable DeadLetters deadLetters;
@@ -75,22 +75,21 @@ final class SliceClaim {
     if (known == null || (generation != 0 && known.generation() != generation)) {
       return CompletableFuture.failedFuture(fenced());
     }
-    AttemptNote found = AttemptNote.decode(known.nonce(), known.position());
-    boolean beginsWork =
-        found.kind() == AttemptNote.Kind.CLEAN && known.position() < call.log().endOffset();
+    long now = call.ports().wallMillis();
     AttemptNote note =
-        beginsWork ? new AttemptNote(AttemptNote.Kind.WORKING, found.attempts()) : found;
+        AttemptNote.decode(known.nonce(), known.position(), now)
+            .afterClaim(known.position() < call.log().endOffset(), now);
     return claim(known.generation(), known.position(), note)
-        .thenApply(offset -> new Start(offset, AttemptNote.decode(known.nonce(), offset)));
+        .thenApply(offset -> new Start(offset, AttemptNote.decode(known.nonce(), offset, now)));
   }
 
   private CompletableFuture<Long> claim(long replaces, long offset, AttemptNote note) {
-    long encoded = note.encode(offset, call.ports().nonce());
+    long encoded = note.encode(offset, call.ports().nonce(), call.ports().wallMillis());
     return append(new ControlRun.Claim(id, replaces, encoded, 0))
         .thenApply(
             outcome -> {
               generation = outcome.inForce();
-              nonce = encoded;
+              noted = new Start(offset, note);
               return outcome.next();
             });
   }
@@ -122,7 +121,6 @@ final class SliceClaim {
 
   /** Whether a record was handled before the slice count changed. */
   boolean wasHandledEarlier(LogRecord record) {
-
     for (long[] offsets : earlier.values()) {
       if (record.offset() < offsets[Batch.sliceOf(record, offsets.length)]) {
         return true;
@@ -155,7 +153,8 @@ final class SliceClaim {
   }
 
   boolean hasNoted(long offset, AttemptNote note) {
-    return AttemptNote.decode(nonce, offset).equals(note);
+    Start last = noted;
+    return note.equals(last.offset == offset ? last.note : AttemptNote.NONE);
   }
 
   /** Commits an offset, and stores a note about the record there. */

@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class SliceCountChange {
-  private static final Backoff BACKOFF = Backoff.ofMillis(50, 4_000);
 
   private final ConsumeCall call;
   private final Executor serial;
@@ -61,7 +60,7 @@ final class SliceCountChange {
 
   /** The backoff is randomized, because the seeks of all groups of a log compete. */
   private void ended(@Nullable Throwable cause) {
-    long nanos = cause == null ? BACKOFF.delayNanos(tries++) : BACKOFF.maxNanos();
+    long nanos = cause == null ? Timings.COUNT_CHANGE_BACKOFF.delayNanos(tries++) : Timings.COUNT_CHANGE_BACKOFF.maxNanos();
     nextTryNanos = call.nowNanos() + nanos / 2 + call.ports().nonce() % nanos;
     problem =
         cause == null ? null : ConsumerProblem.countChange(String.valueOf(cause.getMessage()));

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class SliceReads {
   private static final int READ_RECORDS = ConsumeOptions.MAX_BATCH;
   private static final ReadOptions READ =
-      ReadOptions.DEFAULT.withMaxRecords(READ_RECORDS).withWaitFor(Duration.ofHours(1));
+      ReadOptions.DEFAULT.withMaxRecords(READ_RECORDS).withWaitFor(Timings.READ_WAIT);
 
   /**
    * Slices within this many offsets share a read. A slice that is further from the end has a
@@ -43,13 +43,7 @@ final class SliceReads {
    */
   private static final int NEAR_OFFSETS = 8_192;
 
-  /** How often slices with a backlog may read while slices behind them are catching up. */
-  private static final long YIELD_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /**
-   * How long a read may take before it is reported, while records keep arriving over a slow link.
-   */
-  private static final long DOWNLOAD_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   /** A slice with fewer chunks causes a read. */
   private static final int FEW_CHUNKS = 2;
@@ -57,8 +51,6 @@ final class SliceReads {
   /** A slice with so many chunks takes no more. */
   private static final int MAX_CHUNKS = 4;
 
-  /** Records that are handled sooner may use the reserve of the node's budget. */
-  private static final long PROMPT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
    * A consumer that holds this many bytes reads only for a handler thread that has nothing to do.
@@ -92,7 +84,7 @@ final class SliceReads {
       this.from = readers.get(0).cursor;
       this.beganAtEnd = from >= call.log().endOffset();
       readers.forEach(slice -> cursors.put(slice, slice.cursor));
-      // A slice that retries or delays a record drops what it has read, so it reads little.
+      // A slice that retries or delays a record may have to drop its records, so it reads little.
       boolean mayGrow =
           call.log().isRemote() && readers.stream().anyMatch(slice -> slice.isStreaming);
       ReadOptions options = mayGrow ? READ.withMaxRecords(size.records()) : READ;
@@ -116,7 +108,7 @@ final class SliceReads {
         lease.release();
         if (records > 0) {
           long nanos = call.nowNanos() - arrivedNanos;
-          kind = nanos < PROMPT_NANOS ? ReadLease.Kind.PROMPT : ReadLease.Kind.SLOW;
+          kind = nanos < Timings.PROMPT_NANOS ? ReadLease.Kind.PROMPT : ReadLease.Kind.SLOW;
           size.handled(records, nanos);
         }
       }
@@ -128,9 +120,12 @@ final class SliceReads {
   private final Runnable wakeUp;
   private final List<Read> underWay = new ArrayList<>();
   private final ReadSize size = new ReadSize(READ_RECORDS);
-  private final RateLimit parallelScans = new RateLimit(YIELD_NANOS);
+  private final RateLimit parallelScans = new RateLimit(Timings.PARALLEL_SCAN_NANOS);
   private ReadLease.Kind kind = ReadLease.Kind.SLOW;
   private long heldBytes;
+
+  /** The lease of the last successful read, which knows the node's memory budget. */
+  private @Nullable ReadLease lastLease;
 
   SliceReads(ConsumeCall call, Collection<Slice> slices, Runnable wakeUp) {
     this.call = call;
@@ -155,9 +150,9 @@ final class SliceReads {
       if (read.from < call.log().endOffset() && !read.result.isDone()) {
         long dueNanos = read.dueNanos.orElse(nowNanos);
         read.dueNanos = OptionalLong.of(dueNanos);
-        if (nowNanos - dueNanos >= Stalls.SLOW_NANOS
+        if (nowNanos - dueNanos >= Timings.SLOW_NANOS
             && (read.waitsForMemory
-                || nowNanos - dueNanos >= DOWNLOAD_NANOS
+                || nowNanos - dueNanos >= Timings.DOWNLOAD_NANOS
                 || !call.log().isDownloading())
             && slices.stream()
                 .anyMatch(
@@ -173,6 +168,7 @@ final class SliceReads {
 
   /** Begins the reads that are needed, and cancels the others. */
   void fetch(int freeThreads) {
+    slices.forEach(this::maybeDropWaitingRecords);
     for (Read read : List.copyOf(underWay)) {
       if (slices.stream().noneMatch(read::serves)) {
         read.cancel();
@@ -193,6 +189,19 @@ final class SliceReads {
         }
       }
       readNear(slice.cursor);
+    }
+  }
+
+  /**
+   * Waiting records must not take memory from readers that could make progress. Trimmed records are
+   * dropped too, so that the next read reports the gap.
+   */
+  private void maybeDropWaitingRecords(Slice slice) {
+    if (slice.state instanceof Slice.Waiting
+        && !slice.chunks.isEmpty()
+        && ((lastLease != null && lastLease.isBudgetTight())
+            || slice.position < call.log().startOffset())) {
+      slice.restartAt(slice.position);
     }
   }
 
@@ -267,6 +276,7 @@ final class SliceReads {
         distribute(read, read.result.join());
         read.bytes = read.lease.heldBytes();
         heldBytes += read.bytes;
+        lastLease = read.bytes > 0 ? read.lease : lastLease;
       } else {
         slices.stream()
             .filter(slice -> read.serves(slice) && slice.cursor == read.from)

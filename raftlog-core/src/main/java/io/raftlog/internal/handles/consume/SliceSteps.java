@@ -100,13 +100,20 @@ record SliceSteps(ConsumeCall call, SliceOwner owner) {
     waitFor(slice, nanos, () -> {});
   }
 
-  /** Drops the slice's records and reads them again afterwards, so waiting takes no memory. */
   void waitFor(Slice slice, long nanos, Runnable then) {
-    slice.restartAt(slice.position);
+    startWait(slice, nanos, false, then);
+  }
+
+  void waitForDelay(Slice slice, long nanos) {
+    startWait(slice, Math.max(Timings.TICK_NANOS, nanos), true, () -> {});
+  }
+
+  /** The slice keeps its records, unless {@link SliceReads} needs the memory. */
+  private void startWait(Slice slice, long nanos, boolean isDelay, Runnable then) {
     slice.isCommitDue = true; // an operator can skip only the record at the committed offset
-    slice.state = new Slice.Waiting(call.nowNanos() + nanos, then);
+    slice.state = new Slice.Waiting(call.nowNanos() + nanos, isDelay, then);
     // A tick ends a longer wait. A task for it would keep the timer of a closed node alive.
-    if (nanos < Consumers.TICK_NANOS) {
+    if (nanos < Timings.TICK_NANOS) {
       call.ports().threads().executeLater(owner::wakeUp, nanos);
     }
   }

@@ -20,8 +20,6 @@ import org.slf4j.LoggerFactory;
 final class SliceWork {
   private static final Logger LOG = LoggerFactory.getLogger(SliceWork.class);
 
-  /** How long a write may delay the release of a slice. Fencing makes it safe to stop waiting. */
-  private static final long LAST_WRITE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   final LongAdder handled = new LongAdder();
   final Retries retries;
@@ -41,7 +39,7 @@ final class SliceWork {
     this.suspects = suspects;
     this.dueTimes = new DueTimes(call);
     this.steps = new SliceSteps(call, owner);
-    this.retries = new Retries(call, steps);
+    this.retries = new Retries(call, steps, fitness);
     this.commits = new CommitSchedule(call, owner::wakeUp);
   }
 
@@ -108,18 +106,29 @@ final class SliceWork {
     if (slice.state instanceof Slice.Delivering delivering) {
       watch(slice, delivering.delivery(), now);
     }
-    if (slice.state instanceof Slice.Waiting waiting
-        && (slice.isRetired || now - waiting.untilNanos() >= 0)) {
-      slice.state = Slice.IDLE;
-      if (!slice.isRetired) {
-        waiting.then().run();
+    if (slice.state instanceof Slice.Waiting waiting) {
+      if (slice.isRetired || now - waiting.untilNanos() >= 0) {
+        slice.state = Slice.IDLE;
+        if (!slice.isRetired) {
+          waiting.then().run();
+        }
+      } else if (!waiting.isDelay() && waiting.untilNanos() - now > Timings.STORED_WAIT_NANOS) {
+        maybeStore(slice, waiting);
       }
+    }
+  }
+
+  /** Stores a long wait, since a crash or a stop of all members leaves no chance to do so later. */
+  private void maybeStore(Slice slice, Slice.Waiting waiting) {
+    AttemptNote note = slice.attempts.note(slice.position);
+    if (note.isWait() && !slice.claim.hasNoted(slice.position, note) && steps.mayWrite(slice)) {
+      steps.note(slice, note, () -> slice.state = waiting);
     }
   }
 
   private static boolean hasEnded(Slice slice, Slice.Writing write, long now) {
     return write.then().isDone()
-        || (slice.isRetired && now - write.sinceNanos() >= LAST_WRITE_NANOS);
+        || (slice.isRetired && now - write.sinceNanos() >= Timings.LAST_WRITE_NANOS);
   }
 
   /** Starts to work on a slice's next record. Returns whether that takes a handler thread. */
@@ -131,18 +140,20 @@ final class SliceWork {
     }
     int due = dueTimes.countDue(records);
     if (due == 0) {
-      steps.waitFor(slice, Math.max(Consumers.TICK_NANOS, dueTimes.nanosUntilDue(first)));
+      steps.waitForDelay(slice, dueTimes.nanosUntilDue(first));
       return false;
     }
     if (!suspects.tryBegin(slice, slice.attempts.hasCrashed(first.offset()), now)) {
       return false;
     }
+    int count =
+        slice.attempts.isExamining(first.offset())
+            ? Math.min(due, slice.attempts.suspectsPerCall(first.offset()))
+            : due;
     if (!slice.attempts.isSuspect(first.offset())) {
-      deliver(slice, due);
+      deliver(slice, count);
       return true;
     }
-
-    int count = Math.min(due, slice.attempts.suspectsPerCall(first.offset()));
     AttemptNote note =
         count == 1
             ? new AttemptNote(AttemptNote.Kind.CALLING, slice.attempts.used(first.offset()) + 1)
@@ -180,17 +191,13 @@ final class SliceWork {
   private void watch(Slice slice, Delivery delivery, long now) {
     if (delivery.isDone() || (slice.isRetired && !delivery.hasThread())) {
       Delivery.Failed failed = delivery.failed();
-      // A shutdown may have caused the failure, so it does not count as an attempt.
       slice.isRetired |= failed != null && !owner.mayHandle(now);
       delivered(
           slice,
           delivery,
           () -> {
-            if (failed != null && !slice.isRetired) {
-              if (failed.later() instanceof io.raftlog.UnfitInstanceException unfit) {
-                fitness.stalled(String.valueOf(unfit.getMessage()));
-              }
-              retries.handlerFailed(slice, failed);
+            if (failed != null) {
+              retries.threw(slice, failed);
             }
           });
       return;
@@ -205,9 +212,9 @@ final class SliceWork {
     // Otherwise a skip, a seek or a close could not free a slice whose handler never returns.
     boolean isUnwanted =
         slice.isRetired
-            && (owner.isCloseOverdue() || (nanos >= Stalls.HUNG_NANOS && slice.isFenced()));
+            && (owner.isCloseOverdue() || (nanos >= Timings.HUNG_NANOS && slice.isFenced()));
     if (isTimedOut && delivery.tryAbandon(running, true)) {
-      fitness.timedOut(delivery);
+      fitness.abandoned(delivery);
       delivered(slice, delivery, () -> retries.timedOut(slice, running.batch()));
     } else if (isUnwanted && delivery.tryAbandon(running, false)) {
       LOG.warn(
@@ -226,7 +233,7 @@ final class SliceWork {
     slice.state = Slice.IDLE;
     slice.dropHandled();
     countFailure.run();
-    // Start a dead letter now: after a timeout the slice moves, and each new owner tries once more.
+    // Start a dead letter now, because the slice may move and each new owner tries once more.
     Slice.Chunk rest = slice.chunks.peek();
     boolean isDeadLetter = rest != null && retries.tryDeadLetter(slice, rest.records().get(0));
     if (isDeadLetter || !wasSuspect) {
@@ -242,19 +249,21 @@ final class SliceWork {
           () -> {
             suspects.end(slice);
             slice.state = next;
-            if (!slice.isIdle()) {
-              slice.restartAt(slice.position);
-            }
           });
     }
   }
 
   /**
    * Releases a retired slice once its offset and attempts are stored, and returns whether it did. A
-   * consumer that is ending does not wait for a claim, which may lack a majority.
+   * consumer that is ending waits only briefly for a claim, which may lack a majority.
    */
   boolean tryRelease(Slice slice, boolean isEnding) {
-    boolean isIdle = slice.isIdle() || (isEnding && slice.isWriting(Slice.Write.CLAIM));
+    boolean isIdle =
+        slice.isIdle()
+            || (isEnding
+                && slice.state instanceof Slice.Writing write
+                && write.what() == Slice.Write.CLAIM
+                && call.nowNanos() - write.sinceNanos() >= Timings.WRITE_NANOS);
     if (!slice.isRetired || !isIdle || slice.claim.commit != null) {
       return false;
     }

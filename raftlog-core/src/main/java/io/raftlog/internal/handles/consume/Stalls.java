@@ -7,11 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives from a slice's state why it is not advancing. */
 final class Stalls {
-  /** A handler call that takes longer is reported, unless the consumer has a handler timeout. */
-  static final long HUNG_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** A read, a write or a wait for a thread that takes longer is reported. */
-  static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private Stalls() {}
 
@@ -26,14 +22,26 @@ final class Stalls {
           "the dead letter for offset %s has not been acknowledged for 10 s; check the leader and the disks of log %s"
               .formatted(slice.position, options.deadLetters().orElseThrow()));
     }
-    return slice.isRetired ? null : slice.attempts.problem(slice.position);
+    if (slice.isRetired) {
+      return null;
+    }
+    ConsumerProblem failure = slice.attempts.problem(slice.position);
+    if (failure != null) {
+      return failure;
+    }
+    if (slice.state instanceof Slice.Waiting waiting && waiting.isDelay()) {
+      return ConsumerProblem.DELAY;
+    }
+    return slice.attempts.isExamining(slice.position)
+        ? ConsumerProblem.examining(slice.index)
+        : null;
   }
 
   static @Nullable SliceBatch hungBatch(Slice slice, ConsumeOptions options, long nowNanos) {
     Delivery.Running call =
         slice.state instanceof Slice.Delivering state ? state.delivery().running() : null;
     return call != null
-            && nowNanos - call.sinceNanos() >= HUNG_NANOS
+            && nowNanos - call.sinceNanos() >= Timings.HUNG_NANOS
             && options.handlerTimeout().isEmpty()
         ? call.batch()
         : null;
@@ -45,7 +53,7 @@ final class Stalls {
   static @Nullable String ofInstance(Slice slice, long nowNanos) {
     if (slice.state instanceof Slice.Delivering state
         && !state.delivery().hasThread()
-        && nowNanos - state.delivery().queuedNanos >= SLOW_NANOS) {
+        && nowNanos - state.delivery().queuedNanos >= Timings.SLOW_NANOS) {
       return "no handler thread has been free for 10 s; a thread dump shows which subscribers occupy them";
     }
     return isSlow(slice.state, nowNanos) || isSlow(slice.claim.commit, nowNanos)
@@ -54,6 +62,6 @@ final class Stalls {
   }
 
   private static boolean isSlow(Slice.@Nullable State state, long nowNanos) {
-    return state instanceof Slice.Writing write && nowNanos - write.sinceNanos() >= SLOW_NANOS;
+    return state instanceof Slice.Writing write && nowNanos - write.sinceNanos() >= Timings.SLOW_NANOS;
   }
 }

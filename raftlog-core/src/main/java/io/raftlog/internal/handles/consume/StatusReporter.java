@@ -1,5 +1,6 @@
 package io.raftlog.internal.handles.consume;
 
+import io.raftlog.ProblemKind;
 import io.raftlog.ConsumerStatus;
 import io.raftlog.internal.support.ConsumerProblem;
 import io.raftlog.internal.support.RateLimit;
@@ -24,6 +25,7 @@ final class StatusReporter {
   private final SliceWork work;
   private final RateLimit warnings = RateLimit.forWarnings();
   private volatile String handlerWarning = "";
+  private @Nullable ConsumerProblem reported;
   private volatile Snapshot last = new Snapshot(ConsumerStatus.State.STANDBY, List.of(), null);
 
   StatusReporter(ConsumeCall call, SliceWork work) {
@@ -34,6 +36,7 @@ final class StatusReporter {
   ConsumerStatus current() {
     Snapshot now = last;
     String warning = now.state == ConsumerStatus.State.STOPPED ? "" : handlerWarning;
+    boolean showsWarning = now.problem != null && !warning.isEmpty() && isPlanned(now.problem);
     return new ConsumerStatus(
         call.group().toString(),
         call.ports().self(),
@@ -43,14 +46,25 @@ final class StatusReporter {
         work.retries.failures.get(),
         work.retries.deadLetters.get(),
         now.problem == null ? OptionalLong.empty() : now.problem.offset(),
-        now.problem == null ? warning : now.problem.text());
+        now.problem == null || showsWarning ? warning : now.problem.text());
+  }
+
+  /** Whether a problem only explains a wait that ends by itself, and needs no attention. */
+  private static boolean isPlanned(ConsumerProblem problem) {
+    ProblemKind kind = problem.kind();
+    return kind.equals(ProblemKind.DELAYED) || kind.equals(ProblemKind.EXAMINING);
+  }
+
+  /** Sets the problem that the application has reported, which the next update shows. */
+  void setReported(@Nullable ConsumerProblem problem) {
+    reported = problem;
   }
 
   /** Reports the most urgent problem, of a slice or of the whole consumer. */
   void update(
       Collection<Slice> slices, long leaseEndNanos, @Nullable ConsumerProblem... ofConsumer) {
     long now = call.nowNanos();
-    ConsumerProblem worst = null;
+    ConsumerProblem worst = reported;
     List<Integer> owned = new ArrayList<>();
     for (Slice slice : slices) {
       ConsumerProblem warning = slice.warning.getAndSet(null);
@@ -65,7 +79,7 @@ final class StatusReporter {
     for (ConsumerProblem problem : ofConsumer) {
       worst = worse(worst, problem);
     }
-    if (worst == null && now - leaseEndNanos >= Stalls.SLOW_NANOS) {
+    if (worst == null && now - leaseEndNanos >= Timings.SLOW_NANOS) {
       worst =
           ConsumerProblem.notice(
               "has not heard from the log's leader for 10 s; check that this instance can reach a majority of the members");
@@ -87,7 +101,7 @@ final class StatusReporter {
             owned,
             worst);
     // A retry that ends with a dead letter logs each attempt itself.
-    if (worst != null && (worst.isBlocking() || worst.offset().isEmpty()) && warnings.isDue(now)) {
+    if (worst != null && (worst.isBlocking() || worst.offset().isEmpty()) && !isPlanned(worst) && warnings.isDue(now)) {
       LOG.warn(
           "{} state={}{}: {}",
           call.label(),
@@ -110,10 +124,6 @@ final class StatusReporter {
             ConsumerStatus.State.STOPPED,
             List.of(),
             failure == null ? null : ConsumerProblem.of(failure.toString()));
-  }
-
-  boolean isStopped() {
-    return last.state == ConsumerStatus.State.STOPPED;
   }
 
   boolean hasProblem() {

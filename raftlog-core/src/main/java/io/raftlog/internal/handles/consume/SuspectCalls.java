@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
  * only briefly. Any thread, under a lock.
  */
 final class SuspectCalls {
-  /** How long an exclusive call waits for an ordinary one, and the reverse. */
-  private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private record Turn(Object slice, long sinceNanos) {}
 
@@ -42,17 +40,17 @@ final class SuspectCalls {
     Turn other = exclusive;
     if (other != null
         && !other.slice.equals(slice)
-        && nowNanos - other.sinceNanos < Stalls.HUNG_NANOS) {
+        && nowNanos - other.sinceNanos < Timings.HUNG_NANOS) {
       return false;
     }
     exclusive = new Turn(slice, nowNanos);
-    return running.values().stream().allMatch(sinceNanos -> nowNanos - sinceNanos >= TURN_NANOS);
+    return running.values().stream().allMatch(sinceNanos -> nowNanos - sinceNanos >= Timings.EXCLUSIVE_TURN_NANOS);
   }
 
   /** Whether an ordinary delivery must start no further handler call. */
   boolean mustYield(long nowNanos) {
     Turn turn = exclusive;
-    return turn != null && nowNanos - turn.sinceNanos < TURN_NANOS;
+    return turn != null && nowNanos - turn.sinceNanos < Timings.EXCLUSIVE_TURN_NANOS;
   }
 
   void end(Object slice) {

@@ -134,7 +134,7 @@ final class ServedWrites {
       permissions.check(Action.SUBMIT, log.id());
     }
     return RecordBodies.parse(
-        encoded.asReadOnlyByteBuffer(), header -> !header.equals(MachineLog.REQUEST_HEADER));
+        encoded.asReadOnlyByteBuffer(), header -> !header.equals(RecordBodies.REQUEST_HEADER));
   }
 
   /** Throttles records that cannot be validated yet. Must be called before the validation. */

@@ -51,6 +51,12 @@ public final class ReadLease {
     return held == null ? 0 : held.cost().bytes();
   }
 
+  /** Whether the budget that has counted this read now gives other readers only short results. */
+  public boolean isBudgetTight() {
+    ReadBudget joined = budget;
+    return joined != null && joined.heldBytes() > joined.capacityBytes() / 2;
+  }
+
   /** Gives back what the read holds, or will hold. Idempotent. */
   public void release() {
     isReleased = true;

@@ -55,8 +55,8 @@ class ConsumeGoldenTest {
     NodeId from = new NodeId("n1");
     byte[] golden = GoldenBytes.read("note/consumers");
     ConsumerHeartbeat own = ConsumerHeartbeat.decode(from, ByteBuffer.wrap(golden));
-    List<ConsumerHeartbeat.Entry> guests = List.of(own.consumers().get(0).of(new NodeId("c7"), 3));
-    ConsumerHeartbeat report = new ConsumerHeartbeat(1, 2, own.echo(), guests, own.grants());
+    List<ConsumerHeartbeat.Entry> remoteConsumers = List.of(own.consumers().get(0).of(new NodeId("c7"), 3));
+    ConsumerHeartbeat report = new ConsumerHeartbeat(1, 2, own.echo(), remoteConsumers, own.grants());
     byte[] behind = {0, 2, 'c', '7', 0, 0, 0, 0, 0, 0, 0, 3};
 
     ByteBuffer expected =
@@ -87,7 +87,7 @@ class ConsumeGoldenTest {
             1,
             2,
             fit.echo(),
-            List.of(new ConsumerHeartbeat.Entry(entry.presence().unfit(), entry.status(), 0)),
+            List.of(new ConsumerHeartbeat.Entry(entry.member().unfit(), entry.status(), 0)),
             fit.grants());
 
     assertThat(unfit.encode().array())
@@ -101,8 +101,8 @@ class ConsumeGoldenTest {
     AttemptNote note = new AttemptNote(AttemptNote.Kind.CALLING, 5);
     long nonce = (0x9E3779L << 39) | (3L << 37) | (5L << 30) | 77;
 
-    assertThat(note.encode(0, (1L << 40) | 77)).isEqualTo(nonce);
-    assertThat(AttemptNote.decode(nonce, 0)).isEqualTo(note);
-    assertThat(AttemptNote.decode(nonce, 1)).isEqualTo(AttemptNote.NONE);
+    assertThat(note.encode(0, (1L << 40) | 77, 0)).isEqualTo(nonce);
+    assertThat(AttemptNote.decode(nonce, 0, 0)).isEqualTo(note);
+    assertThat(AttemptNote.decode(nonce, 1, 0)).isEqualTo(AttemptNote.NONE);
   }
 }

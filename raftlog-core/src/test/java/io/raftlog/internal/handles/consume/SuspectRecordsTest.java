@@ -51,7 +51,7 @@ class SuspectRecordsTest {
     log.subscription(GROUP.toString()).join();
     GroupConsumer other = (GroupConsumer) log.consume("other", options, record -> {});
     LogPort port = other.log();
-    long nonce = new AttemptNote(AttemptNote.Kind.WORKING, 0).encode(0, 1);
+    long nonce = new AttemptNote(AttemptNote.Kind.WORKING, 0).encode(0, 1, 0);
     port.append(new ControlRun.Claim(GROUP, port.positions().get(GROUP).generation(), nonce, 0))
         .join();
     List<Call> calls = new CopyOnWriteArrayList<>();
@@ -66,7 +66,7 @@ class SuspectRecordsTest {
               calls.add(
                   new Call(
                       batch.size(),
-                      AttemptNote.decode(stored.nonce(), batch.get(0).offset()).kind()));
+                      AttemptNote.decode(stored.nonce(), batch.get(0).offset(), 0).kind()));
               if (calls.size() == 1) {
                 TimeUnit.SECONDS.sleep(1); // the handler's work
               }

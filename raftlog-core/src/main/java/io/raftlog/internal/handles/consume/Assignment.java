@@ -1,0 +1,61 @@
+package io.raftlog.internal.handles.consume;
+
+import java.util.BitSet;
+
+/**
+ * The slices that the leader has assigned to a consumer, and their lease. Owned by the consumer's
+ * serial tasks; any thread may read the lease.
+ */
+final class Assignment {
+  private final ConsumeCall call;
+  private ConsumerHeartbeat.Grant grant = new ConsumerHeartbeat.Grant(0, 0, new BitSet());
+  private volatile long leaseEndNanos;
+
+  Assignment(ConsumeCall call) {
+    this.call = call;
+    this.leaseEndNanos = call.nowNanos();
+  }
+
+  /**
+   * Whether a leader's assignment replaces the current one. A higher term takes precedence only
+   * during its lease, because it may belong to a deleted log of the same name.
+   */
+  boolean accepts(ConsumerHeartbeat.Grant next) {
+    return next.term() >= grant.term() || !hasLease(call.nowNanos());
+  }
+
+  /**
+   * Renews the lease, and returns whether the slices or the term have changed.
+   *
+   * @param sinceNanos the time from which the leader counts the lease
+   */
+  boolean renew(ConsumerHeartbeat.Grant next, long sinceNanos) {
+    boolean hasChanged = !next.equals(grant);
+    leaseEndNanos = sinceNanos + call.options().lease().toNanos();
+    grant = next;
+    return hasChanged;
+  }
+
+  boolean hasLease(long nowNanos) {
+    return nowNanos - leaseEndNanos < 0;
+  }
+
+  long leaseEndNanos() {
+    return leaseEndNanos;
+  }
+
+  /** The caller must not change the result. */
+  BitSet slices() {
+    return grant.slices();
+  }
+
+  /** Whether any leader has accepted this consumer. */
+  boolean wasAdmitted() {
+    return grant.term() > 0;
+  }
+
+  /** An earlier leader's assignment lets slices stay, but the current leader may have moved them. */
+  boolean isOfCurrentLeader() {
+    return call.log().status().term() <= grant.term();
+  }
+}

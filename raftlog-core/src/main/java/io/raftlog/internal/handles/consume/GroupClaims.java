@@ -1,0 +1,183 @@
+package io.raftlog.internal.handles.consume;
+
+import io.raftlog.AccessRefusedException;
+import io.raftlog.LogStatus;
+import io.raftlog.OffsetOutOfRangeException;
+import io.raftlog.ProducerFencedException;
+import io.raftlog.RaftLogException;
+import io.raftlog.SubscriptionFencedException;
+import io.raftlog.TooManySubscriptionsException;
+import io.raftlog.internal.support.AppendGate;
+import io.raftlog.internal.support.ConsumerProblem;
+import io.raftlog.internal.support.Futures;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when a consumer creates its group, changes the slice count or claims slices, and what
+ * follows when one of these writes fails. Owned by the consumer's serial tasks.
+ */
+final class GroupClaims {
+  /** Completes when the group's subscription is durable. */
+  final CompletableFuture<Void> subscribed = new CompletableFuture<>();
+
+  final SliceCountChange countChange;
+
+  private final ConsumeCall call;
+  private final Lifecycle lifecycle;
+  private final AppendGate gate;
+  private final Executor serial;
+  private final Consumer<Throwable> onFatal;
+  private final GroupCreation creation;
+
+  /** The last attempt to create the subscription or to change its slice count. */
+  private CompletableFuture<?> creating = CompletableFuture.completedFuture(null);
+
+  private long nextTryNanos;
+
+  /** Why no slice can be claimed, if that is known. */
+  private @Nullable ConsumerProblem problem;
+
+  /**
+   * Creates the claims of a consumer.
+   *
+   * @param gate holds the instance's appends until the subscription exists
+   * @param onFatal ends the consumer with a failure that no retry can fix
+   */
+  GroupClaims(
+      ConsumeCall call,
+      Lifecycle lifecycle,
+      AppendGate gate,
+      Executor serial,
+      Consumer<Throwable> onFatal) {
+    this.call = call;
+    this.lifecycle = lifecycle;
+    this.gate = gate;
+    this.serial = serial;
+    this.onFatal = onFatal;
+    this.creation = new GroupCreation(call);
+    this.countChange = new SliceCountChange(call, serial, onFatal);
+    this.nextTryNanos = call.nowNanos();
+  }
+
+  /** Makes later appends of this instance wait for the subscription. Any thread. */
+  void holdAppends() {
+    gate.holdUntil(subscribed);
+  }
+
+  boolean isCreating() {
+    return !creating.isDone();
+  }
+
+  /** Whether no creation is in flight, and the pause after the last failure has ended. */
+  boolean isDue() {
+    return !isCreating() && call.nowNanos() - nextTryNanos >= 0;
+  }
+
+  void pause(long nanos) {
+    nextTryNanos = call.nowNanos() + nanos;
+  }
+
+  void create() {
+    creating =
+        creation
+            .attempt()
+            .handleAsync(
+                (done, thrown) -> {
+                  if (thrown == null) {
+                    problem = null;
+                    lifecycle.subscribed();
+                    subscribed.complete(null);
+                  } else {
+                    creationFailed(Futures.cause(thrown));
+                  }
+                  return null;
+                },
+                serial);
+  }
+
+  private void creationFailed(Throwable cause) {
+    LogStatus log = call.log().status();
+    if (log.isAlive() && !log.caughtUp() && !(cause instanceof RaftLogException)) {
+      // A client's log does not exist yet, or its token was rejected. Appends fail for that too.
+      gate.failWaiting(cause);
+      pause(Timings.RETRY_PAUSE_NANOS);
+      report("cannot subscribe: " + cause.getMessage());
+    } else {
+      failed(cause);
+    }
+  }
+
+  /**
+   * Claims assigned slices, or takes the next step that must come first.
+   *
+   * @param missing the assigned slices that the consumer does not hold, in ascending order
+   * @param claim starts the claim of one slice
+   */
+  void claim(int[] missing, Collection<Slice> held, Consumer<Slice> claim) {
+    if (held.stream().anyMatch(slice -> slice.hasOldCount)) {
+      return;
+    }
+    int count = call.options().slices();
+    int stored = call.log().positions().slicesOf(call.group()).size();
+    if (stored == 0) {
+      create();
+    } else if (stored == count) {
+      countChange.reset();
+      claimAll(IntStream.of(missing), count, claim);
+    } else if (missing[0] == 0 && held.isEmpty()) {
+      creating = countChange.step(() -> claimAll(IntStream.range(0, stored), stored, claim));
+    }
+  }
+
+  private void claimAll(IntStream indexes, int count, Consumer<Slice> claim) {
+    indexes.forEach(index -> claim.accept(new Slice(call, index, count)));
+  }
+
+  /** Handles a failed creation, or a failed write that has retired its slice. */
+  void failed(Throwable cause) {
+    countChange.reset();
+    pause(Timings.RETRY_PAUSE_NANOS);
+    if (cause instanceof SubscriptionFencedException || cause instanceof ProducerFencedException) {
+      return;
+    }
+    if (cause instanceof TooManySubscriptionsException
+        || (cause instanceof AccessRefusedException && !subscribed.isDone())
+        || cause instanceof OffsetOutOfRangeException) {
+      onFatal.accept(cause);
+    } else if (!lifecycle.isEnding() && call.log().status().isAlive()) {
+      report(cause.toString());
+    }
+  }
+
+  /** Returns whether the dead-letter log exists or is not needed, and otherwise reports it. */
+  boolean hasDeadLetterLog() {
+    String missing =
+        call.options()
+            .deadLetters()
+            .filter(target -> call.ports().log(target).isEmpty())
+            .orElse(null);
+    if (missing != null) {
+      report(
+          "waits for the dead letter log \"%s\"; create it with `raftlog logs create %s`. A client also needs the read and append permissions for that log"
+              .formatted(missing, missing));
+    }
+    return missing == null;
+  }
+
+  void report(String text) {
+    problem = ConsumerProblem.of(text);
+  }
+
+  void clearProblem() {
+    problem = null;
+  }
+
+  @Nullable ConsumerProblem problem() {
+    return problem;
+  }
+}

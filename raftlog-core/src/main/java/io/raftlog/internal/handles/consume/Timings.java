@@ -1,0 +1,120 @@
+package io.raftlog.internal.handles.consume;
+
+import static java.util.concurrent.TimeUnit.DAYS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.raftlog.internal.support.Backoff;
+import java.time.Duration;
+
+/**
+ * The fixed durations of consumer groups. Most depend on each other, in this order:
+ *
+ * <ol>
+ *   <li>A {@linkplain #TICK_NANOS tick} is the precision of all longer durations. Only shorter ones
+ *       get a timer task, because a pending task keeps the timer of a closed node alive.
+ *   <li>A {@linkplain #WRITE_NANOS write} normally ends within a second, even across an election.
+ *       The pauses that give another instance time to write are that long.
+ *   <li>The default lease of 3 s spans {@linkplain #RENEWALS several renewals} and a write.
+ *   <li>After 5 s, which exceeds the default lease, a crashed owner has been replaced. The waits
+ *       for other slices, for a last write and for a lagging replica end then.
+ *   <li>After {@linkplain #SLOW_NANOS 10 s}, all those waits are over, so whatever has not advanced
+ *       is reported and makes the instance unfit.
+ *   <li>{@linkplain #PROBATION_NANOS 30 s} are three such stalls, so a faulty instance is without
+ *       slices most of the time.
+ *   <li>Only after {@linkplain #HUNG_NANOS a minute} is the application's handler suspected.
+ * </ol>
+ *
+ * <p>The problem texts and the manual state several of these values.
+ */
+public final class Timings {
+  /** How soon an expired lease, a finished backoff, a new leader and a seek are noticed. */
+  static final long TICK_NANOS = MILLISECONDS.toNanos(100);
+
+  /** The time that a write to the log is given before work continues without it. */
+  static final long WRITE_NANOS = SECONDS.toNanos(1);
+
+  /** How long a changed client heartbeat waits, which bounds the work that a client can cause. */
+  static final long CLIENT_NEWS_NANOS = MILLISECONDS.toNanos(10);
+
+  /** How often a lease is renewed within its duration, so that it survives lost heartbeats. */
+  static final int RENEWALS = 5;
+
+  /** Heartbeats also carry the statuses, which must not be older than this. */
+  static final long LONGEST_RENEWAL_NANOS = SECONDS.toNanos(1);
+
+  /** The pause after a failed claim, and after a read that failed temporarily. */
+  static final long RETRY_PAUSE_NANOS = 2 * TICK_NANOS;
+
+  /** The commit interval of a slice whose committed offset must be near its failing record. */
+  static final long URGENT_COMMIT_NANOS = MILLISECONDS.toNanos(20);
+
+  /** How often offsets are committed that have passed only records of other slices. */
+  static final long SWEEP_NANOS = SECONDS.toNanos(1);
+
+  /** How often slices with a backlog may read while slices behind them are catching up. */
+  static final long PARALLEL_SCAN_NANOS = 2 * TICK_NANOS;
+
+  /**
+   * A handler that needs longer for the records of one read, or for the first suspect records, is
+   * slow. It then gets smaller reads, and suspect records in batches.
+   */
+  static final long PROMPT_NANOS = SECONDS.toNanos(1);
+
+  /** How long a read waits for new records. A new read follows, so this only bounds its life. */
+  static final Duration READ_WAIT = Duration.ofHours(1);
+
+  /** How long a write may delay the release of a slice. Fencing makes it safe to stop waiting. */
+  static final long LAST_WRITE_NANOS = SECONDS.toNanos(5);
+
+  /** How long a record that has crashed waits for other handler calls to end, and the reverse. */
+  static final long EXCLUSIVE_TURN_NANOS = SECONDS.toNanos(5);
+
+  /** How long a replica may lag before the consumers that it serves are unfit. */
+  static final long MAX_LAG_NANOS = SECONDS.toNanos(5);
+
+  /** How long after a consumer has left only longer-running consumers receive slices. */
+  static final long CAUTION_NANOS = SECONDS.toNanos(5);
+
+  /**
+   * A longer backoff is stored when it begins, so that it survives a crash. A shorter backoff is
+   * stored only when the slice is released, because it ends about as soon as a takeover does.
+   */
+  static final long STORED_WAIT_NANOS = SECONDS.toNanos(5);
+
+  /** A read, a write or a wait for a thread that takes longer is reported. */
+  static final long SLOW_NANOS = SECONDS.toNanos(10);
+
+  /** A consumer without slices cannot see whether a stall is over, so it stays unfit this long. */
+  static final long PROBATION_NANOS = 3 * SLOW_NANOS;
+
+  /** A consumer that has run this long is not in a crash loop. */
+  static final long ESTABLISHED_NANOS = PROBATION_NANOS;
+
+  /** A handler call that takes longer is reported, unless the consumer has a handler timeout. */
+  static final long HUNG_NANOS = MINUTES.toNanos(1);
+
+  /** Replaces {@link #SLOW_NANOS} for a read while records keep arriving over a slow link. */
+  static final long DOWNLOAD_NANOS = MINUTES.toNanos(2);
+
+  /** How long a closed consumer waits for its handler before it releases the slice. */
+  static final long FEED_CLOSE_NANOS = SECONDS.toNanos(30);
+
+  /** Replaces {@link #FEED_CLOSE_NANOS} when the node or client is closing. */
+  static final long NODE_CLOSE_CALL_NANOS = SECONDS.toNanos(3);
+
+  /** How long a closing node or client waits for its consumers to release their slices. */
+  public static final long NODE_CLOSE_NANOS = NODE_CLOSE_CALL_NANOS + WRITE_NANOS;
+
+  /** The longest wait that a handler can request. It equals the limit of the maximum backoff. */
+  static final long MAX_RETRY_LATER_NANOS = DAYS.toNanos(1);
+
+  /** The pauses between attempts to write a dead letter. They stay below {@link #SLOW_NANOS}. */
+  static final Backoff DEAD_LETTER_BACKOFF = Backoff.ofMillis(200, 5_000);
+
+  /** The pauses between attempts to change the slice count. They stay below {@link #SLOW_NANOS}. */
+  static final Backoff COUNT_CHANGE_BACKOFF = Backoff.ofMillis(50, 4_000);
+
+  private Timings() {}
+}
