@@ -63,7 +63,13 @@ final class Replay {
   private static final int WINDOW = 100;
 
   private static final List<String> ADDED_HEADERS =
-      List.of(DeadLetter.LOG, DeadLetter.SUBSCRIPTION, DeadLetter.OFFSET, DeadLetter.EXCEPTION, DeadLetter.ROOT_CAUSE, DeadLetter.INSTANCE);
+      List.of(
+          DeadLetter.LOG,
+          DeadLetter.SUBSCRIPTION,
+          DeadLetter.OFFSET,
+          DeadLetter.EXCEPTION,
+          DeadLetter.ROOT_CAUSE,
+          DeadLetter.INSTANCE);
 
   private static final List<String> REPLAY_HEADERS =
       List.of(DeadLetter.REPLAY_OFFSET, DeadLetter.REPLAY_LOG, DeadLetter.REPLAY_SUBSCRIPTION);

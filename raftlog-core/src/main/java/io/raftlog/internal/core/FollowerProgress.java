@@ -82,6 +82,8 @@ final class FollowerProgress {
   /** When the follower last answered in this term; initially the time of the leader's election. */
   long lastContactNanos;
 
+  final Confirmation confirmation = new Confirmation();
+
   /** When a request was last sent to it, other than a heartbeat that overtakes entries. */
   long lastSentNanos;
 

@@ -10,6 +10,7 @@ final class Leader implements Role {
   final PendingReads reads = new PendingReads();
   final StorageLag lag;
   final MembershipChanges changes;
+  final long electedNanos;
   private final NodeId self;
 
   /** The first entry of this leader's term, 0 until it is proposed. */
@@ -42,6 +43,7 @@ final class Leader implements Role {
     this.lag = new StorageLag(state, nowNanos);
     this.changes = new MembershipChanges(state, this, nowNanos);
     this.leading = new LeaderLogic(state, this, tally);
+    this.electedNanos = nowNanos;
     this.transferDeadlineNanos = nowNanos;
     this.catchUpMeasuredNanos = nowNanos;
     this.deafAtNanos = nowNanos + state.config.electionTimeoutNanos();

@@ -216,6 +216,7 @@ final class LeaderLogic {
       FollowerProgress p, AppendRequest request, long toIndex, int maxBytes, long nowNanos) {
     p.lastSentNanos = nowNanos;
     p.sentCommitIndex = state.commitIndex();
+    p.confirmation.sent(request.requestId(), nowNanos);
     Send.Entries entries = new Send.Entries(request.prevIndex() + 1, toIndex, maxBytes);
     state.outbox.sendAppend(p.member(), request, entries, p.hasEntriesInFlight());
   }
@@ -228,8 +229,9 @@ final class LeaderLogic {
   private void sendAhead(FollowerProgress p, long nowNanos) {
     p.lastUnqueuedNanos = nowNanos;
     long prev = p.matchIndex() < state.log.baseIndex() ? 0 : p.matchIndex();
-    state.outbox.sendAppend(
-        p.member(), requestAfter(p, prev, false), new Send.Entries(prev + 1, prev, 0), false);
+    AppendRequest request = requestAfter(p, prev, false);
+    p.confirmation.sent(request.requestId(), nowNanos);
+    state.outbox.sendAppend(p.member(), request, new Send.Entries(prev + 1, prev, 0), false);
   }
 
   private AppendRequest requestAfter(FollowerProgress p, long prev, boolean isDeferrable) {
@@ -253,6 +255,7 @@ final class LeaderLogic {
     }
     p.lastContactNanos = nowNanos;
     p.ackedRequestId = Math.max(p.ackedRequestId, response.requestId());
+    p.confirmation.answered(response.requestId());
     p.wantsCommit = response.wantsCommit();
     if (response.success()) {
       p.isReluctant = response.isReluctant();

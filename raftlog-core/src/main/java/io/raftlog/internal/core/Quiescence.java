@@ -3,8 +3,8 @@ package io.raftlog.internal.core;
 import io.raftlog.NodeId;
 
 /**
- * Lets heartbeats between nodes stand in for those of an idle log. They move timers only: no
- * commit, vote or read ever depends on them. Owned by the loop thread.
+ * Lets heartbeats between nodes stand in for those of an idle log. They move timers and renew
+ * leases only: no commit, vote or read ever depends on them. Owned by the loop thread.
  */
 public final class Quiescence {
   private final RaftState state;
@@ -43,10 +43,11 @@ public final class Quiescence {
    * this one.
    *
    * @param heardNanos when its node said so
+   * @param confirmedNanos when this node sent the last heartbeat that the peer had received by then
    * @param coveredNanos up to when a follower needs no heartbeat of this log
    * @return false if the peer still needs this log's heartbeats
    */
-  public boolean vouch(NodeId peer, long heardNanos, long coveredNanos) {
+  public boolean vouch(NodeId peer, long heardNanos, long confirmedNanos, long coveredNanos) {
     if (!(state.role() instanceof Leader leader)) {
       state.maybeHeardFromLeader(heardNanos);
       return true;
@@ -56,6 +57,7 @@ public final class Quiescence {
       return false;
     }
     p.lastContactNanos = later(p.lastContactNanos, heardNanos);
+    p.confirmation.confirm(confirmedNanos);
     if (leader.reads.isEmpty()) {
       p.lastSentNanos = later(p.lastSentNanos, coveredNanos);
     }

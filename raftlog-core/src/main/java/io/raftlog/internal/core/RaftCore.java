@@ -23,6 +23,7 @@ import io.raftlog.internal.format.message.VoteRequest;
 import io.raftlog.internal.format.message.VoteResponse;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -346,6 +347,19 @@ public final class RaftCore {
   /** The last index that is known to be committed. */
   public long commitIndex() {
     return state.commitIndex();
+  }
+
+  /** Returns null unless this replica leads, and a majority has confirmed that. */
+  public @Nullable Tenure tenure(long nowNanos) {
+    if (!(role() instanceof Leader leader)) {
+      return null;
+    }
+    OptionalLong confirmed = leader.tracker.confirmedNanos(nowNanos);
+    // A sleeping log's confirmation waits for a heartbeat of each node, and then for the next one.
+    long graceNanos = 3 * state.config.heartbeatNanos();
+    return confirmed.isEmpty()
+        ? null
+        : new Tenure(term(), leader.electedNanos, confirmed.getAsLong(), graceNanos);
   }
 
   public Quiescence quiescence() {

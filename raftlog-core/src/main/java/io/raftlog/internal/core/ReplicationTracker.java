@@ -5,6 +5,7 @@ import io.raftlog.internal.format.entry.Member;
 import io.raftlog.internal.format.entry.Membership;
 import java.util.Collection;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +76,18 @@ final class ReplicationTracker {
   /** For how long no quorum has answered, in nanoseconds. */
   long silenceNanos(long nowNanos) {
     return -quorum(0, p -> p.lastContactNanos - nowNanos);
+  }
+
+  /** The latest {@link Confirmation} of a quorum; empty if no quorum has confirmed this leader. */
+  OptionalLong confirmedNanos(long nowNanos) {
+    long relative =
+        quorum(
+            0,
+            p -> {
+              OptionalLong nanos = p.confirmation.nanos();
+              return nanos.isPresent() ? nanos.getAsLong() - nowNanos : NOTHING;
+            });
+    return relative == NOTHING ? OptionalLong.empty() : OptionalLong.of(nowNanos + relative);
   }
 
   /**

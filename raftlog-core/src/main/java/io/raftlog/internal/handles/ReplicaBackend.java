@@ -9,6 +9,7 @@ import io.raftlog.RaftLogException;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.Retention;
+import io.raftlog.internal.core.Tenure;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.format.entry.Membership;
@@ -149,6 +150,11 @@ public final class ReplicaBackend implements LogBackend {
   @Override
   public @Nullable Probe probe() {
     return replica.appends().probe();
+  }
+
+  @Override
+  public @Nullable Tenure tenure() {
+    return replica.tenure().watch();
   }
 
   @Override

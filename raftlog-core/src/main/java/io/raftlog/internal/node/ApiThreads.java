@@ -1,9 +1,9 @@
 package io.raftlog.internal.node;
 
-import io.raftlog.internal.handles.consume.Timings;
 import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
 import io.raftlog.internal.handles.consume.Consumers;
+import io.raftlog.internal.handles.consume.Timings;
 import io.raftlog.internal.handles.subscription.PooledDeliveries;
 import io.raftlog.internal.handles.subscription.Subscriptions;
 import io.raftlog.internal.support.Callbacks;
@@ -25,7 +25,6 @@ final class ApiThreads {
 
   /** Most subscribers that are called at the same time; others wait for a thread. */
   private static final int MAX_DELIVERY_THREADS = 256;
-
 
   final NodeTimer timer;
   final Callbacks callbacks;

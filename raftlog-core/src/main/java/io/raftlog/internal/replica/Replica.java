@@ -80,6 +80,7 @@ public final class Replica {
   private final Trimming trimming;
   private final EntryRepair repair;
   private final SleepPolicy sleepPolicy;
+  private final TenureBoard tenure;
   private final ReplicaMembers members;
   private final StatusBoard status;
 
@@ -151,6 +152,7 @@ public final class Replica {
         new MessageIntake(
             parts, pending, leadership, forwarded, dispatcher, readRounds, disks, trimming, repair);
     this.handover = new Handover(core, pending, accumulator);
+    this.tenure = new TenureBoard(core, loop::execute);
     this.sleepPolicy =
         new SleepPolicy(parts, dispatcher, reading, handover, disks, trimming, repair);
     this.status = new StatusBoard(core, applier, journal, lags, disks, ports, nowNanos);
@@ -223,6 +225,10 @@ public final class Replica {
   /** The status of this replica; any thread. */
   public LogStatus status() {
     return status.current();
+  }
+
+  public TenureBoard tenure() {
+    return tenure;
   }
 
   public StatusListeners statusListeners() {
@@ -365,6 +371,7 @@ public final class Replica {
     members.refresh();
     journal.useLevel(appliedLevel()); // a checkpoint may prove a level that no stored entry has
     journal.writeLevelIfChanged(ports.storage());
+    tenure.refresh(nowNanos);
     status.refresh(nowNanos);
   }
 

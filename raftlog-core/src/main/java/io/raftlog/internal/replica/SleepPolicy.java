@@ -72,8 +72,8 @@ public final class SleepPolicy {
   }
 
   /** See {@link Quiescence#vouch}. */
-  public boolean vouch(NodeId peer, long heardNanos, long coveredNanos) {
-    return quiescence.vouch(peer, heardNanos, coveredNanos);
+  public boolean vouch(NodeId peer, long heardNanos, long confirmedNanos, long coveredNanos) {
+    return quiescence.vouch(peer, heardNanos, confirmedNanos, coveredNanos);
   }
 
   /** How long a settled replica may sleep while its peers are vouched for; 0 for not at all. */
@@ -124,12 +124,12 @@ public final class SleepPolicy {
     return parts.journal().delayNanos() >= core.config().electionTimeoutNanos();
   }
 
-  /** The memory that this log's cache shares with the others. */
   /** See {@link AppendDispatcher#setCrowded}. */
   public void setCrowded(boolean crowded) {
     dispatcher.setCrowded(crowded);
   }
 
+  /** The memory that this log's cache shares with the others. */
   public CacheBudget room() {
     return parts.tail().cache().room();
   }

@@ -6,6 +6,7 @@ import io.raftlog.spi.Frame;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -19,6 +20,8 @@ import java.util.Set;
  * @param isDeaf whether the sender has received no recent heartbeat from the receiver
  * @param reach the number of peers that the sender exchanges heartbeats with in both directions; 0
  *     if the sender should not lead, or runs an older version
+ * @param stampNanos the sender's monotonic clock; empty if the sender runs an older version
+ * @param echoNanos the last stamp that the sender has received from the receiver, if any
  * @param tokens the sender's tokens; empty if the receiver is known to hold them
  */
 public record NodeHeartbeat(
@@ -28,6 +31,8 @@ public record NodeHeartbeat(
     boolean takesLeaders,
     boolean isDeaf,
     int reach,
+    OptionalLong stampNanos,
+    OptionalLong echoNanos,
     Set<Long> tokens) {
   /** The most tokens of one heartbeat: 2 MiB of them. */
   public static final int MAX_TOKENS = 1 << 18;
@@ -41,16 +46,17 @@ public record NodeHeartbeat(
   }
 
   public Frame encode() {
-    byte[] beat =
+    Beat.Builder fields =
         Beat.newBuilder()
             .setDigest(digest)
             .setKnownDigest(knownDigest)
             .setWantsAnswer(wantsAnswer)
             .setTakesLeaders(takesLeaders)
             .setDeaf(isDeaf)
-            .setReach(reach)
-            .build()
-            .toByteArray();
+            .setReach(reach);
+    stampNanos.ifPresent(fields::setStampNanos);
+    echoNanos.ifPresent(fields::setEchoNanos);
+    byte[] beat = fields.build().toByteArray();
     ByteBuffer header = ByteBuffer.allocate(1 + beat.length).put(MARK).put(beat).flip();
     ByteBuffer body = ByteBuffer.allocate(Long.BYTES * tokens.size());
     tokens.forEach(body::putLong);
@@ -77,6 +83,8 @@ public record NodeHeartbeat(
         beat.getTakesLeaders(),
         beat.getDeaf(),
         beat.getReach(),
+        beat.hasStampNanos() ? OptionalLong.of(beat.getStampNanos()) : OptionalLong.empty(),
+        beat.hasEchoNanos() ? OptionalLong.of(beat.getEchoNanos()) : OptionalLong.empty(),
         tokens(frame));
   }
 

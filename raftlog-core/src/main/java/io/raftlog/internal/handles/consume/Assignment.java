@@ -54,7 +54,9 @@ final class Assignment {
     return grant.term() > 0;
   }
 
-  /** An earlier leader's assignment lets slices stay, but the current leader may have moved them. */
+  /**
+   * An earlier leader's assignment lets slices stay, but the current leader may have moved them.
+   */
   boolean isOfCurrentLeader() {
     return call.log().status().term() <= grant.term();
   }

@@ -71,7 +71,8 @@ record AttemptNote(Kind kind, int attempts, long dueMillis) {
     if (kind != Kind.CLEAN && !isWait()) {
       return this;
     }
-    return new AttemptNote(hasBacklog && dueMillis <= nowMillis ? Kind.WORKING : Kind.CLEAN, attempts);
+    return new AttemptNote(
+        hasBacklog && dueMillis <= nowMillis ? Kind.WORKING : Kind.CLEAN, attempts);
   }
 
   long encode(long offset, long random, long nowMillis) {

@@ -3,7 +3,6 @@ package io.raftlog.internal.handles.consume;
 import io.raftlog.internal.support.ConsumerProblem;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +32,6 @@ final class Attempts {
    * time.
    */
   private static final int SMALL_BATCH = 16;
-
 
   /** Suspect records first run concurrently, so one crash does not single out a record. */
   private static final int MIN_CRASHES = 2;
@@ -118,7 +116,8 @@ final class Attempts {
       // This instance may have a corrected handler, so it gets at least one attempt.
       tried.used = Math.min(note.attempts(), call.options().attempts() - 1);
       tried.problem =
-          failure(offset, "the record failed %s times on previous owners".formatted(note.attempts()));
+          failure(
+              offset, "the record failed %s times on previous owners".formatted(note.attempts()));
     }
     if (note.kind() == AttemptNote.Kind.POSTPONED) {
       tried.problem =

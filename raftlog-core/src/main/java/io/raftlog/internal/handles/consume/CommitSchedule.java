@@ -1,14 +1,12 @@
 package io.raftlog.internal.handles.consume;
 
 import java.util.Collection;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Decides when a consumer commits the offsets of its slices. The slices commit together, so that
  * they share one entry. Owned by the consumer's serial tasks.
  */
 final class CommitSchedule {
-
 
   private final ConsumeCall call;
   private final Runnable wakeUp;
@@ -86,6 +84,7 @@ final class CommitSchedule {
     return (slice.isCommitDue
             && slice.attempts.problem(slice.position) != null
             && !slice.claim.hasCommitted(slice.position))
-        || (slice.position < backlogEnd && now - claimedNanos < Timings.SWEEP_NANOS + 2 * intervalNanos);
+        || (slice.position < backlogEnd
+            && now - claimedNanos < Timings.SWEEP_NANOS + 2 * intervalNanos);
   }
 }

@@ -24,29 +24,25 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consumers of a node, and the leases of all consumers on the logs that it leads. Any thread
- * may call; rounds run on the timer's thread, which owns the state.
+ * The consumers of a node. In each round, it lets {@link Leases} assign the slices of the logs that
+ * the node leads, and sends heartbeats. Any thread may call; rounds run on the timer's thread,
+ * which owns the state.
  *
- * <p>Every node hears every report, so a new leader knows the owners and their leases at once. A
- * node on which no consumer is known has no ticks. A client has one peer, the member that serves
- * it, and never leads.
+ * <p>Every node receives every heartbeat, so a new leader already knows the owners and their
+ * leases. A node on which no consumer is known has no ticks. A client has one peer, the member that
+ * serves it, and never leads.
  */
 public final class Consumers {
   /**
@@ -58,25 +54,11 @@ public final class Consumers {
   /** Most consumers of a node: its report lists them all. */
   static final int MAX_CONSUMERS = 1_000;
 
-
-
-
-
-  /** A subscription on a log that this node leads in a term. */
-  private record Group(String logId, long term, String name) {}
-
-  /** A consumer, and the node that reports it. */
-  private record Member(NodeId node, ConsumerHeartbeat.Entry entry) {
-    GroupMember member() {
-      return entry.member();
-    }
-  }
-
   private final ConsumerPorts ports;
   private final DeliveryThreads threads;
   private final Peers peers;
   private final RemoteConsumers remoteConsumers;
-  private final long startNanos;
+  private final Leases leases;
   private final Map<Long, GroupConsumer> own = new ConcurrentSkipListMap<>();
   private final SuspectCalls suspects = new SuspectCalls();
 
@@ -87,11 +69,6 @@ public final class Consumers {
   private final AtomicBoolean isWoken = new AtomicBoolean();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private volatile @Nullable RaftLogException closing;
-  private Map<Group, SliceAssignor> plans = Map.of();
-
-  /** The logs with consumers in the last round, each with its {@link #leadingTerm} then. */
-  private Map<String, Long> terms = Map.of();
-
   private long renewedNanos;
 
   /** When a renewal or the end of a lease needs the next round. */
@@ -104,8 +81,8 @@ public final class Consumers {
     this.threads = ports.threads();
     this.peers = new Peers(ports, this::wakeUp);
     this.remoteConsumers = new RemoteConsumers(ports, peers.session());
-    this.startNanos = threads.nowNanos();
-    this.renewedNanos = startNanos;
+    this.leases = new Leases(ports, peers);
+    this.renewedNanos = threads.nowNanos();
   }
 
   /** See {@link io.raftlog.RaftLog#consume}. */
@@ -149,9 +126,10 @@ public final class Consumers {
     Stream<ConsumerHeartbeat.Entry> here =
         own.values().stream()
             .map(each -> new ConsumerHeartbeat.Entry(each.member(), each.status(), 0));
-    return members(Stream.concat(here, remoteConsumers.live()).toList(), threads.nowNanos()).stream()
-        .filter(member -> member.member().logId().equals(logId))
-        .map(member -> member.entry().status())
+    return members(Stream.concat(here, remoteConsumers.live()).toList(), threads.nowNanos())
+        .stream()
+        .filter(each -> each.member().logId().equals(logId))
+        .map(each -> each.entry().status())
         .filter(status -> status.state() != ConsumerStatus.State.STOPPED)
         .sorted(Comparator.comparing(ConsumerStatus::name).thenComparing(ConsumerStatus::node))
         .toList();
@@ -227,8 +205,7 @@ public final class Consumers {
         .map(GroupConsumer::member)
         .anyMatch(
             each ->
-                each.logId().equals(old.log().logId())
-                    && each.name().equals(old.member().name()));
+                each.logId().equals(old.log().logId()) && each.name().equals(old.member().name()));
   }
 
   private void wakeUp() {
@@ -248,7 +225,7 @@ public final class Consumers {
 
   /** Looks for what no event tells. Most ticks find nothing, and must be cheap. */
   private void tick() {
-    if (closed.isDone() || (terms.isEmpty() && own.isEmpty())) {
+    if (closed.isDone() || (!leases.hasConsumers() && own.isEmpty())) {
       Objects.requireNonNull(cancelTicks).run();
       cancelTicks = null;
       return;
@@ -258,30 +235,19 @@ public final class Consumers {
     // A wake-up may have been lost in a heap shortage.
     if (isWoken.getAndSet(false)
         || threads.nowNanos() - roundNanos >= 0
-        || terms.entrySet().stream()
-            .anyMatch(each -> leadingTerm(each.getKey()) != each.getValue())) {
+        || leases.hasLeadershipChanged()) {
       round();
     }
   }
 
   private void planTick() {
-    if (cancelTicks == null && !terms.isEmpty()) {
+    if (cancelTicks == null && leases.hasConsumers()) {
       Runnable tick = this::tick;
       cancelTicks = threads.repeat(() -> Callbacks.run(tick), Timings.TICK_NANOS);
     }
   }
 
-  /** The term in which this node leads a log and knows its positions; 0 if it does not. */
-  private long leadingTerm(String logId) {
-    return ports
-        .port(logId)
-        .map(LogPort::status)
-        .filter(status -> status.role() == LogStatus.Role.LEADER && status.caughtUp())
-        .map(LogStatus::term)
-        .orElse(0L);
-  }
-
-  /** Plans the slices of the logs that this node leads, and reports to the peers. */
+  /** Assigns the slices of the logs that this node leads, and sends heartbeats to the peers. */
   private void round() {
     if (closed.isDone()) {
       return;
@@ -290,41 +256,19 @@ public final class Consumers {
     remoteConsumers.expire(now);
     List<ConsumerHeartbeat.Entry> entries =
         Stream.concat(ownEntries().stream(), remoteConsumers.live()).toList();
-    List<Member> members = members(entries, now);
-
-    Map<String, List<Member>> byLog = groupBy(members, GroupMember::logId);
-    Map<NodeId, List<ConsumerHeartbeat.Grant>> grants = new HashMap<>();
-    Map<Group, SliceAssignor> nextPlans = new HashMap<>();
-    Set<NodeId> concerned = new TreeSet<>();
-    terms = byLog.keySet().stream().collect(Collectors.toMap(logId -> logId, this::leadingTerm));
-    InstanceLoads loads =
-        new InstanceLoads(
-            members.stream()
-                .collect(
-                    Collectors.toMap(
-                        member -> member.member().id(),
-                        member -> member.entry().status().node())));
-    plans.values().forEach(plan -> plan.beginRound(loads));
-    byLog.forEach(
-        (logId, ofLog) ->
-            ports
-                .port(logId)
-                .ifPresent(
-                    log -> {
-                      concerned.addAll(log.peers());
-                      plan(log, ofLog, nextPlans, grants);
-                    }));
-    plans = nextPlans;
+    List<Leases.Reported> members = members(entries, now);
 
     long intervalNanos =
         members.stream()
-            .mapToLong(member -> member.member().leaseNanos() / Timings.RENEWALS)
+            .mapToLong(each -> each.member().leaseNanos() / Timings.RENEWALS)
             .reduce(Timings.LONGEST_RENEWAL_NANOS, Math::min);
     boolean isRenewal = now - renewedNanos >= intervalNanos;
     renewedNanos = isRenewal ? now : renewedNanos;
-    roundNanos = remoteConsumers.nextLeaseEnd(peers.nextLeaseEnd(now, renewedNanos + intervalNanos));
-    peers.report(concerned, entries, grants, isRenewal, now);
-    grant(grants.getOrDefault(ports.self(), List.of()), now);
+    Leases.Round round = leases.assign(members, now, renewedNanos + intervalNanos);
+    roundNanos = remoteConsumers.nextLeaseEnd(peers.nextLeaseEnd(now, round.nextNanos));
+    peers.send(round, entries, isRenewal, now);
+    Leases.Renewal local = round.renewalOf(ports.self());
+    grant(local.grants, local.latestNanos);
     if (closing != null && entries.stream().allMatch(entry -> entry.attachment() != 0)) {
       closed.complete(null);
     } else {
@@ -333,13 +277,13 @@ public final class Consumers {
   }
 
   /** All live consumers. One whose client has moved counts where it is attached now. */
-  private List<Member> members(List<ConsumerHeartbeat.Entry> here, long nowNanos) {
-    Map<Long, Member> byId = new LinkedHashMap<>();
+  private List<Leases.Reported> members(List<ConsumerHeartbeat.Entry> here, long nowNanos) {
+    Map<Long, Leases.Reported> byId = new LinkedHashMap<>();
     BiConsumer<NodeId, ConsumerHeartbeat.Entry> add =
         (node, entry) ->
             byId.merge(
                 entry.member().id(),
-                new Member(node, entry),
+                new Leases.Reported(node, entry),
                 (known, other) -> entry.attachment() > known.entry().attachment() ? other : known);
     here.forEach(entry -> add.accept(ports.self(), entry));
     peers.forEachLive(nowNanos, add);
@@ -367,51 +311,6 @@ public final class Consumers {
     return entries;
   }
 
-  private static Map<String, List<Member>> groupBy(
-      List<Member> members, Function<GroupMember, String> key) {
-    return members.stream()
-        .collect(
-            Collectors.groupingBy(
-                member -> key.apply(member.member()), TreeMap::new, Collectors.toList()));
-  }
-
-  private void plan(
-      LogPort log,
-      List<Member> ofLog,
-      Map<Group, SliceAssignor> nextPlans,
-      Map<NodeId, List<ConsumerHeartbeat.Grant>> grants) {
-    long term = terms.getOrDefault(log.logId(), 0L);
-    if (term == 0) {
-      return;
-    }
-    boolean hasHeardAll = peers.hasHeard(log.peers());
-    groupBy(ofLog, GroupMember::name)
-        .forEach(
-            (name, members) -> {
-              Group group = new Group(log.logId(), term, name);
-              SliceAssignor plan = plans.getOrDefault(group, new SliceAssignor());
-              nextPlans.put(group, plan);
-              List<GroupMember> live = members.stream().map(Member::member).toList();
-              SliceAssignor.Shares shares =
-                  log.positions().marks().isPaused(SubscriptionId.of(name))
-                      ? new SliceAssignor.Shares()
-                      : plan.grants(
-                          live,
-                          slices ->
-                              log.positions().get(SubscriptionId.of(name).slice(0, slices)) != null,
-                          hasHeardAll
-                              || threads.nowNanos() - startNanos >= live.get(0).leaseNanos(),
-                          threads.nowNanos());
-              for (Member member : members) {
-                grants
-                    .computeIfAbsent(member.node(), node -> new ArrayList<>())
-                    .add(
-                        new ConsumerHeartbeat.Grant(
-                            member.member().id(), term, shares.of(member.member())));
-              }
-            });
-  }
-
   /** Ends all consumers. The result completes when they have committed, and the peers are told. */
   public CompletableFuture<Void> beginClose(RaftLogException cause) {
     closing = cause;
@@ -420,7 +319,7 @@ public final class Consumers {
     return closed;
   }
 
-  /** Ends the rounds, also if a handler has not returned. */
+  /** Ends the rounds, even if a handler has not returned. */
   public void close() {
     closed.complete(null);
   }

@@ -1,6 +1,5 @@
 package io.raftlog.internal.handles.consume;
 
-import io.raftlog.internal.format.entry.RecordBodies;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.AppendResult;
@@ -16,6 +15,7 @@ import io.raftlog.StartAt;
 import io.raftlog.SubscribeOptions;
 import io.raftlog.Subscription;
 import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.support.Futures;
 import java.nio.ByteBuffer;
@@ -238,7 +238,10 @@ public final class DeadLetters {
     try {
       return writer.append(
           withSource(copy, record, failure)
-              .withHeader(DeadLetter.ROOT_CAUSE, textOf(Delivery.causesOf(failure).reduce((outer, inner) -> inner).orElse(failure)))
+              .withHeader(
+                  DeadLetter.ROOT_CAUSE,
+                  textOf(
+                      Delivery.causesOf(failure).reduce((outer, inner) -> inner).orElse(failure)))
               .withHeader(DeadLetter.INSTANCE, call.ports().self().value().getBytes(UTF_8)));
     } catch (IllegalArgumentException e) {
       // The record is too large for more headers, so an empty record after it has them. A replay

@@ -1,14 +1,14 @@
 package io.raftlog.internal.handles.consume;
 
-import java.util.stream.Stream;
-import java.util.ArrayList;
 import io.raftlog.LogRecord;
 import io.raftlog.RetryLaterException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntConsumer;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,7 +137,9 @@ final class Delivery {
   /** Returns an exception and its causes, from the outermost to the root cause. */
   static Stream<Throwable> causesOf(Throwable thrown) {
     List<Throwable> causes = new ArrayList<>();
-    for (Throwable each = thrown; each != null && causes.size() < MAX_CAUSES; each = each.getCause()) {
+    for (Throwable each = thrown;
+        each != null && causes.size() < MAX_CAUSES;
+        each = each.getCause()) {
       causes.add(each);
     }
     return causes.stream();

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 final class Fitness {
   /** Each timed-out call that ignores its interrupt occupies one of the instance's 256 threads. */
   private static final int MAX_ABANDONED_CALLS = 64;
-
-
 
   private final ConsumeCall call;
   private final List<Delivery> abandoned = new ArrayList<>(0);

@@ -3,6 +3,7 @@ package io.raftlog.internal.handles.consume;
 import io.raftlog.NodeId;
 import io.raftlog.internal.support.Nanos;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,14 +13,19 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * Exchanges reports with the other nodes, and keeps the last one of each. Owned by the timer's
+ * Exchanges heartbeats with the other nodes, and keeps the last one of each. Owned by the timer's
  * thread; any thread may call {@link #forEachLive}.
  */
 final class Peers {
-  private record Heard(ConsumerHeartbeat report, long nanos) {
+  /** A heartbeat, and when it arrived. */
+  private record Heard(ConsumerHeartbeat heartbeat, long nanos) {
     Stream<ConsumerHeartbeat.Entry> live(long nowNanos) {
-      return report.consumers().stream()
+      return heartbeat.consumers().stream()
           .filter(entry -> nowNanos - nanos < entry.member().leaseNanos());
+    }
+
+    Stream<ConsumerHeartbeat.Entry> liveOfClients(long nowNanos) {
+      return live(nowNanos).filter(entry -> entry.attachment() != 0);
     }
   }
 
@@ -32,34 +38,52 @@ final class Peers {
   private final Runnable onNews;
   private final long session;
   private final Map<NodeId, Heard> heard = new ConcurrentSkipListMap<>();
+
+  /** The last heartbeat of a restarted peer, whose clients keep their leases. */
+  private final Map<NodeId, Heard> beforeRestart = new ConcurrentSkipListMap<>();
+
   private final Map<NodeId, Sent> sent = new HashMap<>();
 
-  /** Peers that have not heard this node, or have just started. They get a report at once. */
+  /**
+   * Peers that have not heard this node, or have just started. They get a heartbeat immediately.
+   */
   private final Set<NodeId> unanswered = new TreeSet<>();
 
-  /** Takes a listener for reports that are more than a renewal. */
+  /** When each peer was last asked for an immediate answer. */
+  private final Map<NodeId, Long> askedNanos = new HashMap<>();
+
+  /** The peers that the next round asks for an immediate answer. */
+  private final Set<NodeId> toAsk = new HashSet<>();
+
+  /** Takes a listener for heartbeats that are more than a renewal. */
   Peers(ConsumerPorts ports, Runnable onNews) {
     this.onNews = onNews;
     this.ports = ports;
     this.session = ports.nonce();
   }
 
-  /** Returns whether the report is new, and has grants that answer a report of this session. */
-  boolean receive(NodeId from, ConsumerHeartbeat report, long nowNanos) {
+  /** Returns whether the heartbeat is new, and its assignments answer one of this session. */
+  boolean receive(NodeId from, ConsumerHeartbeat heartbeat, long nowNanos) {
     Heard last = heard.get(from);
-    boolean isKnown = last != null && last.report().session() == report.session();
-    if (last != null && isKnown && report.stampNanos() - last.report().stampNanos() < 0) {
+    boolean isKnown = last != null && last.heartbeat.session() == heartbeat.session();
+    if (last != null && isKnown && heartbeat.stampNanos() - last.heartbeat.stampNanos() < 0) {
       return false;
     }
-    heard.put(from, new Heard(report, nowNanos));
-    boolean knowsUs = report.echo().session() == session;
+    if (last != null && !isKnown && last.liveOfClients(nowNanos).findAny().isPresent()) {
+      beforeRestart.put(from, last);
+    }
+    Long asked = askedNanos.get(from);
+    boolean wasAwaited = asked != null && !hasAnsweredSince(from, asked);
+    heard.put(from, new Heard(heartbeat, nowNanos));
+    boolean knowsUs = heartbeat.echo().session() == session;
     if (!isKnown || !knowsUs) {
       unanswered.add(from);
     }
     if (last == null
         || !isKnown
         || !knowsUs
-        || !states(last.live(nowNanos)).equals(states(report.consumers().stream()))) {
+        || wasAwaited
+        || !states(last.live(nowNanos)).equals(states(heartbeat.consumers().stream()))) {
       onNews.run();
     }
     return knowsUs;
@@ -71,11 +95,11 @@ final class Peers {
 
   /** When the next lease of another node's consumer ends, unless a time is earlier. */
   long nextLeaseEnd(long nowNanos, long latestNanos) {
-    return heard.values().stream()
+    beforeRestart.values().removeIf(last -> last.live(nowNanos).findAny().isEmpty());
+    return Stream.concat(heard.values().stream(), beforeRestart.values().stream())
         .flatMapToLong(
             last ->
-                last.live(nowNanos)
-                    .mapToLong(entry -> last.nanos() + entry.member().leaseNanos()))
+                last.live(nowNanos).mapToLong(entry -> last.nanos() + entry.member().leaseNanos()))
         .reduce(latestNanos, Nanos::earlier);
   }
 
@@ -83,43 +107,69 @@ final class Peers {
     return session;
   }
 
-  boolean hasHeard(List<NodeId> peers) {
-    return heard.keySet().containsAll(peers);
+  /** Whether a peer's last heartbeat was provably sent after a time of this node's clock. */
+  boolean hasAnsweredSince(NodeId peer, long sinceNanos) {
+    Heard last = heard.get(peer);
+    return last != null
+        && last.heartbeat.echo().session() == session
+        && last.heartbeat.echo().stampNanos() - sinceNanos >= 0;
+  }
+
+  /** Asks a peer in this round for an immediate heartbeat, unless it was asked since a time. */
+  void requestAnswer(NodeId peer, long sinceNanos, long nowNanos) {
+    Long asked = askedNanos.get(peer);
+    if (asked == null || asked - sinceNanos < 0) {
+      askedNanos.put(peer, nowNanos);
+      toAsk.add(peer);
+    }
   }
 
   /** Passes on the consumers of other nodes whose leases have not ended. */
   void forEachLive(long nowNanos, BiConsumer<NodeId, ConsumerHeartbeat.Entry> action) {
     heard.forEach((node, last) -> last.live(nowNanos).forEach(entry -> action.accept(node, entry)));
+    beforeRestart.forEach(
+        (node, last) -> last.liveOfClients(nowNanos).forEach(entry -> action.accept(node, entry)));
   }
 
-  /**
-   * Reports to each peer for which something has changed, or to all for a renewal.
-   *
-   * @param concerned the peers of the logs that have consumers
-   */
-  void report(
-      Set<NodeId> concerned,
-      List<ConsumerHeartbeat.Entry> own,
-      Map<NodeId, List<ConsumerHeartbeat.Grant>> grants,
-      boolean isRenewal,
-      long nowNanos) {
+  /** Sends a heartbeat to each peer for which something has changed, or to all for a renewal. */
+  void send(
+      Leases.Round round, List<ConsumerHeartbeat.Entry> own, boolean isRenewal, long nowNanos) {
     List<MemberState> states = states(own.stream());
-    Set<NodeId> all = new TreeSet<>(concerned);
+    Set<NodeId> all = new TreeSet<>(round.peers);
     all.addAll(unanswered);
     all.addAll(sent.keySet()); // they learn that the last consumer is gone
     for (NodeId peer : all) {
-      Sent next = new Sent(states, grants.getOrDefault(peer, List.of()));
-      if (unanswered.remove(peer) || isRenewal || !next.equals(sent.get(peer))) {
-        Heard last = heard.get(peer);
-        ConsumerHeartbeat.Echo echo =
-            last == null
-                ? ConsumerHeartbeat.Echo.NONE
-                : new ConsumerHeartbeat.Echo(last.report().session(), last.report().stampNanos());
-        ports.send(
-            peer, new ConsumerHeartbeat(session, nowNanos, echo, own, next.grants()).encode());
+      Leases.Renewal renewal = round.renewalOf(peer);
+      Sent next = new Sent(states, renewal.grants);
+      boolean asks = toAsk.remove(peer) && heard.containsKey(peer);
+      if (asks) {
+        // Every version immediately answers a heartbeat that echoes nothing.
+        send(peer, ConsumerHeartbeat.Echo.NONE, own, List.of(), nowNanos);
+      }
+      if (unanswered.remove(peer) || asks || isRenewal || !next.equals(sent.get(peer))) {
+        send(peer, echoOf(peer, renewal), own, next.grants, nowNanos);
         sent.put(peer, next);
       }
     }
-    sent.keySet().retainAll(concerned);
+    sent.keySet().retainAll(round.peers);
+  }
+
+  /** The peer counts its leases from the echoed stamp, so an earlier stamp shortens them. */
+  private ConsumerHeartbeat.Echo echoOf(NodeId peer, Leases.Renewal renewal) {
+    Heard last = heard.get(peer);
+    return last == null
+        ? ConsumerHeartbeat.Echo.NONE
+        : new ConsumerHeartbeat.Echo(
+            last.heartbeat.session(),
+            last.heartbeat.stampNanos() - Math.max(0, last.nanos - renewal.latestNanos));
+  }
+
+  private void send(
+      NodeId peer,
+      ConsumerHeartbeat.Echo echo,
+      List<ConsumerHeartbeat.Entry> own,
+      List<ConsumerHeartbeat.Grant> grants,
+      long nowNanos) {
+    ports.send(peer, new ConsumerHeartbeat(session, nowNanos, echo, own, grants).encode());
   }
 }

@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  * report, or from an earlier moment if the leader has last heard this member before its arrival.
  */
 final class RemoteConsumers {
-  /** Most remoteConsumers of a member: its report lists them all. One principal may have half of them. */
+  /**
+   * Most remoteConsumers of a member: its report lists them all. One principal may have half of
+   * them.
+   */
   static final int MAX_CONSUMERS = 4_096;
 
   private record RemoteConsumer(
@@ -57,8 +60,7 @@ final class RemoteConsumers {
     }
     ConsumerHeartbeat report = ConsumerHeartbeat.decode(client, bytes);
     for (ConsumerHeartbeat.Entry entry : report.consumers()) {
-      var unused =
-          ConsumeOptions.DEFAULT.withLease(Duration.ofNanos(entry.member().leaseNanos()));
+      var unused = ConsumeOptions.DEFAULT.withLease(Duration.ofNanos(entry.member().leaseNanos()));
       if (entry.status().problem().length() > ConsumerProblem.MAX_CHARS) {
         throw new IllegalArgumentException("the status of a consumer is too long");
       }
@@ -105,7 +107,9 @@ final class RemoteConsumers {
 
   private long roomOf(String principal) {
     long own =
-        remoteConsumers.values().stream().filter(g -> g.connection().principal().equals(principal)).count();
+        remoteConsumers.values().stream()
+            .filter(g -> g.connection().principal().equals(principal))
+            .count();
     return Math.min(MAX_CONSUMERS - remoteConsumers.size(), MAX_CONSUMERS / 2 - own);
   }
 

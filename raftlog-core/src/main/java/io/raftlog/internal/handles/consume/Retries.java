@@ -1,6 +1,5 @@
 package io.raftlog.internal.handles.consume;
 
-import java.util.Objects;
 import io.raftlog.CorruptedLogException;
 import io.raftlog.Failure;
 import io.raftlog.LogRecord;
@@ -8,10 +7,9 @@ import io.raftlog.NodeId;
 import io.raftlog.OffsetTrimmedException;
 import io.raftlog.OnTrimmed;
 import io.raftlog.RetryLaterException;
-import io.raftlog.UnfitInstanceException;
-import io.raftlog.internal.support.Backoff;
 import io.raftlog.internal.support.ConsumerProblem;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,12 +18,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Carries out what follows a failure of a slice: a retry, a wait or a dead letter. {@link
- * FailureRule} decides that for a handler call. Owned by the consumer's serial tasks; any thread may
- * read the counts.
+ * FailureRule} decides that for a handler call. Owned by the consumer's serial tasks; any thread
+ * may read the counts.
  */
 final class Retries {
   private static final Logger LOG = LoggerFactory.getLogger(Retries.class);
-
 
   /** This many temporary read failures in a row are not reported. */
   private static final int QUIET_READ_FAILURES = 10;
@@ -110,7 +107,8 @@ final class Retries {
         text);
   }
 
-  private void follow(Slice slice, FailureRule.Failure failure, Delivery.Failed failed, String text) {
+  private void follow(
+      Slice slice, FailureRule.Failure failure, Delivery.Failed failed, String text) {
     slice.attempts.survived(slice.position);
     FailureRule.Outcome outcome =
         FailureRule.decide(
@@ -123,7 +121,8 @@ final class Retries {
     switch (outcome.next()) {
       case DELIVER_SINGLY -> deliverSingly(slice, failed);
       case USE_ATTEMPT -> useAttempt(slice, failed, text, minNanos);
-      case WAIT -> waitAsRequested(slice, Objects.requireNonNull(failed.later()), outcome.isUnfit());
+      case WAIT ->
+          waitAsRequested(slice, Objects.requireNonNull(failed.later()), outcome.isUnfit());
       case HAND_OVER -> {}
     }
   }
@@ -250,6 +249,7 @@ final class Retries {
     }
     slice.attempts.postponed(offset, problem);
     slice.restartAt(offset);
-    steps.waitFor(slice, isTemporary ? Timings.RETRY_PAUSE_NANOS : call.backoffNanos(setbacks + 1L));
+    steps.waitFor(
+        slice, isTemporary ? Timings.RETRY_PAUSE_NANOS : call.backoffNanos(setbacks + 1L));
   }
 }

@@ -3,7 +3,6 @@ package io.raftlog.internal.handles.consume;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * thread on the leader.
  */
 final class Seniority {
-
 
   /** When a consumer last left, and when that consumer had joined. */
   private record Departure(long leftNanos, long joinedNanos) {}

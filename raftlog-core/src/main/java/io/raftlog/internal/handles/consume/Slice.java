@@ -148,10 +148,7 @@ final class Slice {
 
   /** A slice that has dropped its records during a wait takes none until the wait ends. */
   boolean takesRecords() {
-    return claim.isHeld()
-        && !isRetired
-        && readFailure == null
-        && (isIdle() || !chunks.isEmpty());
+    return claim.isHeld() && !isRetired && readFailure == null && (isIdle() || !chunks.isEmpty());
   }
 
   /** Whether another claim, a seek or a removal has replaced this owner. */

@@ -44,6 +44,9 @@ final class SliceAssignor {
   /** The consumer that is to have each slice. */
   private long[] targets = new long[0];
 
+  /** For each slice count, the slices that no unknown consumer can hold; see {@link Leases}. */
+  private final Map<Integer, BitSet> accounted = new HashMap<>();
+
   private final Seniority seniority = new Seniority();
   private InstanceLoads loads = new InstanceLoads(Map.of());
 
@@ -54,6 +57,11 @@ final class SliceAssignor {
   void beginRound(InstanceLoads newLoads) {
     loads = newLoads;
     LongStream.of(targets).forEach(target -> loads.add(target, 1));
+  }
+
+  /** Notes the slices of a consumer that this leader has heard since its election. */
+  void accountFor(GroupMember consumer) {
+    accounted.computeIfAbsent(consumer.slices(), count -> new BitSet()).or(consumer.held());
   }
 
   /**
@@ -76,13 +84,18 @@ final class SliceAssignor {
       targets = new long[slices];
     }
     BitSet free = keepOwners(takers, shares);
-    if (knowsAll && !takers.isEmpty()) {
+    if (!knowsAll) {
+      free.and(accounted.getOrDefault(slices, new BitSet()));
+    }
+    if (!takers.isEmpty()) {
       Comparator<GroupMember> byShare =
           Comparator.<GroupMember>comparingInt(each -> shares.of(each).cardinality())
               .thenComparingInt(loads::of);
       List<GroupMember> receivers = prefer(takers, each -> seniority.isEstablished(each, nowNanos));
       free.stream().forEach(slice -> give(slice, Collections.min(receivers, byShare), shares));
-      balance(takers, receivers, byShare, shares);
+      if (knowsAll) {
+        balance(takers, receivers, byShare, shares);
+      }
     }
     live.forEach(each -> withholdHeldByOthers(each, live, shares.of(each)));
     return shares;

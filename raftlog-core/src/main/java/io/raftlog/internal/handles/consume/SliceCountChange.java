@@ -1,7 +1,6 @@
 package io.raftlog.internal.handles.consume;
 
 import io.raftlog.TooManySubscriptionsException;
-import io.raftlog.internal.support.Backoff;
 import io.raftlog.internal.support.ConsumerProblem;
 import io.raftlog.internal.support.Futures;
 import java.util.concurrent.CompletableFuture;
@@ -60,7 +59,10 @@ final class SliceCountChange {
 
   /** The backoff is randomized, because the seeks of all groups of a log compete. */
   private void ended(@Nullable Throwable cause) {
-    long nanos = cause == null ? Timings.COUNT_CHANGE_BACKOFF.delayNanos(tries++) : Timings.COUNT_CHANGE_BACKOFF.maxNanos();
+    long nanos =
+        cause == null
+            ? Timings.COUNT_CHANGE_BACKOFF.delayNanos(tries++)
+            : Timings.COUNT_CHANGE_BACKOFF.maxNanos();
     nextTryNanos = call.nowNanos() + nanos / 2 + call.ports().nonce() % nanos;
     problem =
         cause == null ? null : ConsumerProblem.countChange(String.valueOf(cause.getMessage()));

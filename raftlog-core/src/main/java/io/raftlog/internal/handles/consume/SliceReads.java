@@ -11,7 +11,6 @@ import io.raftlog.internal.support.Futures;
 import io.raftlog.internal.support.RateLimit;
 import io.raftlog.internal.support.ReadSize;
 import io.raftlog.internal.support.SliceFilter;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -20,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -43,14 +41,11 @@ final class SliceReads {
    */
   private static final int NEAR_OFFSETS = 8_192;
 
-
-
   /** A slice with fewer chunks causes a read. */
   private static final int FEW_CHUNKS = 2;
 
   /** A slice with so many chunks takes no more. */
   private static final int MAX_CHUNKS = 4;
-
 
   /**
    * A consumer that holds this many bytes reads only for a handler thread that has nothing to do.

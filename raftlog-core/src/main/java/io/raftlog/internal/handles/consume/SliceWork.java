@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +18,6 @@ import org.slf4j.LoggerFactory;
  */
 final class SliceWork {
   private static final Logger LOG = LoggerFactory.getLogger(SliceWork.class);
-
 
   final LongAdder handled = new LongAdder();
   final Retries retries;

@@ -2,12 +2,10 @@ package io.raftlog.internal.handles.consume;
 
 import io.raftlog.ConsumeOptions;
 import io.raftlog.internal.support.ConsumerProblem;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Derives from a slice's state why it is not advancing. */
 final class Stalls {
-
 
   private Stalls() {}
 
@@ -62,6 +60,7 @@ final class Stalls {
   }
 
   private static boolean isSlow(Slice.@Nullable State state, long nowNanos) {
-    return state instanceof Slice.Writing write && nowNanos - write.sinceNanos() >= Timings.SLOW_NANOS;
+    return state instanceof Slice.Writing write
+        && nowNanos - write.sinceNanos() >= Timings.SLOW_NANOS;
   }
 }

@@ -1,7 +1,7 @@
 package io.raftlog.internal.handles.consume;
 
-import io.raftlog.ProblemKind;
 import io.raftlog.ConsumerStatus;
+import io.raftlog.ProblemKind;
 import io.raftlog.internal.support.ConsumerProblem;
 import io.raftlog.internal.support.RateLimit;
 import java.util.ArrayList;
@@ -101,7 +101,10 @@ final class StatusReporter {
             owned,
             worst);
     // A retry that ends with a dead letter logs each attempt itself.
-    if (worst != null && (worst.isBlocking() || worst.offset().isEmpty()) && !isPlanned(worst) && warnings.isDue(now)) {
+    if (worst != null
+        && (worst.isBlocking() || worst.offset().isEmpty())
+        && !isPlanned(worst)
+        && warnings.isDue(now)) {
       LOG.warn(
           "{} state={}{}: {}",
           call.label(),

@@ -2,7 +2,6 @@ package io.raftlog.internal.handles.consume;
 
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +43,8 @@ final class SuspectCalls {
       return false;
     }
     exclusive = new Turn(slice, nowNanos);
-    return running.values().stream().allMatch(sinceNanos -> nowNanos - sinceNanos >= Timings.EXCLUSIVE_TURN_NANOS);
+    return running.values().stream()
+        .allMatch(sinceNanos -> nowNanos - sinceNanos >= Timings.EXCLUSIVE_TURN_NANOS);
   }
 
   /** Whether an ordinary delivery must start no further handler call. */

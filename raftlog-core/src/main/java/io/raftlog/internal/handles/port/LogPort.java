@@ -4,6 +4,7 @@ import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
+import io.raftlog.internal.core.Tenure;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.replica.log.ControlOutcome;
 import io.raftlog.internal.replica.memory.ReadLease;
@@ -82,6 +83,11 @@ public interface LogPort {
 
   /** The port to the log's observers; null if there are none. */
   @Nullable Probe probe();
+
+  /** Returns null unless this instance leads the log, and a majority has confirmed that. */
+  default @Nullable Tenure tenure() {
+    return null;
+  }
 
   /** The nodes that must hear of this instance's consumers on the log. */
   List<NodeId> peers();

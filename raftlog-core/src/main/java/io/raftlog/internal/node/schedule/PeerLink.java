@@ -4,10 +4,15 @@ import io.raftlog.NodeId;
 import io.raftlog.internal.format.wire.NodeHeartbeat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /** The tokens that this node and one peer show each other. Owned by the loop thread. */
 final class PeerLink {
+  /** The age of a confirmation that does not exist. It exceeds every lease. */
+  private static final long NEVER_NANOS = TimeUnit.DAYS.toNanos(1);
+
   final NodeId peer;
 
   /** How many logs use heartbeats between nodes, and have this peer. */
@@ -17,6 +22,11 @@ final class PeerLink {
   boolean isAlive;
 
   long heardNanos;
+
+  /** When this node sent the last heartbeat that the peer had received before its own last one. */
+  long confirmedNanos;
+
+  private OptionalLong theirStampNanos = OptionalLong.empty();
   boolean takesLeaders;
   private boolean wantsAnswer;
 
@@ -61,7 +71,7 @@ final class PeerLink {
   }
 
   /** A peer that is not heard is shown nothing, so both sides notice a link that works one way. */
-  NodeHeartbeat nextHeartbeat(boolean isFitToLead, int ownReach) {
+  NodeHeartbeat nextHeartbeat(boolean isFitToLead, int ownReach, long nowNanos) {
     long digest = isAlive ? ourDigest : 0;
     boolean isKnown = digest == 0 || (digest == acknowledgedDigest && digest == sentDigest);
     sentDigest = digest;
@@ -72,6 +82,8 @@ final class PeerLink {
         isFitToLead && isAlive,
         !isAlive,
         ownReach,
+        OptionalLong.of(nowNanos),
+        theirStampNanos,
         isKnown ? Set.of() : ours.keySet());
   }
 
@@ -86,12 +98,23 @@ final class PeerLink {
     }
     isAlive = true;
     heardNanos = arrivedNanos;
+    theirStampNanos = heartbeat.stampNanos();
+    confirmedNanos = confirmedBy(heartbeat, arrivedNanos);
     acknowledgedDigest = heartbeat.knownDigest();
     wantsAnswer = heartbeat.wantsAnswer();
     takesLeaders = heartbeat.takesLeaders();
     isTwoWay = !heartbeat.isDeaf();
     reach = isTwoWay ? heartbeat.reach() : 0;
     return isNews;
+  }
+
+  private static long confirmedBy(NodeHeartbeat heartbeat, long arrivedNanos) {
+    if (heartbeat.stampNanos().isEmpty()) {
+      return arrivedNanos; // an older version echoes nothing
+    }
+    // An echo from the future is one of an earlier process.
+    long ageNanos = arrivedNanos - heartbeat.echoNanos().orElse(arrivedNanos + 1);
+    return arrivedNanos - (ageNanos < 0 ? NEVER_NANOS : Math.min(ageNanos, NEVER_NANOS));
   }
 
   void fallSilent() {

@@ -122,7 +122,8 @@ final class PeerLinks {
       link.probation.observe(
           link.isTwoWay, link.reach > 0 && link.reach < reach, elapsedNanos, timeoutNanos);
       if (link.isUsed()) {
-        send.accept(link.peer, link.nextHeartbeat(isFitToLead, mayLead ? reach : 0).encode());
+        send.accept(
+            link.peer, link.nextHeartbeat(isFitToLead, mayLead ? reach : 0, nowNanos).encode());
       }
     }
     links.values().removeIf(link -> !link.isAlive && !link.isUsed());

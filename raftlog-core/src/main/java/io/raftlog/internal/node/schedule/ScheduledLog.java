@@ -133,7 +133,7 @@ public final class ScheduledLog {
     boolean isCovered = true;
     for (PeerLink link : partners) {
       if (link.hasSaid(token)) {
-        isCovered &= sleepPolicy.vouch(link.peer, link.heardNanos, nowNanos);
+        isCovered &= sleepPolicy.vouch(link.peer, link.heardNanos, link.confirmedNanos, nowNanos);
       } else {
         isCovered &=
             leads()
@@ -143,6 +143,14 @@ public final class ScheduledLog {
       }
     }
     return isCovered;
+  }
+
+  /** Lets the heartbeats between nodes confirm a sleeping leader, without running its replica. */
+  void refreshTenure(long nowNanos) {
+    if (isAsleep && leads()) {
+      vouch(nowNanos);
+      replica.tenure().refresh(nowNanos);
+    }
   }
 
   boolean leads() {
@@ -213,7 +221,7 @@ public final class ScheduledLog {
    */
   void onWithdrawn(PeerLink link, long withdrawn) {
     if (withdrawn == token) {
-      sleepPolicy.vouch(link.peer, link.heardNanos, link.heardNanos);
+      sleepPolicy.vouch(link.peer, link.heardNanos, link.confirmedNanos, link.heardNanos);
       slot.enqueue();
     }
   }

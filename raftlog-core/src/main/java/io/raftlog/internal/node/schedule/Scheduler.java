@@ -8,10 +8,12 @@ import io.raftlog.internal.replica.port.LogDroppedException;
 import io.raftlog.spi.Frame;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -69,6 +71,9 @@ public final class Scheduler {
    */
   private final Queue<ScheduledLog> deferred = new ArrayDeque<>();
 
+  /** The logs whose leaders renew leases. */
+  private final Set<ScheduledLog> watched = new LinkedHashSet<>();
+
   private final Campaigns campaigns = new Campaigns();
   private final PeerLinks links;
   private final LeaderSpread spread;
@@ -125,6 +130,7 @@ public final class Scheduler {
     ScheduledLog log = Objects.requireNonNull(byStorageId.remove(replica.config().storageId()));
     log.isRemoved = true;
     logs.remove(log);
+    watched.remove(log);
     timers.cancel(log);
     replica.tasks().fail(cause);
     do {
@@ -239,6 +245,9 @@ public final class Scheduler {
       throw e;
     }
 
+    if (log.isAsleep && !log.isRemoved && log.replica.tenure().isWatched()) {
+      watched.add(log);
+    }
     if (log.sleepPolicy.isDiskSlow() && !log.replica.isClosed()) {
       slowUntilNanos = nowNanos + SLOW_DISK_TIMEOUTS * links.timeoutNanos;
     }
@@ -257,6 +266,7 @@ public final class Scheduler {
     measureDisk();
     boolean mayLead = !isReluctant && !isClosing && !isDiskFull && nowNanos - slowUntilNanos >= 0;
     links.beat(mayLead, nowNanos);
+    watched.forEach(log -> log.refreshTenure(nowNanos));
     spread.work(links.isFitToLead(mayLead), nowNanos);
   }
 

@@ -8,7 +8,6 @@ import io.raftlog.ClientRights.Action;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.RecordBodies;
-import io.raftlog.internal.machine.MachineLog;
 import io.raftlog.internal.remote.proto.Answered;
 import io.raftlog.internal.remote.proto.Append;
 import io.raftlog.internal.remote.proto.Appended;

@@ -6,6 +6,7 @@ import io.raftlog.spi.Frame;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The exact bytes of a heartbeat between nodes. Released nodes send and expect these. */
 class NodeHeartbeatGoldenTest {
+  private static final OptionalLong NONE = OptionalLong.empty();
   private static final long DIGEST = 0x0102030405060708L;
   private static final long KNOWN = 0xf1f2f3f4f5f6f7f8L;
   private static final String DIGESTS = "00 09 0807060504030201 11 f8f7f6f5f4f3f2f1";
@@ -31,15 +33,20 @@ class NodeHeartbeatGoldenTest {
     Set<Long> tokens = new TreeSet<>(List.of(-2L, 0x1112131415161718L));
     return Stream.of(
         Arguments.of(
-            new NodeHeartbeat(DIGEST, KNOWN, true, false, false, 0, tokens),
+            new NodeHeartbeat(DIGEST, KNOWN, true, false, false, 0, NONE, NONE, tokens),
             frame(DIGESTS + "18 01", "fffffffffffffffe 1112131415161718")),
         Arguments.of(
-            new NodeHeartbeat(DIGEST, KNOWN, false, true, false, 0, Set.of()),
+            new NodeHeartbeat(DIGEST, KNOWN, false, true, false, 0, NONE, NONE, Set.of()),
             frame(DIGESTS + "20 01")),
         Arguments.of(
-            new NodeHeartbeat(0, 0, false, false, true, 2, Set.of()),
+            new NodeHeartbeat(0, 0, false, false, true, 2, NONE, NONE, Set.of()),
             frame("00 80 05 01 88 05 02")),
-        Arguments.of(new NodeHeartbeat(0, 0, false, false, false, 0, Set.of()), frame("00")));
+        Arguments.of(
+            new NodeHeartbeat(
+                0, 0, false, false, false, 0, OptionalLong.of(0), OptionalLong.of(-2), Set.of()),
+            frame("00 91 05 0000000000000000 99 05 feffffffffffffff")),
+        Arguments.of(
+            new NodeHeartbeat(0, 0, false, false, false, 0, NONE, NONE, Set.of()), frame("00")));
   }
 
   private static Frame frame(String header, String... body) {

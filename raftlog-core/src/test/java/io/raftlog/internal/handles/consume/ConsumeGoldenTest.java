@@ -55,8 +55,10 @@ class ConsumeGoldenTest {
     NodeId from = new NodeId("n1");
     byte[] golden = GoldenBytes.read("note/consumers");
     ConsumerHeartbeat own = ConsumerHeartbeat.decode(from, ByteBuffer.wrap(golden));
-    List<ConsumerHeartbeat.Entry> remoteConsumers = List.of(own.consumers().get(0).of(new NodeId("c7"), 3));
-    ConsumerHeartbeat report = new ConsumerHeartbeat(1, 2, own.echo(), remoteConsumers, own.grants());
+    List<ConsumerHeartbeat.Entry> remoteConsumers =
+        List.of(own.consumers().get(0).of(new NodeId("c7"), 3));
+    ConsumerHeartbeat report =
+        new ConsumerHeartbeat(1, 2, own.echo(), remoteConsumers, own.grants());
     byte[] behind = {0, 2, 'c', '7', 0, 0, 0, 0, 0, 0, 0, 3};
 
     ByteBuffer expected =

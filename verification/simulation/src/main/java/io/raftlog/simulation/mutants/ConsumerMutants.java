@@ -113,7 +113,7 @@ public final class ConsumerMutants {
                   "the lease of a dead consumer never ends",
                   "its slices get no other owner",
                   "handles/consume/Peers.java",
-                  "nowNanos - nanos < entry.presence().leaseNanos()",
+                  "nowNanos - nanos < entry.member().leaseNanos()",
                   "true"),
               Mutant.of(
                   "no consumer gives a slice up",
@@ -124,9 +124,9 @@ public final class ConsumerMutants {
               Mutant.of(
                   "a renewal does not extend the owner's lease",
                   "idle consumers claim their slices again and again",
-                  "handles/consume/GroupConsumer.java",
+                  "handles/consume/Assignment.java",
                   "leaseEndNanos = sinceNanos +",
-                  "leaseEndNanos = !granted().isEmpty() ? leaseEndNanos : sinceNanos +"))
+                  "leaseEndNanos = hasLease(call.nowNanos()) && !grant.slices().isEmpty() ? leaseEndNanos : sinceNanos +"))
           .map(Mutant::andRunsAgents)
           .toList();
 

@@ -11,7 +11,7 @@ public final class QueueMutants {
               Mutant.of(
                   "appends do not wait for a new subscription",
                   "records that follow consume are trimmed or missed",
-                  "handles/consume/GroupConsumer.java",
+                  "handles/consume/GroupClaims.java",
                   "gate.holdUntil(subscribed);",
                   ""),
               Mutant.of(

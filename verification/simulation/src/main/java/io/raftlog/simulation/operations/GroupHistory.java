@@ -118,7 +118,11 @@ final class GroupHistory {
           .add(seek.position());
     } else if (run instanceof ControlRun.Claim claim && slice.group().equals(group.id)) {
       long position = positions.of(group.id).getOrDefault(slice, -1L);
-      owners.put(new Claimed(slice, index), new Owner(sessionOf(claim.nonce()), position, earlier));
+      // The note of a wait has too few random bits to name a process, but only an owner writes it.
+      Owner previous = owners.get(new Claimed(slice, claim.replaces()));
+      String session = sessionOf(claim.nonce());
+      session = session.isEmpty() && previous != null ? previous.session : session;
+      owners.put(new Claimed(slice, index), new Owner(session, position, earlier));
     } else if (run instanceof ControlRun.Position moved) {
       Owner owner = owners.get(new Claimed(slice, moved.generation()));
       if (owner != null) {

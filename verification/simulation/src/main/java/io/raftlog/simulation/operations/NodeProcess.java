@@ -11,6 +11,7 @@ import io.raftlog.internal.format.entry.Member;
 import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.handles.NodeLog;
 import io.raftlog.internal.handles.consume.Consumers;
+import io.raftlog.internal.handles.consume.Timings;
 import io.raftlog.internal.node.FrameRouter;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.support.Callbacks;
@@ -32,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 /** One process of a server, put together as {@code Node} does it. */
 final class NodeProcess implements Instance {
   static final String CLUSTER = "simulated";
-  private static final long CONSUMER_CLOSE_NANOS = 3 * Site.SECOND;
 
   final Server server;
   final Member self;
@@ -216,7 +216,7 @@ final class NodeProcess implements Instance {
   private void closeConsumers() {
     CompletableFuture<?> closed =
         consumers.beginClose(new NodeClosedException(session + " is closed"));
-    long dueNanos = world.now() + CONSUMER_CLOSE_NANOS;
+    long dueNanos = world.now() + Timings.NODE_CLOSE_NANOS;
     while (!closed.isDone() && world.now() < dueNanos) {
       block(20 * Site.MILLI);
     }

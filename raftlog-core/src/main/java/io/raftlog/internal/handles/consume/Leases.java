@@ -1,0 +1,212 @@
+package io.raftlog.internal.handles.consume;
+
+import io.raftlog.LogStatus;
+import io.raftlog.NodeId;
+import io.raftlog.internal.core.Tenure;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.handles.port.LogPort;
+import io.raftlog.internal.support.Nanos;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Assigns the slices and renews the leases on the logs that this node leads. Owned by the timer's
+ * thread.
+ *
+ * <p>An old owner stops before the next owner starts, even across a change of the leader:
+ *
+ * <ol>
+ *   <li>An owner counts its lease from when it sent a heartbeat, and the leader from its arrival.
+ *   <li>A leader renews no lease beyond what a majority has confirmed; see {@link Tenure}.
+ *   <li>A new leader does not know the leases of nodes that it cannot hear. Until those leases must
+ *       have expired, it assigns a free slice only if all nodes have answered it, or if the slice's
+ *       last owner has.
+ * </ol>
+ */
+final class Leases {
+  /** A live consumer, and the node that reports it. */
+  record Reported(NodeId node, ConsumerHeartbeat.Entry entry) {
+    GroupMember member() {
+      return entry.member();
+    }
+  }
+
+  /**
+   * The assignments for one node's consumers, and the latest time from which their leases count.
+   */
+  static final class Renewal {
+    final List<ConsumerHeartbeat.Grant> grants = new ArrayList<>();
+    long latestNanos;
+
+    Renewal(long nowNanos) {
+      this.latestNanos = nowNanos;
+    }
+  }
+
+  /** The result of one round. */
+  static final class Round {
+    /** The peers of the logs that have consumers. */
+    final Set<NodeId> peers = new TreeSet<>();
+
+    /** When the next round is needed at the latest. */
+    long nextNanos;
+
+    private final long nowNanos;
+    private final Map<NodeId, Renewal> renewals = new HashMap<>();
+    private final Map<Group, SliceAssignor> assignors = new HashMap<>();
+
+    private Round(long nowNanos, long nextNanos) {
+      this.nowNanos = nowNanos;
+      this.nextNanos = nextNanos;
+    }
+
+    Renewal renewalOf(NodeId node) {
+      return renewals.computeIfAbsent(node, any -> new Renewal(nowNanos));
+    }
+  }
+
+  /** A consumer group on a log that this node leads in a term. */
+  private record Group(String logId, long term, String name) {}
+
+  private final ConsumerPorts ports;
+  private final Peers peers;
+  private Map<Group, SliceAssignor> assignors = Map.of();
+
+  /** The logs with consumers in the last round, each with the term that this node led, or 0. */
+  private Map<String, Long> terms = Map.of();
+
+  Leases(ConsumerPorts ports, Peers peers) {
+    this.ports = ports;
+    this.peers = peers;
+  }
+
+  /** Whether the last round knew of any consumer. */
+  boolean hasConsumers() {
+    return !terms.isEmpty();
+  }
+
+  /** Whether this node has become or ceased to be the leader of a log since the last round. */
+  boolean hasLeadershipChanged() {
+    return terms.entrySet().stream()
+        .anyMatch(
+            last ->
+                termOf(ports.port(last.getKey()).map(Leases::tenureOf).orElse(null))
+                    != last.getValue());
+  }
+
+  /** Returns null unless this node leads the log and knows its committed offsets. */
+  private static @Nullable Tenure tenureOf(LogPort log) {
+    LogStatus status = log.status();
+    Tenure tenure =
+        status.role() == LogStatus.Role.LEADER && status.caughtUp() ? log.tenure() : null;
+    return tenure != null && tenure.term() == status.term() ? tenure : null;
+  }
+
+  private static long termOf(@Nullable Tenure tenure) {
+    return tenure == null ? 0 : tenure.term();
+  }
+
+  /** Assigns the slices of all groups, given the live consumers and the next renewal's time. */
+  Round assign(List<Reported> consumers, long nowNanos, long nextRenewalNanos) {
+    InstanceLoads loads =
+        new InstanceLoads(
+            consumers.stream()
+                .collect(
+                    Collectors.toMap(
+                        each -> each.member().id(), each -> each.entry.status().node())));
+    assignors.values().forEach(assignor -> assignor.beginRound(loads));
+    Round round = new Round(nowNanos, nextRenewalNanos);
+    Map<String, Long> nextTerms = new HashMap<>();
+    groupBy(consumers, GroupMember::logId)
+        .forEach(
+            (logId, ofLog) -> {
+              LogPort log = ports.port(logId).orElse(null);
+              Tenure tenure = log == null ? null : tenureOf(log);
+              nextTerms.put(logId, termOf(tenure));
+              if (log != null) {
+                round.peers.addAll(log.peers());
+              }
+              if (log != null && tenure != null) {
+                groupBy(ofLog, GroupMember::name)
+                    .values()
+                    .forEach(group -> assignGroup(log, tenure, group, round));
+              }
+            });
+    terms = nextTerms;
+    assignors = round.assignors;
+    return round;
+  }
+
+  private static Map<String, List<Reported>> groupBy(
+      List<Reported> consumers, Function<GroupMember, String> key) {
+    return consumers.stream()
+        .collect(
+            Collectors.groupingBy(
+                each -> key.apply(each.member()), TreeMap::new, Collectors.toList()));
+  }
+
+  private void assignGroup(LogPort log, Tenure tenure, List<Reported> consumers, Round round) {
+    List<GroupMember> live = consumers.stream().map(Reported::member).toList();
+    SubscriptionId id = SubscriptionId.of(live.get(0).name());
+    Group group = new Group(log.logId(), tenure.term(), live.get(0).name());
+    SliceAssignor assignor = assignors.getOrDefault(group, new SliceAssignor());
+    round.assignors.put(group, assignor);
+
+    long leaseNanos = live.stream().mapToLong(GroupMember::leaseNanos).max().orElseThrow();
+    boolean knowsAll = knowsAllLeases(log, tenure, leaseNanos, round);
+    if (!knowsAll) {
+      consumers.stream()
+          .filter(each -> hasAnswered(each.node, tenure))
+          .forEach(each -> assignor.accountFor(each.member()));
+    }
+    SliceAssignor.Shares shares =
+        log.positions().marks().isPaused(id)
+            ? new SliceAssignor.Shares()
+            : assignor.grants(
+                live,
+                slices -> log.positions().get(id.slice(0, slices)) != null,
+                knowsAll,
+                round.nowNanos);
+
+    if (round.nowNanos - tenure.renewableUntilNanos() >= leaseNanos / 2) {
+      // So short a renewal would also shorten the leases on other logs. Try at the next tick.
+      round.nextNanos = round.nowNanos;
+      return;
+    }
+    for (Reported each : consumers) {
+      Renewal renewal = round.renewalOf(each.node);
+      renewal.latestNanos = Nanos.earlier(renewal.latestNanos, tenure.renewableUntilNanos());
+      renewal.grants.add(
+          new ConsumerHeartbeat.Grant(each.member().id(), tenure.term(), shares.of(each.member())));
+    }
+  }
+
+  /**
+   * Whether no consumer that this leader has not heard can still have an earlier leader's lease.
+   */
+  private boolean knowsAllLeases(LogPort log, Tenure tenure, long leaseNanos, Round round) {
+    long expiryNanos = tenure.inheritedUntilNanos() + leaseNanos;
+    if (round.nowNanos - expiryNanos >= 0) {
+      return true;
+    }
+    List<NodeId> silent = log.peers().stream().filter(peer -> !hasAnswered(peer, tenure)).toList();
+    if (silent.isEmpty()) {
+      return true;
+    }
+    silent.forEach(peer -> peers.requestAnswer(peer, tenure.electedNanos(), round.nowNanos));
+    round.nextNanos = Nanos.earlier(round.nextNanos, expiryNanos);
+    return false;
+  }
+
+  private boolean hasAnswered(NodeId node, Tenure tenure) {
+    return node.equals(ports.self()) || peers.hasAnsweredSince(node, tenure.electedNanos());
+  }
+}

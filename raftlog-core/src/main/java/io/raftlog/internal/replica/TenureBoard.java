@@ -1,0 +1,48 @@
+package io.raftlog.internal.replica;
+
+import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.core.Tenure;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Publishes a leader's {@link Tenure}. Written by the loop thread, read by any thread. */
+public final class TenureBoard {
+  private final RaftCore core;
+  private final Executor loop;
+  private volatile @Nullable Tenure current;
+  private volatile boolean isWatched;
+  private long refreshedNanos;
+
+  TenureBoard(RaftCore core, Executor loop) {
+    this.core = core;
+    this.loop = loop;
+  }
+
+  /**
+   * Returns the tenure, or null unless this replica leads and a majority has confirmed that. From
+   * the first call on, the tenure stays current even while the log sleeps.
+   */
+  public @Nullable Tenure watch() {
+    if (!isWatched) {
+      isWatched = true;
+      loop.execute(() -> {}); // the scheduler notices the flag when the replica runs
+    }
+    return current;
+  }
+
+  public boolean isWatched() {
+    return isWatched;
+  }
+
+  /** Updates the tenure, but on a busy log only a few times in a heartbeat interval. */
+  public void refresh(long nowNanos) {
+    Tenure last = current;
+    if (last == null
+        || last.term() != core.term()
+        || nowNanos - refreshedNanos >= core.config().heartbeatNanos() / 4
+        || nowNanos - last.confirmedNanos() >= core.config().heartbeatNanos()) {
+      refreshedNanos = nowNanos;
+      current = core.tenure(nowNanos);
+    }
+  }
+}
