@@ -16,7 +16,8 @@
   <description>Operates a cluster, and reads the directories of stopped nodes.</description>
 
   <properties>
-    <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- A program, not a library: it has no API to keep. -->
+    <japicmp.skip>true</japicmp.skip>
   </properties>
 
   <dependencies>
@@ -61,6 +62,32 @@
   </dependencies>
 
   <build>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-shade-plugin</artifactId>
+          <configuration>
+            <filters>
+              <filter>
+                <artifact>*:*</artifact>
+                <excludes>
+                  <exclude>**/module-info.class</exclude>
+                </excludes>
+              </filter>
+            </filters>
+            <transformers>
+              <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
+                <mainClass>io.raftlog.cli.Main</mainClass>
+                <manifestEntries>
+                  <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+                </manifestEntries>
+              </transformer>
+            </transformers>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -78,7 +105,7 @@
 
   <profiles>
     <profile>
-      <!-- Builds target/raftlog.jar. Not in the gate, since it compresses RocksDB for all platforms again. -->
+      <!-- Builds target/raftlog.jar. Not part of the default build, because it compresses RocksDB for all platforms again. -->
       <id>cli</id>
       <build>
         <plugins>
@@ -94,22 +121,32 @@
                 </goals>
                 <configuration>
                   <outputFile>${project.build.directory}/raftlog.jar</outputFile>
-                  <filters>
-                    <filter>
-                      <artifact>*:*</artifact>
-                      <excludes>
-                        <exclude>**/module-info.class</exclude>
-                      </excludes>
-                    </filter>
-                  </filters>
-                  <transformers>
-                    <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                      <mainClass>io.raftlog.cli.Main</mainClass>
-                      <manifestEntries>
-                        <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-                      </manifestEntries>
-                    </transformer>
-                  </transformers>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Publishes the same runnable jar with the classifier "all". -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-shade-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>published-jar</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>shade</goal>
+                </goals>
+                <configuration>
+                  <createDependencyReducedPom>false</createDependencyReducedPom>
+                  <shadedArtifactAttached>true</shadedArtifactAttached>
+                  <shadedClassifierName>all</shadedClassifierName>
                 </configuration>
               </execution>
             </executions>

@@ -1,5 +1,5 @@
 # Runs README's first command, and the tests of what differs between operating systems.
-# The full build needs Linux; .ci/run runs it. Check a change to this file with actionlint.
+# The full build needs Linux, and is in ci.yml. ".ci/run scripts" checks this file.
 name: systems
 
 on:

@@ -1,0 +1,61 @@
+# Runs each stage of .ci/run as a job of its own. CONTRIBUTING.md describes the stages.
+name: ci
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  stage:
+    name: ${{ matrix.stage }}
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [scripts, lint, release, test, long, kafka, programs, containers]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # .ci/earlier builds earlier commits.
+          fetch-depth: 0
+          persist-credentials: false
+      # The last version becomes the default JDK.
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: |
+            25
+            17
+          cache: maven
+      # .ci/run does not run as root here, so it cannot install these packages itself.
+      - name: Install packages
+        run: |
+          sudo apt-get update -qq
+          sudo apt-get install -qq --no-install-recommends postgresql kcat faketime busybox-static
+      - name: Install actionlint
+        if: matrix.stage == 'scripts'
+        run: |
+          go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
+          echo "$(go env GOPATH)/bin" >> "$GITHUB_PATH"
+      - name: Run the stage
+        run: .ci/run ${{ matrix.stage }}
+      - name: Keep the test reports
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports-${{ matrix.stage }}
+          path: |
+            **/target/surefire-reports*
+            **/target/failsafe-reports*
+            verification/connect/target/*.log
+          if-no-files-found: ignore
+          retention-days: 7
