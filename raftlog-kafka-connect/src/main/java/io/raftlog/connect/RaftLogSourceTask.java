@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies some of a connector's logs. Connect creates this class, and calls it from the task's
- * thread, except for {@link #commitRecord}.
+ * thread, except for {@link #commitRecord} and {@link #commit}.
  */
 public final class RaftLogSourceTask extends SourceTask {
   private static final long HOLD_INTERVAL_SECONDS = 2;
@@ -36,6 +36,9 @@ public final class RaftLogSourceTask extends SourceTask {
           });
   private final Map<Map<String, ?>, RetentionHold> holdsByPartition = new ConcurrentHashMap<>();
   private volatile boolean toleratesErrors;
+  private volatile boolean requiresExactlyOnce;
+  private volatile @Nullable Thread pollingThread;
+  private boolean hasCommitted;
   private @Nullable RaftLogClient client;
 
   /** Creates a task that has not been started. */
@@ -50,6 +53,7 @@ public final class RaftLogSourceTask extends SourceTask {
   public void start(Map<String, String> settings) {
     SourceConfig config = new SourceConfig(settings);
     toleratesErrors = config.toleratesErrors();
+    requiresExactlyOnce = config.requiresExactlyOnce();
     client = config.connect();
     for (String name : config.logs()) {
       Supplier<Optional<SourceOffset>> stored =
@@ -72,6 +76,9 @@ public final class RaftLogSourceTask extends SourceTask {
    */
   @Override
   public @Nullable List<SourceRecord> poll() throws InterruptedException {
+    pollingThread = Thread.currentThread();
+    holdsByPartition.values().forEach(hold -> hold.onPoll(hasCommitted));
+    hasCommitted = false;
     if (!finishedReads.tryAcquire(1, TimeUnit.SECONDS)) {
       return null;
     }
@@ -94,6 +101,21 @@ public final class RaftLogSourceTask extends SourceTask {
       hold.onAcknowledged(offset);
     } else if (!toleratesErrors) {
       hold.onDropped(offset);
+    }
+  }
+
+  /**
+   * Learns that a transaction has ended. If a transform has dropped all of its records, this is the
+   * only signal, because Connect then does not call {@link #commitRecord}.
+   *
+   * <p>Without exactly-once, records may still be in flight at this call. Such a worker calls it on
+   * another thread, or after the last poll, so it has no effect even if the worker ignores the
+   * connector's requirement.
+   */
+  @Override
+  public void commit() {
+    if (requiresExactlyOnce && !toleratesErrors && Thread.currentThread().equals(pollingThread)) {
+      hasCommitted = true;
     }
   }
 

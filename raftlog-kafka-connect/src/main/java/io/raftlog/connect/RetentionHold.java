@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,15 @@ final class RetentionHold {
 
   /** Replaces the stored offset until Connect has stored one. */
   private volatile long initialOffset;
+
+  /** The offset after the last record that Kafka has acknowledged, or else the initial offset. */
+  private final AtomicLong acknowledgedEnd = new AtomicLong();
+
+  /** The end of the reads that the task has passed to Connect. Owned by the task's thread. */
+  private long readEnd;
+
+  /** The value of {@link #readEnd} when the latest poll began. Owned by the task's thread. */
+  private long dispatchedEnd;
 
   private volatile boolean isStarted;
   private volatile @Nullable AccessRefusedException refusal;
@@ -62,6 +72,7 @@ final class RetentionHold {
   private long startAt(long offset) {
     long first = subscription.resumeOffset(offset);
     initialOffset = offset;
+    acknowledgedEnd.set(offset);
     skipped.add(offset, first);
     isStarted = true;
     return first;
@@ -77,6 +88,21 @@ final class RetentionHold {
       next = record.offset() + 1;
     }
     skipped.add(next, toOffset);
+    readEnd = toOffset;
+  }
+
+  /**
+   * Called when a poll begins, which means that Connect has sent or dropped all earlier records.
+   *
+   * @param hasCommitted whether Connect has committed a transaction since the previous poll. That
+   *     transaction ended all records from before that poll, so the unacknowledged ones were
+   *     dropped
+   */
+  void onPoll(boolean hasCommitted) {
+    if (hasCommitted) {
+      skipped.add(acknowledgedEnd.get(), dispatchedEnd);
+    }
+    dispatchedEnd = readEnd;
   }
 
   /** Records that a transform has dropped a record. */
@@ -86,6 +112,7 @@ final class RetentionHold {
 
   /** Records that Kafka has acknowledged a record. */
   void onAcknowledged(long offset) {
+    acknowledgedEnd.accumulateAndGet(offset + 1, Math::max);
     skipped.forgetBefore(offset);
   }
 

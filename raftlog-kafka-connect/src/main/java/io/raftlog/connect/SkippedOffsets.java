@@ -1,6 +1,7 @@
 package io.raftlog.connect;
 
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
@@ -12,15 +13,17 @@ final class SkippedOffsets {
   /** Maps the first offset of each unbroken range to its end, which is exclusive. */
   private final TreeMap<Long, Long> ranges = new TreeMap<>();
 
-  /** Adds a range that overlaps no earlier range. Ranges may be added in any order. */
+  /** Adds a range, and merges it with the ranges that it overlaps or touches. */
   synchronized void add(long fromOffset, long toOffset) {
-    if (fromOffset < toOffset) {
-      Map.Entry<Long, Long> before = ranges.lowerEntry(fromOffset);
-      Long endOfNext = ranges.remove(toOffset);
-      ranges.put(
-          before != null && before.getValue() == fromOffset ? before.getKey() : fromOffset,
-          endOfNext == null ? toOffset : endOfNext);
+    if (fromOffset >= toOffset) {
+      return;
     }
+    Map.Entry<Long, Long> before = ranges.floorEntry(fromOffset);
+    long from = before != null && before.getValue() >= fromOffset ? before.getKey() : fromOffset;
+    NavigableMap<Long, Long> merged = ranges.subMap(from, true, toOffset, true);
+    long to = merged.isEmpty() ? toOffset : Math.max(toOffset, merged.lastEntry().getValue());
+    merged.clear();
+    ranges.put(from, to);
   }
 
   /**

@@ -93,7 +93,15 @@ final class SourceConfig extends AbstractConfig {
 
   /** Whether Connect skips a record that it cannot transform, convert or send. */
   boolean toleratesErrors() {
-    return "all".equalsIgnoreCase(String.valueOf(originals().get("errors.tolerance")).strip());
+    return hasSetting("errors.tolerance", "all");
+  }
+
+  boolean requiresExactlyOnce() {
+    return hasSetting("exactly.once.support", "required");
+  }
+
+  private boolean hasSetting(String key, String value) {
+    return value.equalsIgnoreCase(String.valueOf(originals().get(key)).strip());
   }
 
   String topic(String log) {

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -606,6 +607,26 @@ class RaftLogSourceTest implements SourceTaskContext, OffsetStorageReader {
     log.trimBefore(3).join();
     log.append("p", 3, bytes("d")).join();
     assertThat(startAndPoll(1)).extracting(SourceRecord::value).containsExactly(bytes("d"));
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldCommitPastUnreportedRecordsOnlyAfterATransactionThatFollowsThem() throws Exception {
+    settings.put("exactly.once.support", "required");
+    startAndPoll(3);
+    // Connect may not have sent the whole batch yet.
+    task.commit();
+    task.poll();
+    // A worker without exactly-once commits on another thread.
+    CompletableFuture.runAsync(task::commit, call -> new Thread(call).start()).join();
+    task.poll();
+    awaitHold();
+    awaitCommitted(0);
+
+    task.commit();
+    task.poll();
+
+    awaitCommitted(3);
   }
 
   @Test
