@@ -53,6 +53,12 @@ public final class DatabaseOptions implements AutoCloseable {
 
   private static final long TABLE_BYTES = 2L << 20;
 
+  /**
+   * The format of new table files, which every supported version of RocksDB reads. RocksDB raises
+   * its default from time to time, and that would prevent a downgrade.
+   */
+  private static final int TABLE_FORMAT = 6;
+
   /** Larger than RocksDB's default, because places are read in order. */
   private static final long BLOCK_BYTES = 16L << 10;
 
@@ -148,6 +154,7 @@ public final class DatabaseOptions implements AutoCloseable {
   private ColumnFamilyOptions family(Cache cache) {
     BlockBasedTableConfig table =
         new BlockBasedTableConfig()
+            .setFormatVersion(TABLE_FORMAT)
             .setBlockCache(cache)
             .setCacheIndexAndFilterBlocks(true)
             .setBlockSize(BLOCK_BYTES);

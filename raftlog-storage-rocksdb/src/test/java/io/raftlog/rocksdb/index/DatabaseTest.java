@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlog.rocksdb.TestLog;
 import io.raftlog.rocksdb.files.StorageSettings;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -92,6 +95,28 @@ class DatabaseTest {
     try (Database database = open()) {
       assertThat(database.appliedRecord()).isEqualTo(1);
       assertThat(last(database, database.entries())).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void shouldWriteTablesInTheFormatThatOlderVersionsOfRocksDbRead() throws Exception {
+    try (Database database = open();
+        Batch batch = new Batch()) {
+      apply(database, batch, 1, 100);
+      database.flush();
+      Awaitility.await().until(() -> database.persistedRecord() == 1);
+    }
+
+    try (Stream<Path> files = Files.list(rocks())) {
+      assertThat(files.filter(file -> file.toString().endsWith(".sst")))
+          .isNotEmpty()
+          .allSatisfy(
+              file -> {
+                // A table ends with its format version and a magic number of 8 bytes.
+                ByteBuffer table =
+                    ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.LITTLE_ENDIAN);
+                assertThat(table.getInt(table.limit() - 12)).isEqualTo(6);
+              });
     }
   }
 
