@@ -9,7 +9,8 @@ import java.util.UUID;
  * A database in which a consumer's handler stores each slice's offset together with the effects of
  * its records. The log then remembers what the store has confirmed, so that the consumer blocks if
  * the store loses commits in a failover or a restore. raftlog-jdbc implements this interface; to
- * use another kind of database, pass your own to {@link ConsumeOptions#withStore}.
+ * use another kind of database, pass your own to {@link ConsumeOptions#withStore}, or let the
+ * handler of {@link RaftLog#consumeBatches} implement it.
  *
  * <p>A slice's <em>confirmed offset</em> is the offset after the last record for which the handler
  * returned normally. Dead letters, skipped records and consumers without a store do not move it. A
@@ -27,7 +28,8 @@ public interface ExternalStore {
    * @return a random id that is kept in the store. The first id is stored with the group, and a
    *     consumer whose store returns another id blocks
    * @throws RetryLaterException to block all slices of this consumer until a later check passes
-   * @throws Exception if the store cannot be checked. Only newly claimed slices wait then
+   * @throws Exception if the store cannot be checked. Only newly claimed slices wait then, and
+   *     after ten seconds they move to another instance if there is one
    */
   UUID check(Expected expected) throws Exception;
 

@@ -17,6 +17,7 @@ import io.raftlog.spi.Transport;
 import io.raftlog.spi.TransportContext;
 import io.raftlog.spi.TransportListener;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -90,6 +91,27 @@ class OlderMemberTest {
                   () -> CommitCostTest.storedCommits(cluster, leader, offset -> true),
                   commits -> commits.size() == 8);
       assertThat(stored).containsOnly(RunKind.POSITION);
+    }
+  }
+
+  @Test
+  void shouldConsumeWithoutTrackingTheStoreWhileAMemberIsOlder() {
+    try (TestCluster cluster = TestCluster.of(3, TestCluster.CALM)) {
+      cluster.members().forEach(id -> start(cluster, id));
+      String leader = cluster.awaitLeader();
+      older = cluster.other(leader);
+      awaitStoredLevel(cluster, List.of(leader), FeatureLevels.MEMBERS);
+      RaftLog log = cluster.log(leader);
+      UUID storeId = UUID.randomUUID();
+      ConsumeOptions options =
+          ConsumeOptions.DEFAULT.withStore(expected -> storeId).withStoreTracking(StoreTracking.ON);
+
+      ConsumerFeed feed = log.consume("mails", options, record -> {});
+      get(log.append("p", 0, new byte[1]));
+
+      await().atMost(SOON).until(() -> log.subscriptions().get(0).position() == 1);
+      assertThat(feed.status().problem()).isEmpty();
+      assertThat(cluster.node(leader).usedFeatureLevel(log.id())).hasValue(1);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.raftlog.internal.handles.consume;
 
 import io.raftlog.ConsumeOptions;
+import io.raftlog.ExternalStore;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.handles.port.LogPort;
 import io.raftlog.internal.support.Backoff;
@@ -20,9 +21,13 @@ record ConsumeCall(
           "the name of a consumer group with several slices must be at most %s bytes of UTF-8"
               .formatted(SubscriptionId.MAX_GROUP_BYTES));
     }
+    int slices = options.slices();
     options
         .deadLetters()
-        .ifPresent(target -> DeadLetters.check(log.logId(), group, options.slices(), target));
+        .ifPresent(target -> DeadLetters.check(log.logId(), group, slices, target));
+    if (options.store().isEmpty() && handling.handler() instanceof ExternalStore store) {
+      options = options.withStore(store);
+    }
   }
 
   String logId() {

@@ -119,6 +119,7 @@ final class Delivery {
         return false;
       }
       slice.batchFrom = batch.lastOffset() + 1;
+      slice.claim.confirm(slice.batchFrom); // first: a commit reads it after the position
       slice.position = nextOffset;
       return true;
     } finally {
@@ -126,7 +127,7 @@ final class Delivery {
     }
   }
 
-  private static @Nullable RetryLaterException findRetryLater(Throwable thrown) {
+  static @Nullable RetryLaterException findRetryLater(Throwable thrown) {
     return causesOf(thrown)
         .filter(RetryLaterException.class::isInstance)
         .map(RetryLaterException.class::cast)

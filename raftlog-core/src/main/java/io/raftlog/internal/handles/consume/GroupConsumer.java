@@ -236,6 +236,7 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
     if (lifecycle.state() != Lifecycle.State.RUNNING
         || !fitness.isAtRest(logStatus)
         || mustReclaim
+        || !work.store.isAtRest(call.nowNanos())
         || !assignment.hasLease(call.nowNanos())
         || status.hasProblem()
         || !logStatus.isAlive()
@@ -370,6 +371,7 @@ final class GroupConsumer implements ConsumerFeed, SliceOwner {
           slices.values(),
           assignment.leaseEndNanos(),
           claims.problem(),
+          work.store.problem(),
           fitness.problem(!member.held().isEmpty()),
           claims.countChange.problem());
     } else {

@@ -1,7 +1,9 @@
 package io.raftlog.internal.handles.consume;
 
 import io.raftlog.StartAt;
+import io.raftlog.StoreTracking;
 import io.raftlog.internal.handles.subscription.Offsets;
+import io.raftlog.internal.support.Futures;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +48,27 @@ final class GroupCreation {
         .thenCompose(
             offset -> {
               proposedOffset = offset;
-              return seeks.create(call.group(), call.options().slices(), offset);
+              return create(offset);
+            });
+  }
+
+  private CompletableFuture<Void> create(long offset) {
+    int slices = call.options().slices();
+    if (call.options().store().isEmpty() || call.options().storeTracking() == StoreTracking.OFF) {
+      return seeks.create(call.group(), slices, offset);
+    }
+    return seeks
+        .createTracked(call.group(), offset)
+        .exceptionallyCompose(
+            thrown -> {
+              if (!StoreChecks.isUnsupported(thrown)) {
+                return CompletableFuture.failedFuture(thrown);
+              }
+              LOG.warn(
+                  "{} creates its group without tracking its database; set StoreTracking.ON to start later: {}",
+                  call.label(),
+                  Futures.cause(thrown).getMessage());
+              return seeks.create(call.group(), slices, offset);
             });
   }
 

@@ -187,6 +187,15 @@ public final class Seeks {
         .thenAccept(outcome -> checkFits(group, outcome));
   }
 
+  /**
+   * Creates a group whose external store is tracked from the start, unless the group exists. It has
+   * one slice until its first owner divides it.
+   */
+  CompletableFuture<Void> createTracked(SubscriptionId group, long offset) {
+    return log.append(new ControlRun.Claim(group, 0, nonces.getAsLong(), offset, true))
+        .thenAccept(outcome -> checkFits(group, outcome));
+  }
+
   /** Follows a trim that has overtaken a move to the earliest record. */
   private CompletableFuture<Long> settle(SubscriptionId group, StartAt to, long offset) {
     boolean isOvertaken =

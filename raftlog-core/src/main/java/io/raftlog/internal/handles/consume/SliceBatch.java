@@ -5,6 +5,7 @@ import io.raftlog.LogRecord;
 import io.raftlog.internal.support.ConsumerProblem;
 import java.util.AbstractList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.RandomAccess;
 
 /** Implements {@link Batch}. Immutable. */
@@ -12,11 +13,13 @@ final class SliceBatch extends AbstractList<LogRecord> implements Batch, RandomA
   private final List<LogRecord> records;
   private final Slice slice;
   private final long from;
+  private final long confirmed;
 
   SliceBatch(List<LogRecord> records, Slice slice) {
     this.records = records;
     this.slice = slice;
     this.from = slice.batchFrom;
+    this.confirmed = slice.claim.confirmed();
   }
 
   @Override
@@ -42,6 +45,11 @@ final class SliceBatch extends AbstractList<LogRecord> implements Batch, RandomA
   @Override
   public long from() {
     return from;
+  }
+
+  @Override
+  public OptionalLong confirmed() {
+    return confirmed < 0 ? OptionalLong.empty() : OptionalLong.of(confirmed);
   }
 
   @Override

@@ -33,6 +33,10 @@ final class SliceClaim {
   private volatile Start noted = new Start(-1, AttemptNote.NONE);
   private volatile boolean isClosed;
   private long committed = -1;
+
+  /** See {@link Batch#confirmed}. It may be ahead of the log. */
+  private volatile long confirmed = ControlRun.UNTRACKED;
+
   private @Nullable DeadLetters deadLetters;
 
   /** For each earlier slice count, the offsets that its slices had reached. */
@@ -97,6 +101,7 @@ final class SliceClaim {
   /** To be called when {@link #take} has succeeded. */
   void taken(long offset) {
     committed = offset;
+    confirmed = Math.max(confirmed, storedConfirmed());
     for (GroupMarks.Progress old : call.log().positions().marks().progressOf(call.group())) {
       if (old.offset() > offset) {
         earlier.computeIfAbsent(old.count(), count -> new long[old.count()])[old.index()] =
@@ -136,12 +141,41 @@ final class SliceClaim {
   }
 
   CompletableFuture<ControlOutcome> commit(long offset) {
-    return append(new ControlRun.Position(id, generation, offset));
+    return append(commitOf(offset));
   }
 
   /** Commits an offset together with the other writes of the next few milliseconds. */
   CompletableFuture<ControlOutcome> commitSoon(long offset) {
-    return append(new ControlRun.Position(id, generation, offset).deferrable());
+    return append(commitOf(offset).deferrable());
+  }
+
+  /** Leaves out a confirmed offset that the log already has, so that the commit can be packed. */
+  private ControlRun.Position commitOf(long offset) {
+    var commit = new ControlRun.Position(id, generation, offset);
+    long reached = Math.min(confirmed, offset);
+    return reached > storedConfirmed() ? commit.confirming(reached) : commit;
+  }
+
+  private long storedConfirmed() {
+    Subscribed known = call.log().positions().get(id);
+    return known == null ? ControlRun.UNTRACKED : known.confirmed();
+  }
+
+  /** Whether the log tracks this slice's external store. Any thread. */
+  boolean isTracked() {
+    Subscribed known = call.log().positions().get(id);
+    return known != null && known.isTracked();
+  }
+
+  long confirmed() {
+    return confirmed;
+  }
+
+  /** Records that the handler has returned for all records before an offset. Handler thread. */
+  void confirm(long offset) {
+    if (call.options().store().isPresent() && isTracked()) {
+      confirmed = offset;
+    }
   }
 
   void committed(long offset) {

@@ -22,6 +22,7 @@ final class SliceWork {
   final LongAdder handled = new LongAdder();
   final Retries retries;
   final CommitSchedule commits;
+  final StoreChecks store;
 
   private final ConsumeCall call;
   private final SliceOwner owner;
@@ -39,6 +40,7 @@ final class SliceWork {
     this.steps = new SliceSteps(call, owner);
     this.retries = new Retries(call, steps, fitness);
     this.commits = new CommitSchedule(call, owner::wakeUp);
+    this.store = new StoreChecks(call, owner, fitness);
   }
 
   void claim(Slice slice) {
@@ -82,6 +84,7 @@ final class SliceWork {
     if (hasCommitted && mayCommit) {
       commits.committed(slices, now);
     }
+    store.advance(slices, now);
     ready.sort(Comparator.comparingLong(slice -> slice.position));
     for (Slice slice : ready) {
       if (freeThreads > 0 && fitness.mayCallHandler() && tryStart(slice, now)) {
@@ -133,6 +136,12 @@ final class SliceWork {
   private boolean tryStart(Slice slice, long now) {
     List<LogRecord> records = slice.chunks.element().records();
     LogRecord first = records.get(0);
+    if (!store.permits(slice)) {
+      if (store.problem() != null) {
+        steps.waitFor(slice, Timings.RETRY_PAUSE_NANOS); // a waiting slice can give up its memory
+      }
+      return false;
+    }
     if (retries.tryDeadLetter(slice, first)) {
       return false;
     }

@@ -83,6 +83,9 @@ public final class Timings {
    */
   static final long STORED_WAIT_NANOS = SECONDS.toNanos(5);
 
+  /** How soon an idle consumer notices that its database has lost commits. */
+  static final long STORE_CHECK_NANOS = SECONDS.toNanos(5);
+
   /** A read, a write or a wait for a thread that takes longer is reported. */
   static final long SLOW_NANOS = SECONDS.toNanos(10);
 
