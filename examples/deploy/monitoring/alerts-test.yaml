@@ -83,3 +83,13 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples: [{labels: '{alertname="RaftLogSubscriptionStuck"}', value: 1}]
+  - name: a group that waits for its delay raises no alert
+    interval: 1m
+    input_series:
+      - {series: 'raftlog_subscription_lag{subscription="reminders"}', values: '0+5x30'}
+      - {series: 'raftlog_subscription_position{subscription="reminders"}', values: '7+0x30'}
+      - {series: 'raftlog_subscription_delayed{subscription="reminders"}', values: '1+0x30'}
+    promql_expr_test:
+      - expr: count by (alertname) (last_over_time(ALERTS{alertstate="firing"}[30m]))
+        eval_time: 30m
+        exp_samples: []

@@ -110,7 +110,7 @@ groups:
           summary: Follower {{ $labels.peer }} does not catch up with {{ $labels.log }}
           description: Check its disk and its network.
       - alert: RaftLogSubscriptionStuck
-        expr: min by (job, log, subscription) (raftlog_subscription_lag{subscription!~"replay(-end)?/.+/.+"}) > 0 and max by (job, log, subscription) (changes(raftlog_subscription_position[5m])) == 0 unless max by (job, log, subscription) (raftlog_subscription_paused) == 1
+        expr: min by (job, log, subscription) (raftlog_subscription_lag{subscription!~"replay(-end)?/.+/.+"}) > 0 and max by (job, log, subscription) (changes(raftlog_subscription_position[5m])) == 0 unless max by (job, log, subscription) (raftlog_subscription_paused) == 1 unless max by (job, log, subscription) (raftlog_subscription_delayed) == 1
         for: 10m
         labels: {severity: warning}
         annotations:

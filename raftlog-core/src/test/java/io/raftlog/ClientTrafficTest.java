@@ -142,6 +142,28 @@ class ClientTrafficTest {
   }
 
   @Test
+  void shouldNotDownloadRecordsAgainAfterABackoffOrAWait() {
+    appendNoise(200, 1_000);
+    Set<Long> failed = ConcurrentHashMap.newKeySet();
+
+    ConsumerFeed feed =
+        countedClient()
+            .consume(
+                "work",
+                ConsumeOptions.DEFAULT.withBackoff(Duration.ofMillis(1), Duration.ofMillis(1)),
+                record -> {
+                  if (record.offset() % 5 == 0 && failed.add(record.offset())) {
+                    throw record.offset() % 50 == 0
+                        ? new RetryLaterException("busy", Duration.ZERO)
+                        : new IllegalStateException();
+                  }
+                });
+
+    await().atMost(SOON).until(() -> feed.status().handled() == 200);
+    assertThat(receivedBytes.get()).isBetween(200_000L, 300_000L);
+  }
+
+  @Test
   void shouldReturnEachWantedSliceFromItsOwnCursor() {
     appendNoise(12, 1);
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
@@ -192,6 +193,99 @@ class GroupProgressContractTest {
 
     soon(() -> second.status().deadLetters() == 1);
     assertThat(second.status().failures()).isEqualTo(2);
+  }
+
+  @Test
+  void shouldContinueABackoffOnTheNextOwner() {
+    RaftLog log = logWith(1);
+    ConsumeOptions options = QUICK.withBackoff(Duration.ofSeconds(1), Duration.ofSeconds(1));
+    List<Long> calls = new CopyOnWriteArrayList<>();
+    ConsumeHandler<LogRecord> failing =
+        record -> {
+          calls.add(System.nanoTime());
+          throw new IOException();
+        };
+
+    while (calls.size() < 2) {
+      ConsumerFeed feed = log.consume("g", options, failing);
+      soon(() -> feed.status().blockedOffset().isPresent());
+      feed.close();
+      get(feed.stopped());
+    }
+
+    assertThat(Duration.ofNanos(calls.get(1) - calls.get(0))).isGreaterThan(Duration.ofSeconds(1));
+  }
+
+  @Test
+  void shouldMoveTheSlicesOfAnInstanceThatCannotHandleRecords() {
+    RaftLog log = logWith(2);
+    ConsumerFeed unfit =
+        log.consume(
+            "g",
+            QUICK,
+            record -> {
+              throw new UnfitInstanceException("no connection", Duration.ofHours(1), null);
+            });
+    soon(() -> unfit.status().state() == State.BLOCKED);
+    assertThat(unfit.status().problemKind()).isEqualTo(ProblemKind.INSTANCE);
+
+    log.consume("g", QUICK, this::handle);
+
+    soon(() -> handled.size() == 2 && unfit.status().state() == State.STANDBY);
+    assertThat(unfit.status().problem()).contains("no connection");
+    assertThat(unfit.status().failures()).isZero();
+  }
+
+  @Test
+  void shouldShowAReportedProblemUntilItIsCleared() {
+    ConsumerFeed feed = logWith(1).consume("g", QUICK, this::handle);
+
+    feed.setProblem(new RetryLaterException("the relay is stuck", Duration.ZERO));
+
+    soon(() -> feed.status().state() == State.BLOCKED && handled.size() == 1);
+    assertThat(feed.status().problemKind()).isEqualTo(ProblemKind.ENVIRONMENT);
+    feed.setProblem(null);
+    soon(() -> feed.status().problemKind().equals(ProblemKind.NONE));
+  }
+
+  @Test
+  void shouldSayThatADelayedGroupIsWaiting() {
+    ConsumerFeed feed = logWith(1).consume("g", QUICK.withDelay(Duration.ofHours(1)), this::handle);
+
+    soon(() -> feed.status().problemKind().equals(ProblemKind.DELAYED));
+
+    assertThat(feed.status().state()).isEqualTo(State.ACTIVE);
+  }
+
+  @Test
+  void shouldKeepAHandlersWarningOnStandby() {
+    RaftLog log = logWith(1);
+    ConsumerFeed feed = log.consumeBatches("g", QUICK, batch -> Batch.of(batch).warn("look"));
+    soon(() -> feed.status().handled() == 1);
+
+    get(log.pause("g"));
+
+    soon(() -> feed.status().state() == State.STANDBY);
+    assertThat(feed.status().problemKind()).isEqualTo(ProblemKind.WARNING);
+  }
+
+  @Test
+  void shouldNameTheRootCauseAndTheInstanceInADeadLetter() {
+    RaftLog log = logWith(1);
+    RaftLog dead = cluster.create("a", "dead");
+
+    log.consume(
+        "g",
+        QUICK.withDeadLetters("dead").withAttempts(1),
+        record -> {
+          throw new IllegalStateException("outer", new IOException("inner"));
+        });
+
+    soon(() -> dead.status().endOffset() == 1);
+    LogRecord letter = get(dead.read(0, 1)).records().get(0);
+    assertThat(DeadLetter.header(letter, DeadLetter.ROOT_CAUSE))
+        .hasValue("java.io.IOException: inner");
+    assertThat(DeadLetter.header(letter, DeadLetter.INSTANCE)).hasValue("a");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.raftlog.cli;
 
 import io.raftlog.ConsumerStatus;
+import io.raftlog.ProblemKind;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.LetterHold;
 import io.raftlog.admin.internal.NodeView;
@@ -15,6 +16,10 @@ import java.util.stream.Stream;
 
 /** Describes blocked consumers and abandoned holds, each with the command that ends it. */
 final class Blockages {
+  /** Unless they block a consumer, these problems end by themselves or with a dead letter. */
+  private static final Set<ProblemKind> ORDINARY =
+      Set.of(ProblemKind.NONE, ProblemKind.DELAYED, ProblemKind.RECORD);
+
   private Blockages() {}
 
   private record Report(NodeView.Log log, NodeView.Consumer consumer) {}
@@ -48,16 +53,13 @@ final class Blockages {
   }
 
   private static boolean needsWarning(NodeView.Consumer consumer) {
-    return switch (consumer.state()) {
-      case STANDBY, STOPPED -> !consumer.problem().isEmpty();
-      case ACTIVE ->
-          consumer.problem().startsWith("retry later")
-              || consumer.problem().startsWith("warning: ");
-      case BLOCKED -> false;
-    };
+    return consumer.state() != ConsumerStatus.State.BLOCKED
+        && !ORDINARY.contains(consumer.problemKind());
   }
 
-  /** Takes a consumer from its own node if that has answered: the others know it later. */
+  /**
+   * Prefers the status from the node that runs the consumer, because others may have a stale copy.
+   */
   private static Stream<Report> reports(Collection<NodeView> nodes) {
     Set<String> asked = nodes.stream().map(NodeView::node).collect(Collectors.toSet());
     List<Report> reports = new ArrayList<>();
@@ -137,7 +139,7 @@ final class Blockages {
 
   /** Whether a batch handler hangs. The consumer then reports no offset to skip. */
   static boolean hangsInBatch(NodeView.Consumer consumer) {
-    // The problem may also be the class name of an exception, such as batch.ImportException.
-    return consumer.problem().matches("(?s)batch(?![\\w.]).*");
+    return consumer.problemKind().equals(ProblemKind.HUNG_HANDLER)
+        && consumer.blockedOffset() == null;
   }
 }

@@ -1,6 +1,7 @@
 package io.raftlog.cli;
 
 import io.raftlog.DeadLetter;
+import io.raftlog.ProblemKind;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.GroupsView;
 import io.raftlog.admin.internal.NodeView;
@@ -318,7 +319,9 @@ final class SubscriptionsCommand {
                 each ->
                     each.node()
                         + " "
-                        + Terminal.cell(each.state())
+                        + (each.problemKind().equals(ProblemKind.DELAYED)
+                            ? "waiting for its delay"
+                            : Terminal.cell(each.state()))
                         + (isSliced
                             ? " (" + Values.count(each.slices().size(), "slice") + ")"
                             : ""))

@@ -6,6 +6,7 @@ import io.raftlog.ConsumerStatus;
 import io.raftlog.DeadLetter;
 import io.raftlog.LogStatus;
 import io.raftlog.PeerStatus;
+import io.raftlog.ProblemKind;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogException;
 import io.raftlog.RaftLogNode;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -46,6 +48,7 @@ final class LogMeters implements LogObserver {
   private final KeyedGauges<String> subscriptionLags;
   private final KeyedGauges<String> subscriptionPositions;
   private final KeyedGauges<String> blockedSubscriptions;
+  private final KeyedGauges<String> delayedSubscriptions;
   private final MachineMeters machine;
   private final GroupMeters groups;
   private final QuotaMeters quotas;
@@ -102,6 +105,12 @@ final class LogMeters implements LogObserver {
             meters,
             "raftlog.subscription.blocked",
             "1 if a consumer cannot make progress",
+            "subscription");
+    delayedSubscriptions =
+        KeyedGauges.byTag(
+            meters,
+            "raftlog.subscription.delayed",
+            "1 if a consumer waits for the delay of its next record",
             "subscription");
     machine = new MachineMeters(state, meters.another());
     groups = new GroupMeters(node.logs, log, meters);
@@ -270,16 +279,25 @@ final class LogMeters implements LogObserver {
     }
     subscriptionLags.show(lags);
     subscriptionPositions.show(positions);
-    Map<String, Long> blocked = new HashMap<>();
+    blockedSubscriptions.show(
+        flags(subscriptions, consumers, each -> each.state() == ConsumerStatus.State.BLOCKED));
+    delayedSubscriptions.show(
+        flags(subscriptions, consumers, each -> each.problemKind().equals(ProblemKind.DELAYED)));
+  }
+
+  /** Returns 1 for each group in which a consumer passes a test, and 0 for the other groups. */
+  private Map<String, Long> flags(
+      List<SubscriptionStatus> subscriptions,
+      List<ConsumerStatus> consumers,
+      Predicate<ConsumerStatus> test) {
+    Map<String, Long> flags = new HashMap<>();
     if (node.isMember) {
-      subscriptions.forEach(subscription -> blocked.put(subscription.name(), 0L));
+      subscriptions.forEach(subscription -> flags.put(subscription.name(), 0L));
     } else { // A client knows only its own consumers.
-      consumers.forEach(consumer -> blocked.put(consumer.name(), 0L));
+      consumers.forEach(consumer -> flags.put(consumer.name(), 0L));
     }
-    consumers.stream()
-        .filter(consumer -> consumer.state() == ConsumerStatus.State.BLOCKED)
-        .forEach(consumer -> blocked.put(consumer.name(), 1L));
-    blockedSubscriptions.show(blocked);
+    consumers.stream().filter(test).forEach(consumer -> flags.put(consumer.name(), 1L));
+    return flags;
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.raftlog.DiskSpace;
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
 import io.raftlog.PeerStatus;
+import io.raftlog.ProblemKind;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.Retention;
@@ -13,6 +14,7 @@ import io.raftlog.StateStatus;
 import io.raftlog.SubscriptionStatus;
 import java.time.Instant;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -120,6 +122,22 @@ public record NodeView(
       long deadLetters,
       @Nullable Long blockedOffset,
       String problem) {
+    public ProblemKind problemKind() {
+      OptionalLong offset =
+          blockedOffset == null ? OptionalLong.empty() : OptionalLong.of(blockedOffset);
+      return new ConsumerStatus(
+              name,
+              new NodeId(node),
+              state,
+              slices,
+              handled,
+              failures,
+              deadLetters,
+              offset,
+              problem)
+          .problemKind();
+    }
+
     public static Consumer of(ConsumerStatus status) {
       return new Consumer(
           status.name(),

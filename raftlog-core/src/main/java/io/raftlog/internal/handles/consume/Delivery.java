@@ -20,9 +20,17 @@ final class Delivery {
   /** A call of the handler that is running. */
   record Running(SliceBatch batch, long sinceNanos) {}
 
-  /** A call of the handler that has thrown. */
+  /**
+   * A call of the handler that has thrown.
+   *
+   * @param wasReleasing whether the slice's release had begun by then
+   */
   record Failed(
-      SliceBatch batch, Throwable cause, boolean mayRetry, @Nullable RetryLaterException later) {}
+      SliceBatch batch,
+      Throwable cause,
+      boolean mayRetry,
+      @Nullable RetryLaterException later,
+      boolean wasReleasing) {}
 
   /** Bounds the search through an exception's causes, which may form a cycle. */
   private static final int MAX_CAUSES = 16;
@@ -80,7 +88,7 @@ final class Delivery {
         SliceBatch batch = new SliceBatch(part, slice);
         long nextOffset = to < records.size() ? records.get(to).offset() : chunk.nextOffset();
         running = new Running(batch, now);
-        if (!tryHandle(batch) || !tryPass(batch, nextOffset)) {
+        if (!tryHandle(batch, mayHandle) || !tryPass(batch, nextOffset)) {
           return;
         }
         onHandled.accept(to - from);
@@ -98,13 +106,14 @@ final class Delivery {
     }
   }
 
-  private boolean tryHandle(SliceBatch batch) {
+  private boolean tryHandle(SliceBatch batch, LongPredicate mayHandle) {
     try {
       call.handling().handler().handle(batch);
       return true;
     } catch (Throwable e) {
       RetryLaterException later = findRetryLater(e);
-      failed = new Failed(batch, e, later != null || mayRetry(e), later);
+      boolean isReleasing = slice.isRetired || !mayHandle.test(call.nowNanos());
+      failed = new Failed(batch, e, later != null || mayRetry(e), later, isReleasing);
       return false;
     }
   }

@@ -103,7 +103,7 @@ final class Retries {
     follow(
         slice,
         FailureRule.Failure.TIMEOUT,
-        new Delivery.Failed(batch, new TimeoutException(text), true, null),
+        new Delivery.Failed(batch, new TimeoutException(text), true, null, slice.isRetired),
         text);
   }
 
@@ -112,7 +112,10 @@ final class Retries {
     slice.attempts.survived(slice.position);
     FailureRule.Outcome outcome =
         FailureRule.decide(
-            failure, failed.batch().size(), slice.attempts.used(slice.position), slice.isRetired);
+            failure,
+            failed.batch().size(),
+            slice.attempts.used(slice.position),
+            failed.wasReleasing());
     if (outcome.isUnfit()) {
       fitness.stalled(text);
     }

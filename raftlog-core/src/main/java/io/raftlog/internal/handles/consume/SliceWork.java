@@ -198,7 +198,7 @@ final class SliceWork {
   private void watch(Slice slice, Delivery delivery, long now) {
     if (delivery.isDone() || (slice.isRetired && !delivery.hasThread())) {
       Delivery.Failed failed = delivery.failed();
-      slice.isRetired |= failed != null && !owner.mayHandle(now);
+      slice.isRetired |= failed != null && failed.wasReleasing();
       delivered(
           slice,
           delivery,

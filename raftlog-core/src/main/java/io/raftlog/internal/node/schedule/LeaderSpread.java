@@ -171,7 +171,7 @@ final class LeaderSpread {
       for (NodeId target : targets) {
         if (membership.voterIds().contains(target)
             && canTakeOver(log, target, nowNanos)
-            && log.evacuations.isDue(nowNanos)) {
+            && log.tryEvacuate(nowNanos)) {
           transfer(log, target, nowNanos);
           transfers++;
           break;

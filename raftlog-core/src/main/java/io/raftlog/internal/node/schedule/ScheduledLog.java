@@ -3,6 +3,7 @@ package io.raftlog.internal.node.schedule;
 import io.raftlog.NodeId;
 import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.core.Role;
+import io.raftlog.internal.core.Tenure;
 import io.raftlog.internal.format.message.Envelope;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.SleepPolicy;
@@ -57,7 +58,7 @@ public final class ScheduledLog {
   long placedNanos;
 
   /** Limits the attempts to move this log away from a failed link; each attempt delays appends. */
-  final RateLimit evacuations;
+  private final RateLimit evacuations;
 
   private List<NodeId> peers = List.of();
   private boolean hasYielded;
@@ -151,6 +152,15 @@ public final class ScheduledLog {
       vouch(nowNanos);
       replica.tenure().refresh(nowNanos);
     }
+  }
+
+  /** The election counts as an attempt, so that leadership does not bounce between two nodes. */
+  boolean tryEvacuate(long nowNanos) {
+    Tenure tenure = core.tenure(nowNanos);
+    return tenure != null
+        && nowNanos - tenure.electedNanos()
+            >= EVACUATION_TIMEOUTS * core.config().electionTimeoutNanos()
+        && evacuations.isDue(nowNanos);
   }
 
   boolean leads() {

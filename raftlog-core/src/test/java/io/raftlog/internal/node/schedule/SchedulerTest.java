@@ -16,6 +16,7 @@ import io.raftlog.internal.format.wire.NodeHeartbeat;
 import io.raftlog.internal.handles.TransferCall;
 import io.raftlog.internal.node.schedule.VirtualCluster.Host;
 import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.TenureBoard;
 import io.raftlog.internal.replica.port.FeatureLevels;
 import io.raftlog.internal.replica.port.LogDroppedException;
 import io.raftlog.memory.MemoryStorage;
@@ -49,6 +50,31 @@ class SchedulerTest {
     assertThat(cluster.isAsleep()).isTrue();
     assertThat(cluster.logFrames).isZero();
     assertThat(cluster.nodeFrames).isEqualTo(6 * 1000);
+  }
+
+  @Test
+  void shouldConfirmASleepingLeaderForLeasesWithoutWakingIt() {
+    TenureBoard tenure = leader.replicas.get(0).tenure();
+    var unused = tenure.watch();
+    cluster.settle().logFrames = 0;
+
+    for (int beat = 0; beat < 100; beat++) {
+      cluster.run(BEAT);
+      assertThat(tenure.watch().renewableUntilNanos() - cluster.now).isNotNegative();
+    }
+    assertThat(cluster.logFrames).isZero();
+  }
+
+  @Test
+  void shouldNotConfirmALeaderThatHearsItsFollowersButIsNotHeard() {
+    TenureBoard tenure = leader.replicas.get(0).tenure();
+    var unused = tenure.watch();
+    cluster.settle().isLost = (from, to) -> from == leader;
+    long cutNanos = cluster.now;
+
+    cluster.run(3 * BEAT);
+
+    assertThat(tenure.watch().confirmedNanos() - cutNanos).isNotPositive();
   }
 
   @Test

@@ -55,7 +55,38 @@ public final class ProgressMutants {
                   "a change of the slice count redelivers records",
                   "handles/consume/SliceClaim.java",
                   "earlier.isEmpty()",
-                  "true"))
+                  "true"),
+              Mutant.of(
+                  "a new owner does not continue the backoff",
+                  "a rolling restart uses up a record's attempts",
+                  "handles/consume/Retries.java",
+                  "continueWait(slice, note);",
+                  ""),
+              Mutant.of(
+                  "each new owner waits for the whole backoff",
+                  "frequent rebalances postpone a record forever",
+                  "handles/consume/Retries.java",
+                  "} else if (note.isWait()) {",
+                  "} else if (note.isWait() && note.attempts() == 0) {"),
+              Mutant.of(
+                  "a closing node does not release the slice of a running call",
+                  "an orderly close counts as a crash",
+                  "handles/consume/GroupConsumer.java",
+                  "Timings.NODE_CLOSE_CALL_NANOS",
+                  "Timings.FEED_CLOSE_NANOS"),
+              Mutant.of(
+                  "a new leader ignores the leases that it cannot hear",
+                  "an old owner begins calls after the new owner",
+                  "handles/consume/Leases.java",
+                  "if (silent.isEmpty()) {",
+                  "if (silent != null) {"),
+              Mutant.of(
+                      "a leader renews leases without a majority",
+                      "an old owner begins calls after the new owner",
+                      "core/Tenure.java",
+                      "return confirmedNanos + graceNanos;",
+                      "return confirmedNanos + 100 * graceNanos;")
+                  .andIsSlow())
           .map(Mutant::andChecksProgress)
           .toList();
 

@@ -62,6 +62,7 @@ final class Group {
   private final World world;
   private final Site site;
   private final SeededRandom random;
+  private final OwnerOrder owners;
   private final double churn;
   private final double failures;
   private final double seeks;
@@ -71,6 +72,7 @@ final class Group {
     this.world = world;
     this.site = site;
     this.random = world.newRandom();
+    this.owners = new OwnerOrder(world);
     this.logId = log.config().logId();
     this.storageId = log.config().storageId();
     this.id = SubscriptionId.of(name);
@@ -155,6 +157,7 @@ final class Group {
             world.now(),
             new CompletableFuture<>());
     handled.add(call);
+    owners.begins(slice, call.session(), call.generation());
     note("handle", process, slice + "@" + call.generation() + " " + call.offsets());
     process.consumerPorts.maybeSleep(random.exponential(handlerNanos));
     if (records.stream().anyMatch(Application::isBad)

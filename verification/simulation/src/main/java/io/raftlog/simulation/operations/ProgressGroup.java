@@ -1,11 +1,15 @@
 package io.raftlog.simulation.operations;
 
+import io.raftlog.Batch;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.ConsumerStatus;
 import io.raftlog.DeadLetter;
 import io.raftlog.LogRecord;
+import io.raftlog.ProblemKind;
 import io.raftlog.SubscriptionStatus;
+import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.replica.tables.Subscribed;
 import io.raftlog.internal.support.Slicing;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.World;
@@ -65,6 +69,7 @@ final class ProgressGroup {
   private final World world;
   private final Site site;
   private final String progressRule;
+  private final OwnerOrder owners;
   private final Map<Instance, ConsumerFeed> feeds = new LinkedHashMap<>();
   private final Set<Long> finished = new HashSet<>();
   private final Map<Byte, Long> lastOffsetByKey = new HashMap<>();
@@ -80,6 +85,7 @@ final class ProgressGroup {
     this.name = name;
     this.progressRule = progressRule;
     this.options = options;
+    this.owners = new OwnerOrder(world);
   }
 
   static byte keyOf(LogRecord record) {
@@ -98,6 +104,10 @@ final class ProgressGroup {
         process
             .log(ProgressLoad.LOG)
             .consumeBatches(name, options, records -> handle(process, records)));
+  }
+
+  boolean hasFeed(Instance process) {
+    return feeds.containsKey(process);
   }
 
   ConsumerFeed feed(Instance process) {
@@ -126,6 +136,11 @@ final class ProgressGroup {
   }
 
   private void handle(Instance process, List<LogRecord> records) {
+    Batch batch = Batch.of(records);
+    SubscriptionId slice = SubscriptionId.of(name).slice(batch.slice(), batch.slices());
+    Subscribed claim =
+        process.findLog(ProgressLoad.LOG).orElseThrow().backend().positions().get(slice);
+    owners.begins(slice, process.session(), Objects.requireNonNull(claim).generation());
     if (process instanceof NodeProcess member) {
       records.forEach(record -> behavior.accept(member, record));
     }
@@ -181,6 +196,11 @@ final class ProgressGroup {
 
   /** Checks progress, status and accounting at this moment. */
   void check() {
+    require(
+        mayRedeliver
+            || statuses().noneMatch(each -> each.problemKind().equals(ProblemKind.EXAMINING)),
+        "OrderlyEndsUseNoAttempt",
+        () -> "a slice is examined, although no owner has vanished");
     if (deadOffset >= 0 && site.running().stream().anyMatch(this::seesDeadLetter)) {
       finished.add(deadOffset);
     }

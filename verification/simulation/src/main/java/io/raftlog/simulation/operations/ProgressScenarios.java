@@ -38,7 +38,11 @@ public final class ProgressScenarios {
           new Scenario("crashLoop", ProgressScenarios::crashLoop),
           new Scenario("outage", ProgressScenarios::outage),
           new Scenario("delay", ProgressScenarios::delay),
-          new Scenario("pause", ProgressScenarios::pause));
+          new Scenario("pause", ProgressScenarios::pause),
+          new Scenario("restartsDuringBackoff", ProgressScenarios::restartsDuringBackoff),
+          new Scenario("restartsDuringSlowCalls", ProgressScenarios::restartsDuringSlowCalls),
+          new Scenario("isolatedLeader", ProgressScenarios::isolatedLeader),
+          new Scenario("ownerUnheardByNewLeader", ProgressScenarios::ownerUnheardByNewLeader));
 
   /** This many consecutive seeds run each scenario once. */
   public static final int COUNT = ALL.size();
@@ -342,6 +346,141 @@ public final class ProgressScenarios {
     group.behavior = (process, record) -> {};
     group.endExcuse();
     load.await("the resumption", log(operator).resume(group.name));
+  }
+
+  /** The record gets all its attempts and backoffs, and frequent restarts do not postpone it. */
+  private void restartsDuringBackoff() {
+    Duration backoff = Duration.ofMillis(random.between(1_000, 12_000));
+    group.options = group.options.withBackoff(backoff, backoff).withMaxBatch(1);
+    startWithDeadLetters();
+    int attempts = group.options.attempts();
+    group.boundNanos += attempts * (backoff.toNanos() + ProgressGroup.PROMPT_NANOS);
+    long[] lastCallNanos = {0};
+    group.deadOffset =
+        appendSpecial(
+                anyOwner(),
+                process -> {
+                  long nanos = world.now() - lastCallNanos[0];
+                  lastCallNanos[0] = world.now();
+                  group.require(
+                      specialCalls == 1 || nanos >= backoff.toNanos(),
+                      "OrderlyEndsKeepTheBackoff",
+                      () ->
+                          "a call follows after %d ms instead of %s"
+                              .formatted(nanos / Site.MILLI, backoff));
+                  fail();
+                })
+            .offset();
+    while (!group.isFinished(group.deadOffset)) {
+      script.sleep(random.nextLong(2 * Site.SECOND));
+      restartInOrder(random.chance(0.5));
+    }
+    group.require(
+        specialCalls >= attempts,
+        "OrderlyEndsUseNoAttempt",
+        () -> "a dead letter after %d of %d attempts".formatted(specialCalls, attempts));
+  }
+
+  /** Each call outlasts the close of its node. That is no crash, so no slice becomes suspect. */
+  private void restartsDuringSlowCalls() {
+    site.handlersMayBlock = true;
+    startWithDeadLetters();
+    excuseSpecialSliceAsLag();
+    group.boundNanos += ProgressGroup.PROMPT_NANOS;
+    appendSpecial(
+        anyOwner(),
+        process -> {
+          process.consumerPorts.sleep(8 * Site.SECOND);
+          throw new RetryLaterException("the database is down", Duration.ofMillis(100));
+        });
+    for (int restarts = 0; restarts < 3; restarts++) {
+      load.runFor(1);
+      restartInOrder(true);
+    }
+    load.runFor(2);
+    onSpecial(process -> {});
+    load.runFor(8);
+  }
+
+  /** Closes and starts the owner of the special slice: its node, or only its consumer. */
+  private void restartInOrder(boolean isWholeNode) {
+    NodeProcess owner = ownerOfSpecialSlice();
+    script.note("restart", owner.session());
+    if (isWholeNode) {
+      owner.close();
+      script.await(
+          "MembersBecomeReady",
+          owner::session,
+          () -> !owner.isAlive() && site.members().stream().allMatch(Server::isReady));
+    } else {
+      group.feed(owner).close();
+      load.await("the stop", group.feed(owner).stopped());
+      group.consume(owner);
+    }
+  }
+
+  /** The leader owns a backlog when it loses its majority, or is paused. */
+  private void isolatedLeader() {
+    NodeProcess owner = startBacklog();
+    lead(owner);
+    script.sleep(random.nextLong(2 * Site.SECOND));
+    script.note("isolate", owner.session());
+    site.network.isolate(owner.id());
+    if (random.chance(0.3)) {
+      owner.pause(random.between(1, 6) * Site.SECOND);
+    }
+    endPartitionLater();
+  }
+
+  /**
+   * The owner of a backlog keeps its lease, until a node that cannot hear it becomes the leader.
+   */
+  private void ownerUnheardByNewLeader() {
+    NodeProcess owner = startBacklog();
+    NodeProcess deaf = otherThan(owner);
+    NodeProcess leader = any(process -> process != owner && process != deaf);
+    lead(leader);
+    script.note("cut", owner.session() + " from " + deaf.session());
+    site.network.cut(owner.id(), deaf.id());
+    site.network.cut(deaf.id(), owner.id());
+    script.sleep(random.between(Site.SECOND, 5 * Site.SECOND));
+    var unused = log(leader).transferLeadership(deaf.id().value());
+    endPartitionLater();
+  }
+
+  /** Gives the special slice work for a long time, and returns its owner. */
+  private NodeProcess startBacklog() {
+    site.handlersMayBlock = true;
+    group.options = group.options.withMaxBatch(1);
+    load.start();
+    load.allowFailover(8);
+    excuseSpecialSliceAsLag();
+    onSpecial(process -> process.consumerPorts.sleep(100 * Site.MILLI));
+    for (int i = 0; i < 200; i++) {
+      var unused = load.append(anyOwner(), ProgressLoad.SPECIAL_KEY, ProgressLoad.PAYLOAD_BYTES);
+    }
+    load.runFor(1);
+    return ownerOfSpecialSlice();
+  }
+
+  private void endPartitionLater() {
+    script.sleep(8 * Site.SECOND);
+    site.network.heal();
+    onSpecial(process -> {});
+  }
+
+  /** Tries to move the leadership. A node that leads only if it must may decline. */
+  private void lead(NodeProcess process) {
+    CompletableFuture<?> transfer = log(process).transferLeadership(process.id().value());
+    load.await("the transfer", transfer.handle((leader, thrown) -> true));
+  }
+
+  private NodeProcess ownerOfSpecialSlice() {
+    Predicate<NodeProcess> isOwner =
+        process -> group.hasFeed(process) && group.slicesOf(process).contains(specialSlice());
+    script.await(
+        "GroupsMakeProgress", group::toString, () -> site.running().stream().anyMatch(isOwner));
+    return any(isOwner);
   }
 
   private void startWithDeadLetters() {
