@@ -25,6 +25,7 @@ class OperationsTrialTest {
           "consumer.log.REMOVE",
           "consumer.log.SKIP",
           "consumer.log.SLICE",
+          "consumer.storeCheck",
           "consumer.throw",
           "fault.crashOnStorage",
           "operator.add",

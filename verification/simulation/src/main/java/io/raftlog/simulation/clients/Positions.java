@@ -55,6 +55,13 @@ public final class Positions {
       reached.put(new Owner(name, index), position);
       return;
     }
+    if (run instanceof ControlRun.StoreBinding binding) {
+      Violation.unless(
+          state != null && isInForce(name, state, binding.generation()),
+          "PositionFencing",
+          () -> "entry " + index + " holds " + binding + ", in force is " + state);
+      return;
+    }
     long generation =
         run instanceof ControlRun.Position moved
             ? moved.generation()

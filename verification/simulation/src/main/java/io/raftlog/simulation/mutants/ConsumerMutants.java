@@ -57,6 +57,18 @@ public final class ConsumerMutants {
                   " || slice.claim.isReplaced()",
                   ""),
               Mutant.of(
+                  "a commit confirms its whole offset",
+                  "an idle slice reports that its database has lost commits",
+                  "handles/consume/SliceClaim.java",
+                  "Math.min(confirmed, offset)",
+                  "confirmed < 0 ? confirmed : offset"),
+              Mutant.of(
+                  "a commit leaves out the confirmed offset",
+                  "a database loses commits unnoticed",
+                  "handles/consume/SliceClaim.java",
+                  "reached > storedConfirmed() ? commit.confirming(reached) : commit",
+                  "commit"),
+              Mutant.of(
                   "a seek does not fence",
                   "the owner's next commit undoes the seek",
                   TABLE,

@@ -1,5 +1,7 @@
 package io.raftlog.simulation.operations;
 
+import org.jspecify.annotations.Nullable;
+import io.raftlog.Batch;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
 import io.raftlog.LogRecord;
@@ -68,8 +70,12 @@ final class Group {
   private final double seeks;
   private final long handlerNanos;
 
-  Group(World world, Site site, Replica log, String name) {
+  /** Null for a group of plain consumers. */
+  private final @Nullable GroupStore store;
+
+  Group(World world, Site site, Replica log, String name, boolean hasStore) {
     this.world = world;
+    this.store = hasStore ? new GroupStore(world) : null;
     this.site = site;
     this.random = world.newRandom();
     this.owners = new OwnerOrder(world);
@@ -120,6 +126,9 @@ final class Group {
             .withThreads((int) random.between(1, count))
             .withLease(Duration.ofNanos(leaseNanos))
             .withBackoff(Duration.ofMillis(random.logUniform(10, 300)), Duration.ofSeconds(1));
+    if (store != null) {
+      options = options.withStore(store);
+    }
     int maxBatch = random.pick(List.of(1, 1, 3, 100));
     note("consume", process, count + " slices");
     ConsumerFeed feed =
@@ -166,6 +175,9 @@ final class Group {
       Exception refusal = new Exception("the handler refuses");
       call.returned().completeExceptionally(refusal);
       throw refusal;
+    }
+    if (store != null) {
+      store.apply(Batch.of(records));
     }
     call.returned().complete(world.now());
   }

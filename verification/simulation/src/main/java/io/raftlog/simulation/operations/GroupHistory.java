@@ -1,5 +1,6 @@
 package io.raftlog.simulation.operations;
 
+import java.util.Objects;
 import io.raftlog.LogRecord;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLogException;
@@ -41,6 +42,9 @@ final class GroupHistory {
 
     long idleSinceNanos;
 
+    /** The slice's confirmed offset after this owner's last commit. */
+    long confirmed;
+
     /** How far the slices of earlier counts had come at the time of the claim. */
     final Map<SubscriptionId, Long> earlier;
 
@@ -61,6 +65,7 @@ final class GroupHistory {
   private final Group group;
   private final Positions positions = new Positions();
   private final Map<SubscriptionId, Long> earlier = new HashMap<>();
+  private final Map<SubscriptionId, Long> confirmed = new HashMap<>();
   private final List<LogRecord> records = new ArrayList<>();
   private final Map<Claimed, Owner> owners = new LinkedHashMap<>();
   private final Map<Sought, List<Long>> seeks = new LinkedHashMap<>();
@@ -104,8 +109,26 @@ final class GroupHistory {
             wasThere || positions.of(group.id).values().stream().allMatch(at -> at == 0),
             "NoRecordIsSkipped",
             () -> group + " is created by " + control);
+        followConfirmed(control, wasThere);
         add(entry.index(), control);
       }
+    }
+  }
+
+  /** Follows the confirmed offsets. The map is empty while the group is not tracked. */
+  private void followConfirmed(ControlRun.OfSubscription run, boolean wasThere) {
+    boolean isTracked =
+        wasThere
+            ? !confirmed.isEmpty()
+            : run instanceof ControlRun.Claim claim && claim.tracksStore();
+    Map<SubscriptionId, Long> slices = isTracked ? positions.of(group.id) : Map.of();
+    confirmed.keySet().retainAll(slices.keySet());
+    slices.forEach(
+        (slice, position) ->
+            confirmed.put(slice, Math.min(confirmed.getOrDefault(slice, 0L), position)));
+    if (run instanceof ControlRun.Position commit) {
+      confirmed.computeIfPresent(
+          commit.subscription(), (slice, old) -> Math.max(old, commit.confirmed()));
     }
   }
 
@@ -127,6 +150,7 @@ final class GroupHistory {
       Owner owner = owners.get(new Claimed(slice, moved.generation()));
       if (owner != null) {
         owner.committed = moved.position();
+        owner.confirmed = confirmed.getOrDefault(slice, Long.MAX_VALUE);
       }
     }
   }
@@ -173,6 +197,10 @@ final class GroupHistory {
     if (!call.returned().isCompletedExceptionally()) {
       owner.idleSinceNanos = call.returned().getNow(Long.MAX_VALUE);
       owner.handled = call.returned().isDone() ? from : owner.handled;
+      Violation.unless(
+          from > owner.committed || from <= owner.confirmed,
+          "CommittedBatchesAreConfirmed",
+          () -> "%s: %d is confirmed after %s".formatted(group.storageId, owner.confirmed, call));
     }
   }
 
@@ -243,5 +271,12 @@ final class GroupHistory {
         table.equals(positions.of(group.id)),
         "MembersAgree",
         () -> node + " has " + table + ", the log " + positions.of(group.id));
+    for (SubscriptionId slice : table.keySet()) {
+      long stored = Objects.requireNonNull(log.positions().get(slice)).confirmed();
+      Violation.unless(
+          stored == confirmed.getOrDefault(slice, ControlRun.UNTRACKED),
+          "MembersAgree",
+          () -> "%s has confirmed %d for %s, the log %s".formatted(node, stored, slice, confirmed));
+    }
   }
 }

@@ -62,7 +62,7 @@ final class Groups {
         id ->
             Stream.of("mails", "index")
                 .limit(byStorageId.isEmpty() ? 2 : random.nextInt(2))
-                .map(name -> new Group(world, site, log, name))
+                .map(name -> new Group(world, site, log, name, name.equals("index")))
                 .toList());
   }
 
