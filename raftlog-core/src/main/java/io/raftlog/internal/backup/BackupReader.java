@@ -3,6 +3,7 @@ package io.raftlog.internal.backup;
 import io.raftlog.LogBackup;
 import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.log.UnknownLevelException;
 import io.raftlog.spi.StorageWrite;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -63,6 +64,8 @@ final class BackupReader {
       return pass.run(new BackupReader(activity, file, bytes));
     } catch (EOFException e) {
       throw new IOException("%s is truncated%s".formatted(file, REMEDY), e);
+    } catch (UnknownLevelException e) {
+      throw new IOException("%s cannot be read: %s".formatted(file, e.getMessage()), e);
     } catch (MalformedEntryException | UTFDataFormatException e) {
       throw new IOException("%s is corrupted: %s%s".formatted(file, e.getMessage(), REMEDY), e);
     }

@@ -4,7 +4,7 @@ import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.replica.port.FeatureLevels;
 
 /** Stored data is intact, but a newer version of raftlog wrote it. */
-final class UnknownLevelException extends MalformedEntryException {
+public final class UnknownLevelException extends MalformedEntryException {
   private static final long serialVersionUID = 1L;
 
   private UnknownLevelException(int level) {

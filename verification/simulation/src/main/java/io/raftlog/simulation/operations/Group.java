@@ -1,6 +1,5 @@
 package io.raftlog.simulation.operations;
 
-import org.jspecify.annotations.Nullable;
 import io.raftlog.Batch;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
@@ -21,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The consumers of one subscription on all nodes, and its operator. Records what both do. */
 final class Group {

@@ -1,6 +1,5 @@
 package io.raftlog.simulation.operations;
 
-import java.util.Objects;
 import io.raftlog.LogRecord;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLogException;
@@ -21,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
