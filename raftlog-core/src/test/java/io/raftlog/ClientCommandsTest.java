@@ -77,6 +77,29 @@ class ClientCommandsTest {
   }
 
   @Test
+  void shouldLetAClientDeadLetterACommandWithARequestId() {
+    try (ServedCluster cluster = started(StateOptions.DEFAULT)) {
+      get(cluster.node("n1").createLog("dead", TestCluster.FAST));
+      RaftLogClient client = cluster.client("shop");
+      get(client.commands(LOG).submit("a", COMMAND));
+
+      ConsumerFeed feed =
+          client
+              .log(LOG)
+              .consume(
+                  "g",
+                  ConsumeOptions.DEFAULT.withDeadLetters("dead").withAttempts(1),
+                  record -> {
+                    throw new IllegalArgumentException();
+                  });
+
+      await().atMost(SOON).until(() -> feed.status().deadLetters() == 1);
+      assertThat(get(client.log("dead").read(0, 1)).records().get(0).payloadBytes())
+          .isEqualTo(COMMAND);
+    }
+  }
+
+  @Test
   void shouldFreeAShareWhenItsIdsExpireInAnIdleLog() {
     try (ServedCluster cluster = started(SMALL.withRequestExpiry(Duration.ofSeconds(1)))) {
       Commands flooding = commands(cluster, "flooding", "n1");

@@ -138,7 +138,6 @@ final class Retries {
         call.label(),
         slice.position,
         failed.cause());
-    steps.waitFor(slice, call.backoffNanos(1));
   }
 
   private void useAttempt(Slice slice, Delivery.Failed failed, String text, long minWaitNanos) {
