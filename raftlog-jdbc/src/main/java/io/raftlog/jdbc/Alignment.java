@@ -1,7 +1,6 @@
 package io.raftlog.jdbc;
 
 import io.raftlog.Batch;
-import io.raftlog.Consistency;
 import io.raftlog.DeadLetter;
 import io.raftlog.LogRecord;
 import io.raftlog.LogStatus;
@@ -22,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * Brings a slice's row up to the start of a batch, or blocks if the database has missed a record.
  * Thread-safe.
  *
- * <p>The log stores only committed offsets, so some restores leave the same state as a skip or as a
+ * <p>This is for groups without confirmed offsets; {@link Confirmations} handles the others. The
+ * log then stores only committed offsets, so some restores leave the same state as a skip or as a
  * plain consumer does. If this instance remembers the difference, the slice blocks. Otherwise it
  * continues with a warning in its status.
  */
@@ -85,12 +85,7 @@ final class Alignment {
   }
 
   private void activate(Batch batch) throws SQLException, InterruptedException {
-    Threads.await(group.log().endOffset(Consistency.LINEARIZABLE)); // refreshes the group's status
-    List<Long> committed =
-        group
-            .status()
-            .orElseThrow(() -> Problems.blocked("the group's committed offsets are not known yet"))
-            .committedOffsets();
+    List<Long> committed = group.committedOffsets();
     // If rows that this instance has seen are gone, they begin again where the group began.
     long first = table.firstOffset();
     boolean hadRows = first != Long.MAX_VALUE;

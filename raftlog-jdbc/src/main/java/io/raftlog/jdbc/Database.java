@@ -3,6 +3,7 @@ package io.raftlog.jdbc;
 import io.raftlog.ConsumeHandler;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
+import io.raftlog.ExternalStore;
 import io.raftlog.LogRecord;
 import io.raftlog.RaftLog;
 import java.sql.SQLException;
@@ -214,7 +215,8 @@ public final class Database {
    * @param name the consumer group's name
    * @param options the options with which the log will be consumed
    * @param handler applies the records of a batch that have not been applied yet
-   * @return a handler that must receive each batch as the log delivers it, not a copy
+   * @return a handler that must receive each batch as the log delivers it, not a copy. It is also
+   *     an {@link ExternalStore}: if you wrap it, pass it to {@link ConsumeOptions#withStore}
    */
   public ConsumeHandler<List<LogRecord>> transactional(
       RaftLog log,
@@ -232,8 +234,8 @@ public final class Database {
 
   /**
    * Sets the offset of a consumer group or outbox, in both the database and the log, and accepts a
-   * log that was restored or created again. Blocks. Instances may keep running. If the call fails,
-   * repeat it.
+   * log that was restored or created again, or a database that has lost commits or was replaced.
+   * Blocks. Instances may keep running. If the call fails, repeat it.
    *
    * <p>If the move skips records that a consumer group has not applied, no record is applied twice.
    * Otherwise the group applies all records from the offset on, even those it has applied before.

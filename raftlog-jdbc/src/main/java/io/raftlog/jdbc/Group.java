@@ -2,6 +2,7 @@ package io.raftlog.jdbc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftlog.Consistency;
 import io.raftlog.Failure;
 import io.raftlog.GroupStatus;
 import io.raftlog.OffsetTrimmedException;
@@ -67,6 +68,14 @@ record Group(RaftLog log, String name, String suffix) {
 
   Optional<GroupStatus> status() {
     return log.groups().stream().filter(group -> group.name().equals(name)).findFirst();
+  }
+
+  /** Asks the log's leader first, because the local status may be stale. */
+  List<Long> committedOffsets() throws InterruptedException {
+    Threads.await(log.endOffset(Consistency.LINEARIZABLE));
+    return status()
+        .orElseThrow(() -> Problems.blocked("the group's committed offsets are not known yet"))
+        .committedOffsets();
   }
 
   UUID formation() {

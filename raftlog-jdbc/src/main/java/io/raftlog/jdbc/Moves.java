@@ -58,6 +58,9 @@ final class Moves {
       throws SQLException, InterruptedException {
     PositionTable table = new PositionTable(connections.tables, group);
     List<Positions.Row> rows = connections.autoCommit(table::currentRows);
+    if (rows.stream().anyMatch(row -> row.failed() == Positions.LOST && row.next() < offset)) {
+      return true;
+    }
     long committed =
         group.status().map(status -> Collections.min(status.committedOffsets())).orElse(0L);
     for (long from = rows.isEmpty() ? offset : connections.autoCommit(table::lowestNext);

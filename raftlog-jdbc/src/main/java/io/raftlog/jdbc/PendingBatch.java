@@ -4,6 +4,7 @@ import io.raftlog.Batch;
 import io.raftlog.LogRecord;
 import java.util.AbstractList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** The records of a redelivered batch that the database has not applied yet. Immutable. */
 final class PendingBatch extends AbstractList<LogRecord> implements Batch {
@@ -38,6 +39,11 @@ final class PendingBatch extends AbstractList<LogRecord> implements Batch {
   @Override
   public long from() {
     return delivered.from();
+  }
+
+  @Override
+  public OptionalLong confirmed() {
+    return delivered.confirmed();
   }
 
   @Override

@@ -181,7 +181,7 @@ final class PositionTable {
     return tables.query(
         connection,
         """
-        SELECT slices, slice, next, failed
+        SELECT slices, slice, next, failed, active
         FROM raftlog_position p JOIN raftlog_mark m ON m.log = p.log AND m.name = p.name
         WHERE p.log = ? AND p.name = ? AND formation = ?
         """,
@@ -189,6 +189,37 @@ final class PositionTable {
         group.logId(),
         group.rowName(),
         group.formation());
+  }
+
+  /** Returns all rows without locking them, or blocks if they refer to another log. */
+  List<Positions.Row> checkedRows(Connection connection) throws SQLException {
+    return tables.query(
+        connection,
+        """
+        SELECT slices, slice, next, failed, active, formation
+        FROM raftlog_position p JOIN raftlog_mark m ON m.log = p.log AND m.name = p.name
+        WHERE p.log = ? AND p.name = ?
+        """,
+        row -> {
+          group.checkFormation(row.getObject("formation", UUID.class));
+          return toRow(row);
+        },
+        group.logId(),
+        group.rowName());
+  }
+
+  /**
+   * Tells a later {@link Database#moveTo} that the rows before the log's start are not just idle.
+   */
+  int markLost(Connection connection, long startOffset) throws SQLException {
+    return tables.update(
+        connection,
+        "UPDATE raftlog_position SET failed = ? WHERE log = ? AND name = ? AND active AND next < ? AND failed <> ?",
+        Positions.LOST,
+        group.logId(),
+        group.rowName(),
+        startOffset,
+        Positions.LOST);
   }
 
   /** Returns the offset before which all records are done. */
@@ -207,7 +238,7 @@ final class PositionTable {
   private List<Positions.Row> select(Connection connection, String clause) throws SQLException {
     return tables.query(
         connection,
-        "SELECT slices, slice, next, failed FROM raftlog_position WHERE log = ? AND name = ? "
+        "SELECT slices, slice, next, failed, active FROM raftlog_position WHERE log = ? AND name = ? "
             + clause,
         PositionTable::toRow,
         group.logId(),
@@ -228,6 +259,7 @@ final class PositionTable {
   }
 
   private static Positions.Row toRow(ResultSet row) throws SQLException {
-    return new Positions.Row(row.getInt(1), row.getInt(2), row.getLong(3), row.getLong(4));
+    return new Positions.Row(
+        row.getInt(1), row.getInt(2), row.getLong(3), row.getLong(4), row.getBoolean(5));
   }
 }

@@ -19,8 +19,11 @@ record Positions(Row own, Map<Integer, List<Row>> earlier) {
   /** In place of a failed offset: a plain consumer may own the slice, as in a rolling update. */
   static final long NOT_TAKEN_OVER = -2;
 
+  /** In place of a failed offset: the database has lost commits whose records were trimmed. */
+  static final long LOST = -3;
+
   /** A row of {@code raftlog_position}. */
-  record Row(int slices, int slice, long next, long failed) {
+  record Row(int slices, int slice, long next, long failed, boolean isActive) {
     /** A failed record is settled once the group has committed past it. */
     boolean isSettled(LogRecord record, long committed) {
       return (next > record.offset() || (failed == record.offset() && failed < committed))

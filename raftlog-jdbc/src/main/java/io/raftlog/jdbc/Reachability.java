@@ -1,5 +1,6 @@
 package io.raftlog.jdbc;
 
+import io.raftlog.RetryLaterException;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
@@ -11,6 +12,9 @@ import java.util.function.LongSupplier;
 final class Reachability {
   /** After this time without a connection, another instance should take over. */
   static final Duration LIMIT = Duration.ofSeconds(10);
+
+  /** Slices return to an unfit instance now and then, and should not wait for the limit again. */
+  private static final Duration RETRY_WAIT = Duration.ofSeconds(1);
 
   private final LongSupplier clockNanos;
   private int connectionsInUse;
@@ -40,6 +44,15 @@ final class Reachability {
         && clockNanos.getAsLong() - failingSinceNanos >= LIMIT.toNanos();
   }
 
+  synchronized boolean isInUse() {
+    return connectionsInUse > 0;
+  }
+
+  /** Returns what to report about a failure outside a handler. */
+  RetryLaterException problem(Throwable failure) {
+    return isLost() ? Problems.unreachable(failure) : Problems.retryLater(failure);
+  }
+
   /**
    * Call this on the thread that is about to borrow a connection.
    *
@@ -52,7 +65,8 @@ final class Reachability {
       var unused =
           request
               .timeout
-              .completeOnTimeout(true, LIMIT.toNanos(), TimeUnit.NANOSECONDS)
+              .completeOnTimeout(
+                  true, (isLost() ? RETRY_WAIT : LIMIT).toNanos(), TimeUnit.NANOSECONDS)
               .thenRun(request::interruptIfWaiting);
     }
     return request;

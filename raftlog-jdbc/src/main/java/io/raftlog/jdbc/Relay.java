@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
@@ -99,9 +100,15 @@ final class Relay {
    * Returns how long to wait before the next poll. A poll is slow if it must pass many rows that
    * vacuum has not removed yet, and should still take no more than 5% of the time.
    */
-  long pollDelayNanos(Duration interval) {
-    return Math.max(
-        interval.toNanos(), Math.min(POLL_DELAY_FACTOR * lastPollNanos, MAX_POLL_DELAY.toNanos()));
+  static Duration pollDelay(Duration interval, Duration lastPoll) {
+    Duration backoff =
+        Collections.min(List.of(lastPoll.multipliedBy(POLL_DELAY_FACTOR), MAX_POLL_DELAY));
+    return Collections.max(List.of(interval, backoff));
+  }
+
+  /** Returns how long the last step's poll took, or zero if that step did not poll. */
+  Duration lastPoll() {
+    return Duration.ofNanos(lastPollNanos);
   }
 
   /** Makes the next step take over again, which resolves every unknown outcome. */

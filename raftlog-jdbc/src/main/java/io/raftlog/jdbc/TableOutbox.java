@@ -181,7 +181,7 @@ final class TableOutbox implements Outbox {
         if (report(null)) {
           LOG.info("{} is relaying again", group);
         }
-        long delayNanos = relay.pollDelayNanos(options.pollInterval());
+        long delayNanos = Relay.pollDelay(options.pollInterval(), relay.lastPoll()).toNanos();
         expectsRows = hasMore || wakeUps.tryAcquire(delayNanos, TimeUnit.NANOSECONDS);
       }
       report(null);
@@ -191,8 +191,7 @@ final class TableOutbox implements Outbox {
       return STANDBY_CHECK;
     } catch (SQLException | RuntimeException | OutOfMemoryError e) {
       hasFoundTables = false;
-      RetryLaterException problem =
-          connections.reachability.isLost() ? Problems.unreachable(e) : Problems.retryLater(e);
+      RetryLaterException problem = connections.reachability.problem(e);
       if (report(problem) && isOwner()) {
         LOG.warn("{} cannot relay and keeps trying: {}", group, problem.getMessage());
       }

@@ -3,7 +3,9 @@ package io.raftlog.jdbc;
 import io.raftlog.Batch;
 import io.raftlog.ConsumeHandler;
 import io.raftlog.ConsumeOptions;
+import io.raftlog.ExternalStore;
 import io.raftlog.LogRecord;
+import io.raftlog.Retention;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -11,8 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Applies each batch and stores its slice's next offset in one transaction. Holds at most one
  * connection per call, so it works with a pool of any size.
  */
-final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>> {
+final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, ExternalStore {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionalConsumer.class);
 
   /** Two steps suffice, unless an owner with another slice count interferes. */
@@ -40,12 +44,14 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>> {
   private final TransactionalHandler<? super List<LogRecord>> handler;
   private final PositionTable table;
   private final Alignment alignment;
+  private final Confirmations confirmations;
   private final @Nullable HandlerTimeout timeout;
   private final Duration handlerLimit;
   private final SqlRetries retries;
   private final boolean hasSingleAttempt;
   private final Map<Integer, HandlerCall> runningBySlice = new ConcurrentHashMap<>();
   private final Map<Integer, Long> nextAfterSuccess = new ConcurrentHashMap<>();
+  private final AtomicBoolean hasCheckedRetention = new AtomicBoolean();
   private final Set<Integer> skippingSlices = ConcurrentHashMap.newKeySet();
 
   TransactionalConsumer(
@@ -60,6 +66,7 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>> {
     this.handler = handler;
     this.table = new PositionTable(connections.tables, group);
     this.alignment = new Alignment(connections, group, table, options.start());
+    this.confirmations = new Confirmations(connections, group, table);
     this.timeout =
         options
             .handlerTimeout()
@@ -71,7 +78,35 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>> {
   }
 
   @Override
+  public UUID check(Expected expected) throws Exception {
+    checkRetentionOnce();
+    try {
+      return confirmations.check(expected);
+    } catch (SQLException e) {
+      if (SqlFailure.of(e) == SqlFailure.NO_CONNECTION && connections.reachability.isInUse()) {
+        throw e; // Running handlers have exhausted the pool, which must not stop their slices.
+      }
+      throw connections.reachability.problem(e);
+    }
+  }
+
+  /**
+   * Not done in the constructor, because a client knows the retention only once it has connected.
+   */
+  private void checkRetentionOnce() {
+    if (!hasCheckedRetention.getAndSet(true)) {
+      Retention retention = group.log().retention();
+      if (retention.age().isZero() && retention.minBytes() == 0) {
+        LOG.warn(
+            "{} the log deletes records as soon as they are consumed, so they cannot be applied again after a database failover or restore; use Retention.ofAge to keep them longer than a replica can lag",
+            group);
+      }
+    }
+  }
+
+  @Override
   public void handle(List<LogRecord> records) throws Exception {
+    checkRetentionOnce();
     HandlerCall call = new HandlerCall(Batch.of(records));
     try {
       if (timeout == null) {
@@ -123,7 +158,11 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>> {
       if (outcome != Outcome.NOT_ALIGNED) {
         return outcome;
       }
-      alignment.align(batch);
+      if (batch.confirmed().isPresent()) {
+        confirmations.align(batch, batch.confirmed().getAsLong());
+      } else {
+        alignment.align(batch);
+      }
     }
     throw Problems.blocked(
         "another instance keeps changing the group's slice count in the database");
@@ -240,7 +279,8 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>> {
   private PositionTable.@Nullable Lock lockIfAligned(Connection connection, Batch batch)
       throws SQLException {
     PositionTable.Lock lock = table.lock(connection, batch);
-    return lock != null && lock.positions().own().next() >= batch.from() ? lock : null;
+    long required = batch.confirmed().orElse(batch.from());
+    return lock != null && lock.positions().own().next() >= required ? lock : null;
   }
 
   private static long endOf(Batch batch) {

@@ -327,8 +327,6 @@ abstract class ConsumerContract extends DatabaseFixture {
 
   @Test
   void shouldRollBackATimedOutHandlerButNotCountAWaitForThePool() throws Exception {
-    pool.free.acquire();
-    append("hangs");
     CompletableFuture<Void> release = new CompletableFuture<>();
     closeLater(() -> release.complete(null));
     ConsumerFeed feed =
@@ -338,8 +336,14 @@ abstract class ConsumerContract extends DatabaseFixture {
             ONE_ATTEMPT.withHandlerTimeout(Duration.ofMillis(1_250)),
             (connection, record) -> {
               bill(connection, record);
-              release.join(); // ignores the interrupt
+              if (text(record).equals("hangs")) {
+                release.join(); // ignores the interrupt
+              }
             });
+    append("a");
+    assertBilled("a");
+    pool.free.acquire();
+    append("hangs");
     awaitBlocked(feed, "did not provide a connection");
 
     pool.free.release(2);
@@ -347,11 +351,11 @@ abstract class ConsumerContract extends DatabaseFixture {
     stopBilling(feed);
     append("b");
     startBilling(QUICK);
-    assertBilled("b");
+    assertBilled("a", "b");
     release.complete(null);
     cluster.await(() -> pool.free.availablePermits() == 2);
 
-    assertBilled("b");
+    assertBilled("a", "b");
   }
 
   @ParameterizedTest
@@ -373,7 +377,7 @@ abstract class ConsumerContract extends DatabaseFixture {
     cluster.await(log.trimBefore(2));
     append("c");
 
-    ConsumerFeed feed = startBilling(QUICK);
+    ConsumerFeed feed = startBilling(UNTRACKED);
 
     assertBilled("a", "c");
     awaitWarning(feed, "trimmed offsets 1 to 1");
@@ -382,13 +386,13 @@ abstract class ConsumerContract extends DatabaseFixture {
   @Test
   void shouldNotWarnIfOnlyOtherSlicesRecordsWereTrimmed() {
     append("0");
-    ConsumerFeed feed = startBilling(QUICK.withSlices(4));
+    ConsumerFeed feed = startBilling(UNTRACKED.withSlices(4));
     assertBilled("0");
     stopBilling(feed);
     cluster.await(log.trimBefore(1));
     append(items(1, 20));
 
-    feed = startBilling(QUICK.withSlices(4));
+    feed = startBilling(UNTRACKED.withSlices(4));
 
     assertBilled(items(0, 20));
     assertThat(feed.status().problem()).isEmpty();
@@ -415,7 +419,7 @@ abstract class ConsumerContract extends DatabaseFixture {
     cluster.await(log.endOffset(Consistency.LINEARIZABLE));
     append("b");
 
-    ConsumerFeed feed = startBilling(QUICK.withStart(StartAt.latest()));
+    ConsumerFeed feed = startBilling(UNTRACKED.withStart(StartAt.latest()));
 
     assertBilled("b");
     awaitWarning(feed, duringAttempt ? "not applied offset 0" : "starts at offset 1");
@@ -427,7 +431,7 @@ abstract class ConsumerContract extends DatabaseFixture {
         db.consume(
             log,
             "billing",
-            QUICK,
+            UNTRACKED,
             (connection, record) -> {
               if (!isSaved.get()) {
                 throw new RetryLaterException("no backup yet", Duration.ofMillis(1));
@@ -453,7 +457,7 @@ abstract class ConsumerContract extends DatabaseFixture {
     ConsumerFeed plain =
         log.consume(
             "billing",
-            QUICK.withSlices(2),
+            UNTRACKED.withSlices(2),
             record -> {
               try (Connection connection = DriverManager.getConnection(url)) {
                 bill(connection, record);
@@ -461,7 +465,7 @@ abstract class ConsumerContract extends DatabaseFixture {
             });
     append(items(0, 10));
     assertBilled(items(0, 10));
-    ConsumerFeed feed = startBilling(QUICK.withSlices(2));
+    ConsumerFeed feed = startBilling(UNTRACKED.withSlices(2));
     cluster.await(() -> feed.status().slices().size() == 1);
     for (int end : new int[] {20, 30}) {
       append(items(end - 10, end));
@@ -478,7 +482,7 @@ abstract class ConsumerContract extends DatabaseFixture {
   @Test
   void shouldStartAtTheLatestRecordWithoutAWarning() {
     append("old");
-    ConsumerFeed feed = startBilling(QUICK.withStart(StartAt.latest()));
+    ConsumerFeed feed = startBilling(UNTRACKED.withStart(StartAt.latest()));
     append("a");
 
     assertBilled("a");
@@ -512,7 +516,7 @@ abstract class ConsumerContract extends DatabaseFixture {
   }
 
   private ConsumerFeed loseSecondBill() throws Exception {
-    ConsumerFeed feed = startBilling(ONE_ATTEMPT);
+    ConsumerFeed feed = startBilling(UNTRACKED.withAttempts(1).withDeadLetters("failed"));
     append("a");
     assertBilled("a");
     backUp();
@@ -525,7 +529,7 @@ abstract class ConsumerContract extends DatabaseFixture {
   @Test
   void shouldBlockAfterAForwardSeekAndFollowMoveToInBothDirections() throws Exception {
     append("before the start", "a");
-    ConsumerFeed feed = startBilling(QUICK.withStart(StartAt.offset(1)));
+    ConsumerFeed feed = startBilling(UNTRACKED.withStart(StartAt.offset(1)));
     assertBilled("a");
     stopBilling(feed);
     append("b", "c");

@@ -10,6 +10,7 @@ import io.raftlog.ConsumerStatus;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.RaftLog;
+import io.raftlog.StoreTracking;
 import io.raftlog.junit.TestCluster;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -29,6 +30,9 @@ abstract class DatabaseFixture {
   static final ConsumeOptions QUICK =
       ConsumeOptions.DEFAULT.withBackoff(Duration.ofMillis(1), Duration.ofMillis(20));
   static final ConsumeOptions ONE_ATTEMPT = QUICK.withAttempts(1).withDeadLetters("failed");
+
+  /** Creates a group as earlier builds did, without confirmed offsets. */
+  static final ConsumeOptions UNTRACKED = QUICK.withStoreTracking(StoreTracking.OFF);
 
   private static final List<String> TABLES =
       List.of("raftlog_outbox", "raftlog_mark", "raftlog_position", "bills");

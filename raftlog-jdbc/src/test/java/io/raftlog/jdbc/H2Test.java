@@ -39,6 +39,19 @@ class H2Test {
   }
 
   @Nested
+  class LostCommits extends LostCommitsContract {
+    @Override
+    String createDatabase() {
+      return newUrl();
+    }
+
+    @Override
+    String createOtherDatabase() {
+      return newUrl();
+    }
+  }
+
+  @Nested
   class Consumers extends ConsumerContract {
     @Override
     String createDatabase() {

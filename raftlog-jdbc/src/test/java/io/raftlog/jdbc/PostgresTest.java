@@ -119,6 +119,19 @@ class PostgresTest {
   }
 
   @Nested
+  class LostCommits extends LostCommitsContract {
+    @Override
+    String createDatabase() throws SQLException {
+      return newUrl();
+    }
+
+    @Override
+    String createOtherDatabase() throws SQLException {
+      return otherUrl(admin.getSchema());
+    }
+  }
+
+  @Nested
   class Consumers extends ConsumerContract {
     @Override
     String createDatabase() throws SQLException {

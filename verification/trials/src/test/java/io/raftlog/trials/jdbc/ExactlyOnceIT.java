@@ -256,6 +256,32 @@ class ExactlyOnceIT {
   }
 
   @Test
+  void shouldBlockAnIdleConsumerThatRestartsAfterAFailoverToALaggingReplica() throws Exception {
+    Instance before = shop.startInstance();
+    before.run("open 4");
+    placeAndAwaitInvoices();
+    // The replica stops following while one slice is behind the others.
+    before.run(BREAK_IN_HANDLER);
+    shop.placeOrders();
+    before.awaitSuspended(CONSUMER);
+    server.backUp();
+    before.run("release");
+    shop.verify();
+    before.kill();
+
+    server.restore();
+    shop.reconnect();
+    Instance after = shop.startInstance();
+    after.run("open 4");
+    Matcher advice = awaitProblem(after, CONSUMER, "lost commits.*seek\\D+(\\d+)");
+    assertThat(shop.isAllInvoiced()).isFalse();
+    shop.log().seek(Deployment.GROUP, StartAt.offset(Long.parseLong(advice.group(1)))).join();
+
+    shop.verify();
+    assertThat(after.problem(CONSUMER)).isEmpty();
+  }
+
+  @Test
   void shouldBlockAfterALogRestoreUntilMoveTo() throws Exception {
     Instance before = shop.startInstance();
     before.run("open 4");

@@ -1,0 +1,122 @@
+package io.raftlog.jdbc;
+
+import io.raftlog.Batch;
+import io.raftlog.ExternalStore;
+import io.raftlog.UnfitInstanceException;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * Compares a group's rows with what the log knows the database to have confirmed. A row that is
+ * behind means that the database has lost commits. The records are not applied again automatically,
+ * because emptied tables look the same, and a replayed dead letter would be applied twice.
+ * Thread-safe.
+ */
+final class Confirmations {
+  private static final long NOTHING_LOST = Long.MAX_VALUE;
+
+  private final Connections connections;
+  private final Group group;
+  private final PositionTable table;
+
+  /** The confirmed offsets of all slice counts at the last check. */
+  private volatile List<List<Long>> lastConfirmed = List.of();
+
+  /** The lowest committed offset at the first check. Rows that began later could hide a loss. */
+  private volatile long firstCommitted = Long.MAX_VALUE;
+
+  Confirmations(Connections connections, Group group, PositionTable table) {
+    this.connections = connections;
+    this.group = group;
+    this.table = table;
+  }
+
+  /** Returns the database's id, or blocks. */
+  UUID check(ExternalStore.Expected expected) throws SQLException, InterruptedException {
+    UUID id = connections.tables.refresh(connections);
+    UUID stored = expected.storeId().orElse(id);
+    if (!stored.equals(id)) {
+      throw new UnfitInstanceException(
+          "the group belongs to database %s, but this instance uses database %s. Give each database its own group name. If the database was replaced or emptied, call Database.moveTo with the first offset that it needs"
+              .formatted(stored, id),
+          Problems.RETRY_DELAY,
+          null);
+    }
+    lastConfirmed = List.copyOf(expected.confirmed().values());
+    blockIfLost(firstLost(connections.autoCommit(table::checkedRows)));
+    if (firstCommitted == Long.MAX_VALUE) {
+      firstCommitted = Collections.min(group.committedOffsets());
+    }
+    return id;
+  }
+
+  /**
+   * Called if a batch finds no row, or a row behind its confirmed offset. Creates rows or blocks.
+   */
+  void align(Batch batch, long confirmed) throws SQLException, InterruptedException {
+    List<Positions.Row> rows = connections.autoCommit(table::checkedRows);
+    long next = next(rows, batch.slices(), batch.slice());
+    // Other slices matter too: rows for a new slice count would pass the old slices' lost records.
+    blockIfLost(Math.min(firstLost(rows), next < confirmed ? next : NOTHING_LOST));
+    long committed = Math.min(batch.from(), Collections.min(group.committedOffsets()));
+    long initial = Math.min(committed, firstCommitted);
+    group.createMarkIfMissing(connections, initial);
+    connections.transaction(
+        connection ->
+            table.activate(
+                connection, Collections.nCopies(batch.slices(), initial), Positions.NO_FAILURE));
+  }
+
+  /** Returns the lowest row that is behind its confirmed offset. */
+  private long firstLost(List<Positions.Row> rows) {
+    long first = NOTHING_LOST;
+    for (List<Long> confirmed : lastConfirmed) {
+      for (int slice = 0; slice < confirmed.size(); slice++) {
+        long next = next(rows, confirmed.size(), slice);
+        if (next < confirmed.get(slice)) {
+          first = Math.min(first, next);
+        }
+      }
+    }
+    return first;
+  }
+
+  /** A slice without a row would begin at the lowest active row. */
+  private static long next(List<Positions.Row> rows, int slices, int slice) {
+    return rows.stream()
+        .filter(row -> row.slices() == slices && row.slice() == slice)
+        .mapToLong(Positions.Row::next)
+        .findFirst()
+        .orElseGet(
+            () ->
+                rows.stream()
+                    .filter(Positions.Row::isActive)
+                    .mapToLong(Positions.Row::next)
+                    .min()
+                    .orElse(0));
+  }
+
+  private void blockIfLost(long firstLost) throws SQLException, InterruptedException {
+    if (firstLost == NOTHING_LOST) {
+      return;
+    }
+    // A seek moves every slice, so it must not pass the committed offset of a lagging slice.
+    long committed = Collections.min(group.committedOffsets());
+    long start = group.log().status().startOffset();
+    if (firstLost >= start) {
+      throw Problems.blocked(
+          "the database has lost commits from offset %d on, as after a failover or a restore; run `raftlog subscriptions seek %s %s %d --yes` to apply the lost records, or call Database.moveTo to skip them"
+              .formatted(
+                  firstLost,
+                  group.logId(),
+                  group.shellName(),
+                  Math.max(start, Math.min(firstLost, committed))));
+    }
+    connections.transaction(connection -> table.markLost(connection, start));
+    throw Problems.blocked(
+        "the database has lost commits from offset %d on, and the log has trimmed the records before offset %d; restore a newer copy of the database, or call Database.moveTo(log, \"%s\", %d) to continue without the trimmed records"
+            .formatted(firstLost, start, group.name(), start));
+  }
+}

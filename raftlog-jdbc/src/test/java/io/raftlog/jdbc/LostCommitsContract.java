@@ -1,0 +1,182 @@
+package io.raftlog.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.Batch;
+import io.raftlog.ConsumeOptions;
+import io.raftlog.ConsumerFeed;
+import io.raftlog.StartAt;
+import io.raftlog.StoreTracking;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The behavior of a group whose log knows what the database has confirmed. */
+abstract class LostCommitsContract extends DatabaseFixture {
+  private static final ConsumeOptions SLICED = QUICK.withSlices(4);
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldBlockARunningConsumerUntilTheAdvisedSeek(boolean onClient) throws Exception {
+    useClientIf(onClient);
+    ConsumerFeed feed = startBilling(QUICK);
+    appendAndAwait(0, 1);
+    backUp();
+    appendAndAwait(1, 2);
+    restore();
+    append("2");
+
+    followAdvice(feed);
+
+    assertBilled(items(0, 3));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 20})
+  void shouldBlockARestartedConsumerThatIsIdle(int recordsInBackup) throws Exception {
+    ConsumerFeed feed = startBilling(SLICED);
+    if (recordsInBackup > 0) {
+      appendAndAwait(0, recordsInBackup);
+    }
+    backUp();
+    appendAndAwait(recordsInBackup, 40);
+    stopBilling(feed);
+    restore();
+
+    feed = startBilling(SLICED);
+    followAdvice(feed);
+
+    assertBilled(items(0, 40));
+    assertThat(feed.status().problem()).isEmpty();
+  }
+
+  @Test
+  void shouldBlockIfTheLossPrecedesASliceCountChange() throws Exception {
+    ConsumerFeed feed = startBilling(SLICED);
+    appendAndAwait(0, 20);
+    backUp();
+    appendAndAwait(20, 40);
+    stopBilling(feed);
+    feed = startBilling(QUICK.withSlices(7));
+    awaitSlices(feed, 7);
+    restore();
+    append(items(40, 60));
+
+    followAdvice(feed);
+
+    assertBilled(items(0, 60));
+  }
+
+  @Test
+  void shouldRepeatNothingWhenMoveToAcceptsTheLossOfTrimmedRecords() throws Exception {
+    ConsumerFeed feed = startBilling(QUICK.withSlices(2));
+    appendAndAwait(0, 20);
+    stopBilling(feed);
+    Sql.update(admin, "UPDATE raftlog_position SET next = 5 WHERE slices = 2 AND slice = 0");
+    cluster.await(log.trimBefore(10));
+    String lostInLog =
+        cluster.records().stream()
+            .filter(record -> Batch.sliceOf(record, 2) == 0)
+            .map(record -> "'" + text(record) + "'")
+            .collect(Collectors.joining(","));
+    Sql.update(admin, "DELETE FROM bills WHERE item IN (%s)".formatted(lostInLog));
+    awaitBlocked(startBilling(QUICK.withSlices(2)), "moveTo(log, \"billing\", 10)");
+
+    db.moveTo(log, "billing", 10);
+
+    assertBilled(items(0, 20));
+  }
+
+  @Test
+  void shouldNotWarnAfterALateStartADeadLetterATrimOrAForwardSeek() {
+    append("before the start");
+    ConsumeOptions options = ONE_ATTEMPT.withSlices(4).withStart(StartAt.latest());
+    ConsumerFeed feed =
+        db.consume(
+            log,
+            "billing",
+            options,
+            (connection, record) -> {
+              throw new IllegalStateException("a bad record");
+            });
+    append("bad");
+    assertBilled();
+    stopBilling(feed);
+    append("skipped");
+    cluster.await(log.seek("billing", StartAt.offset(3)));
+    cluster.await(log.trimBefore(2));
+
+    feed = startBilling(options);
+    appendAndAwait(0, 20);
+
+    assertThat(feed.status().problem()).isEmpty();
+  }
+
+  @Test
+  void shouldLeaveTheSlicesToTheFirstDatabase() throws Exception {
+    ConsumerFeed first = startBilling(SLICED);
+    appendAndAwait(0, 10);
+    Database other = Database.of(closeLater(new FaultyPool(createOtherDatabase(), 1)).dataSource());
+    other.createTables();
+
+    ConsumerFeed second =
+        other.consume(
+            cluster.addClient().log("orders"), "billing", SLICED, (connection, record) -> {});
+
+    cluster.awaitAsserted(
+        () -> assertThat(second.status().problem()).contains("the group belongs to database"));
+    appendAndAwait(10, 30);
+    awaitSlices(first, 4);
+  }
+
+  @Test
+  void shouldContinueInAnEmptiedDatabaseAfterMoveTo() throws Exception {
+    ConsumerFeed feed = startBilling(SLICED);
+    appendAndAwait(0, 10);
+    stopBilling(feed);
+    Sql.update(admin, "DROP TABLE raftlog_outbox, raftlog_mark, raftlog_position");
+    Sql.update(admin, "DELETE FROM bills");
+    db.createTables();
+    awaitBlocked(startBilling(SLICED), "moveTo");
+
+    db.moveTo(log, "billing", 4);
+
+    assertBilled(items(4, 10));
+  }
+
+  @Test
+  void shouldTrackAnExistingGroupOnRequest() throws Exception {
+    ConsumerFeed feed = startBilling(UNTRACKED);
+    appendAndAwait(0, 5);
+    stopBilling(feed);
+    backUp();
+    feed = startBilling(QUICK.withStoreTracking(StoreTracking.ON));
+    appendAndAwait(5, 10);
+    stopBilling(feed);
+    restore();
+
+    followAdvice(startBilling(QUICK));
+
+    assertBilled(items(0, 10));
+  }
+
+  private void appendAndAwait(int from, int to) {
+    append(items(from, to));
+    assertBilled(items(0, to));
+  }
+
+  private void awaitSlices(ConsumerFeed feed, int count) {
+    cluster.await(() -> feed.status().slices().size() == count);
+  }
+
+  private void followAdvice(ConsumerFeed feed) {
+    Matcher advice =
+        Pattern.compile("raftlog subscriptions seek orders billing (\\d+) --yes").matcher("");
+    awaitBlocked(feed, "has lost commits");
+    cluster.await(() -> advice.reset(feed.status().problem()).find());
+    cluster.await(log.seek("billing", StartAt.offset(Long.parseLong(advice.group(1)))));
+  }
+}
