@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -111,6 +112,7 @@ class UndecodableCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldFailOverFromAMemberThatNeverStartsTheStateMachine() {
     try (ServedCluster cluster = new ServedCluster(TestCluster.CALM)) {
       var sum = cluster.node("n1").replicatedTyped(LOG, TypedMachineTest.Sum::new);

@@ -23,7 +23,7 @@ class SliceReadsTest {
             logThatRetiresSlices(),
             SubscriptionId.of("billing"),
             ConsumeOptions.DEFAULT,
-            null);
+            Handling.ofRecords(record -> {}));
     Slice slice = new Slice(call, 0, 1);
     slice.claim.committed(0);
     slices.add(slice);
