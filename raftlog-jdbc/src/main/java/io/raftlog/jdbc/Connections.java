@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +28,28 @@ final class Connections {
    */
   static final String COMMIT_DURABLY =
       "CASE current_setting('synchronous_commit') WHEN 'off' THEN set_config('synchronous_commit', 'local', true) ELSE '' END";
+
+  private static final String BEGIN =
+      """
+      SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
+      SELECT set_config('idle_in_transaction_session_timeout', ?, true),
+      """
+          + COMMIT_DURABLY;
+
+  /**
+   * Sets the timeouts for a handler's statements, unless the user has set them. A slow statement
+   * must fail before the network timeout, which would look like an outage, and no later than the
+   * handler timeout, because a closed connection keeps its locks until its statement ends. Waiting
+   * for a lock must fail even earlier, so that it is not blamed on the record.
+   */
+  private static final String LIMIT_STATEMENTS =
+      """
+      ; SELECT set_config('statement_timeout', ?, true)
+      WHERE current_setting('statement_timeout') = '0';
+      SELECT set_config('lock_timeout',
+        (extract(epoch FROM current_setting('statement_timeout')::interval) * 500)::bigint::text, true)
+      WHERE current_setting('lock_timeout') = '0'
+      """;
 
   private static final String DUPLICATE_KEY = "23505";
 
@@ -97,6 +120,12 @@ final class Connections {
 
   /** Runs a {@code READ COMMITTED} transaction, whatever the pool's defaults are. */
   <T, E extends Exception> T transaction(Body<T, E> body) throws SQLException, E {
+    return this.<T, E>transaction(null, body);
+  }
+
+  /** Runs a transaction that calls a handler, unless {@code handlerLimit} is null. */
+  <T, E extends Exception> T transaction(@Nullable Duration handlerLimit, Body<T, E> body)
+      throws SQLException, E {
     return this.<T, E>borrow(
         false,
         connection -> {
@@ -110,7 +139,7 @@ final class Connections {
             connection.setTransactionIsolation(required);
           }
           try {
-            begin(connection);
+            begin(connection, handlerLimit);
             T result = body.run(connection);
             connection.commit();
             return result;
@@ -126,7 +155,8 @@ final class Connections {
   }
 
   /** Applies this module's timeouts to a transaction that a framework has just begun. */
-  <T> T join(Connection connection, Body<T, Exception> body) throws Exception {
+  <T> T join(Connection connection, Duration handlerLimit, Body<T, Exception> body)
+      throws Exception {
     if (connection.getAutoCommit()) {
       throw new IllegalStateException(
           "the transaction's connection is in auto-commit mode; use a transaction manager for the same data source");
@@ -134,22 +164,25 @@ final class Connections {
     return withNetworkTimeout(
         connection,
         same -> {
-          begin(same);
+          begin(same, handlerLimit);
           return body.run(same);
         });
   }
 
-  private void begin(Connection connection) throws SQLException {
-    if (Dialect.of(connection) == Dialect.POSTGRESQL) {
-      Sql.update(
-          connection,
-          """
-          SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
-          SELECT set_config('idle_in_transaction_session_timeout', ?, true),
-          """
-              + COMMIT_DURABLY,
-          Long.toString(idleTimeout.toMillis()));
+  /** Applies all settings in one round trip. */
+  private void begin(Connection connection, @Nullable Duration handlerLimit) throws SQLException {
+    if (Dialect.of(connection) != Dialect.POSTGRESQL) {
+      return;
     }
+    String idleMillis = Long.toString(idleTimeout.toMillis());
+    if (handlerLimit == null) {
+      Sql.update(connection, BEGIN, idleMillis);
+      return;
+    }
+    int networkMillis = connection.getNetworkTimeout();
+    long maxMillis = networkMillis == 0 ? Integer.MAX_VALUE : networkMillis * 9L / 10;
+    String statementMillis = Long.toString(Math.min(maxMillis, handlerLimit.toMillis()));
+    Sql.update(connection, BEGIN + LIMIT_STATEMENTS, idleMillis, statementMillis);
   }
 
   private <T, E extends Exception> T borrow(boolean autoCommit, Body<T, E> body)

@@ -170,7 +170,7 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
 
   private Outcome tryApply(HandlerCall call) throws Exception {
     if (transactions == null) {
-      return connections.transaction(connection -> apply(connection, call));
+      return connections.transaction(handlerLimit, connection -> apply(connection, call));
     }
     AtomicReference<Outcome> outcome = new AtomicReference<>();
     AtomicReference<Exception> failure = new AtomicReference<>();
@@ -180,7 +180,8 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
             connection -> {
               request.connected();
               try {
-                outcome.set(connections.join(connection, joined -> apply(joined, call)));
+                outcome.set(
+                    connections.join(connection, handlerLimit, joined -> apply(joined, call)));
               } catch (Exception e) {
                 failure.set(e);
                 throw e;
@@ -217,36 +218,11 @@ final class TransactionalConsumer implements ConsumeHandler<List<LogRecord>>, Ex
       return Outcome.ALREADY_DONE;
     }
     if (!pending.isEmpty()) {
-      limitStatements(connection);
       alignment.remember(batch, false);
       call.run(connection, handler, new PendingBatch(batch, pending));
     }
     table.advance(connection, lock, endOf(batch), Positions.NO_FAILURE);
     return Outcome.STORED;
-  }
-
-  /**
-   * Sets PostgreSQL's timeouts for the handler's statements, unless the user has set them.
-   *
-   * <p>A slow statement must fail before the network timeout, which would look like an outage, and
-   * with the handler timeout, because a closed connection keeps its locks until its statement ends.
-   * Waiting for a lock must fail even earlier, so that it is not blamed on the record.
-   */
-  private void limitStatements(Connection connection) throws SQLException {
-    if (Dialect.of(connection) == Dialect.POSTGRESQL) {
-      int networkMillis = connection.getNetworkTimeout();
-      long limitMillis = networkMillis == 0 ? Integer.MAX_VALUE : networkMillis * 9L / 10;
-      Sql.update(
-          connection,
-          """
-          SELECT set_config('statement_timeout', ?, true)
-          WHERE current_setting('statement_timeout') = '0';
-          SELECT set_config('lock_timeout',
-            (extract(epoch FROM current_setting('statement_timeout')::interval) * 500)::bigint::text, true)
-          WHERE current_setting('lock_timeout') = '0'
-          """,
-          Long.toString(Math.min(limitMillis, handlerLimit.toMillis())));
-    }
   }
 
   /**
