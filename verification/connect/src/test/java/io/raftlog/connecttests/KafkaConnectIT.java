@@ -247,10 +247,10 @@ class KafkaConnectIT {
     append.accept("dropped");
     awaitCopy(log, 6, "a", "b");
 
-    changeOffsets(name, "DELETE", Map.of());
+    changeOffsets(log, "DELETE", Map.of(), 0);
     awaitCopy(log, 6, "a", "b", "a", "b");
     Map<String, ?> offset = Map.of("partition", Map.of("log", name), "offset", Map.of("next", 2));
-    changeOffsets(name, "PATCH", Map.of("offsets", List.of(offset)));
+    changeOffsets(log, "PATCH", Map.of("offsets", List.of(offset)), 2);
     awaitCopy(log, 6, "a", "b", "a", "b", "b");
 
     stop(name);
@@ -291,9 +291,12 @@ class KafkaConnectIT {
             });
   }
 
-  private void changeOffsets(String name, String method, Map<String, ?> body) {
+  private void changeOffsets(RaftLog log, String method, Map<String, ?> body, long newOffset) {
+    String name = log.id();
     stop(name);
     awaitSuccess(method, name + "/offsets", body);
+    // Until this client has seen the move, a later check could pass on the previous offset.
+    await().atMost(LIMIT).until(() -> log.subscriptions().get(0).position() == newOffset);
     awaitSuccess("PUT", name + "/resume", Map.of());
   }
 
