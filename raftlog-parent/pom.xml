@@ -54,16 +54,16 @@
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
 
-    <!-- What we ship with. Check that Maven Central has each file of a new version: it lacks the macOS jar of rocksdbjni 11.8.1. -->
+    <!-- What we ship with. Check that Maven Central has each file of a new version: the install page names rocksdbjni's classifiers linux64 and linux64-musl. -->
     <gson.version>2.15.0</gson.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <lz4.version>1.14.1</lz4.version>
+    <lz4.version>1.16.0</lz4.version>
     <!-- That of Spring Boot 3.5. Not in dependencyManagement, where it would replace that of Spring Boot 4. -->
     <micrometer.version>1.15.12</micrometer.version>
     <netty.version>4.2.18.Final</netty.version>
     <picocli.version>4.7.7</picocli.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
 
     <!-- What we test with. -->
@@ -97,7 +97,7 @@
     <dledger.version>0.4.3</dledger.version>
     <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
     <jraft.version>1.4.1</jraft.version>
-    <kafka.version>4.1.1</kafka.version>
+    <kafka.version>4.4.0</kafka.version>
     <ratis.version>3.3.0</ratis.version>
 
     <!-- What we check with. Error Prone and google-java-format: the last that run on JDK 17, so they stay until 17 is dropped. -->
