@@ -29,10 +29,16 @@ final class TestDatabase extends DelegatingDataSource implements AutoCloseable {
   final ObservationRegistry observations = ObservationRegistry.create();
   PlatformTransactionManager manager = new JdbcTransactionManager(this);
   volatile boolean isDown;
-  private final JdbcConnectionPool pool =
-      JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID(), "", "");
+  private final JdbcConnectionPool pool;
+
+  /** Creates another instance's connection to the same database, which can go down separately. */
+  TestDatabase(TestDatabase shared) {
+    pool = shared.pool;
+    setTargetDataSource(pool);
+  }
 
   TestDatabase() {
+    pool = JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID(), "", "");
     setTargetDataSource(pool);
     jdbc.execute("CREATE TABLE invoice (id UUID DEFAULT RANDOM_UUID(), item VARCHAR(8))");
   }
@@ -40,7 +46,7 @@ final class TestDatabase extends DelegatingDataSource implements AutoCloseable {
   @Override
   public Connection getConnection() throws SQLException {
     if (isDown) {
-      throw new SQLException("the database is down");
+      throw new SQLException("the database is down", "08001");
     }
     return super.getConnection();
   }

@@ -210,6 +210,20 @@ class TransactionalListenerTest {
     }
   }
 
+  @Test
+  void shouldBlockAnIdleListenerWhoseDatabaseHasLostCommits() {
+    try (var context = database.start(cluster.leader(), new Batches())) {
+      append(context, "a", "b");
+      cluster.await(() -> status(context).handled() == 2);
+    }
+    database.jdbc.update("DELETE FROM raftlog_position");
+
+    try (var context = database.start(cluster.leader(), new Batches())) {
+      cluster.await(() -> status(context).problem().contains("seek"));
+      assertThat(status(context).state()).isEqualTo(ListenerStatus.State.RETRYING);
+    }
+  }
+
   static class Escaping {
     @Transactional(propagation = Propagation.REQUIRES_NEW)
     @RaftLogListener(log = "test", subscription = "s", transactional = true)
