@@ -67,7 +67,13 @@ class DeadLettersTest {
     assertThat(letters.get(0).headers())
         .extracting(header -> UTF_8.decode(header.value()).toString())
         .containsExactly(
-            "t", "orders", "billing", "1", "java.lang.IllegalStateException: negative");
+            "t",
+            "orders",
+            "billing",
+            "1",
+            "java.lang.IllegalStateException: negative",
+            "java.lang.IllegalStateException: negative",
+            "n1");
     assertThat(DeadLetter.header(letters.get(1), DeadLetter.EXCEPTION))
         .hasValue("java.lang.NumberFormatException: For input string: \"x\"");
   }
