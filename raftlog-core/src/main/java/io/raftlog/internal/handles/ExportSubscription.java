@@ -42,7 +42,7 @@ public final class ExportSubscription {
    * Sends a commit that is always fenced, so it changes nothing.
    */
   public CompletableFuture<?> checkPermission() {
-    return log.append(new ControlRun.Position(id, NO_GENERATION, 0));
+    return log.writes.append(new ControlRun.Position(id, NO_GENERATION, 0));
   }
 
   /** Returns the external offset, or a later offset if nothing in between needs exporting. */
@@ -78,8 +78,8 @@ public final class ExportSubscription {
               "subscription \"%s\" belongs to a consumer group with several slices; remove it, or use another name"
                   .formatted(id)));
     }
-    return log.append(
-            new ControlRun.Claim(id, known == null ? 0 : known.generation(), nonce, toOffset))
+    return log.writes
+        .append(new ControlRun.Claim(id, known == null ? 0 : known.generation(), nonce, toOffset))
         .thenCompose(
             claim -> {
               if (claim.answer() == PositionTable.Answer.FULL) {
@@ -93,7 +93,9 @@ public final class ExportSubscription {
   private CompletableFuture<Void> commit(long generation, long committedOffset, long toOffset) {
     return toOffset <= committedOffset
         ? done()
-        : log.append(new ControlRun.Position(id, generation, toOffset)).thenAccept(outcome -> {});
+        : log.writes
+            .append(new ControlRun.Position(id, generation, toOffset))
+            .thenAccept(outcome -> {});
   }
 
   private static long nonceOf(long externalOffset) {

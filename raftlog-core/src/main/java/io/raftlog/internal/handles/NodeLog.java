@@ -23,7 +23,6 @@ import io.raftlog.StartAt;
 import io.raftlog.SubscribeOptions;
 import io.raftlog.Subscription;
 import io.raftlog.SubscriptionStatus;
-import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.format.entry.SubscriptionId;
@@ -34,8 +33,6 @@ import io.raftlog.internal.handles.subscription.LogPublisher;
 import io.raftlog.internal.handles.subscription.Offsets;
 import io.raftlog.internal.handles.subscription.RecordSource;
 import io.raftlog.internal.handles.subscription.Subscriptions;
-import io.raftlog.internal.replica.append.AppendCaller;
-import io.raftlog.internal.replica.log.ControlOutcome;
 import io.raftlog.internal.replica.memory.ReadLease;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.replica.tables.Subscribed;
@@ -45,26 +42,16 @@ import io.raftlog.internal.support.Futures;
 import io.raftlog.internal.support.TaskTimer;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Implements the API of one log: checks arguments, then calls its backend. Any thread. */
-public final class NodeLog implements RaftLog, ProducerLog {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeLog.class);
-
-  /** Pause before a producer repeats appends that were refused for want of room: 50 ms. */
-  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
+public final class NodeLog implements RaftLog {
   private final NodeId node;
   private final String id;
   private final LogBackend log;
@@ -74,16 +61,11 @@ public final class NodeLog implements RaftLog, ProducerLog {
   private final CapacityWaiters room;
   private final Consumers consumers;
   private final AppendGate gate;
-  private final GatedAppends appends;
+  final LogWrites writes;
   private final Offsets offsets;
   private final PositionMover positions;
   private final OpenProducers producers;
   private volatile @Nullable RaftLogException dropped;
-
-  /**
-   * Producers and subscriptions that wait for room, each with the task that repeats its appends.
-   */
-  private final Map<Object, Runnable> waitingForRoom = new ConcurrentHashMap<>();
 
   public NodeLog(
       NodeId node,
@@ -102,9 +84,9 @@ public final class NodeLog implements RaftLog, ProducerLog {
     this.room = room;
     this.consumers = consumers;
     this.gate = new AppendGate(log, timer, callbacks);
-    this.appends = new GatedAppends(log, gate);
+    this.writes = new LogWrites(node, log, gate, callbacks, timer, room, consumers::nonce);
     this.offsets = new Offsets(log);
-    this.positions = new PositionMover(log, this::sendLater);
+    this.positions = new PositionMover(log, writes::sendLater);
     this.producers = new OpenProducers(log, timer);
     log.onRelease(room::freed);
     positions.readPositions();
@@ -116,11 +98,6 @@ public final class NodeLog implements RaftLog, ProducerLog {
 
   public AppendGate gate() {
     return gate;
-  }
-
-  @Override
-  public long nonce() {
-    return consumers.nonce();
   }
 
   @Override
@@ -137,13 +114,15 @@ public final class NodeLog implements RaftLog, ProducerLog {
   @Override
   public CompletableFuture<AppendResult> append(
       String producerId, long firstSequence, List<byte[]> payloads) {
-    return appendUnregistered(producerId, firstSequence, RecordBodies.of(payloads));
+    return writes.appendUnregistered(
+        producerId(producerId), firstSequence, RecordBodies.of(payloads));
   }
 
   @Override
   public CompletableFuture<AppendResult> appendMessages(
       String producerId, long firstSequence, List<Message> messages) {
-    return appendUnregistered(producerId, firstSequence, RecordBodies.ofMessages(messages));
+    return writes.appendUnregistered(
+        producerId(producerId), firstSequence, RecordBodies.ofMessages(messages));
   }
 
   @Override
@@ -153,15 +132,10 @@ public final class NodeLog implements RaftLog, ProducerLog {
         Futures.unwrapped(
             offsets
                 .caughtUp()
-                .thenCompose(end -> ProducerHandle.register(this, id))
+                .thenCompose(end -> ProducerHandle.register(writes, id))
                 .thenApply(producers::add));
-    UnflushedRecords unflushed = unflushed();
+    UnflushedRecords unflushed = log.unflushed();
     return unflushed == null ? registered : unflushed.watchRegistration(registered);
-  }
-
-  @Override
-  public @Nullable UnflushedRecords unflushed() {
-    return log.unflushed();
   }
 
   @Override
@@ -169,19 +143,9 @@ public final class NodeLog implements RaftLog, ProducerLog {
     return log.positions().hasMachine();
   }
 
-  @Override
-  public boolean isRemote() {
-    return log.isRemote();
-  }
-
   /** Marks all producers of a closing client as closed. All their records must have an outcome. */
   public void releaseProducers() {
     producers.release();
-  }
-
-  @Override
-  public void warn(String problem) {
-    LOG.warn("node={} log={} {}", node, id, problem);
   }
 
   private static ProducerId producerId(String name) {
@@ -192,66 +156,6 @@ public final class NodeLog implements RaftLog, ProducerLog {
   public <T> CompletableFuture<T> whenRoom(Supplier<CompletableFuture<T>> call)
       throws InterruptedException {
     return room.await(call);
-  }
-
-  @Override
-  public CapacityWaiters room() {
-    return room;
-  }
-
-  @Override
-  public CompletableFuture<ControlOutcome> append(ControlRun run) {
-    return gate.pass(run.encodedBytes(), () -> log.append(run));
-  }
-
-  @Override
-  public @Nullable RaftLogException tryAppend(
-      ProducerId producer,
-      long registration,
-      long firstSequence,
-      RecordBodies records,
-      AppendCaller caller) {
-
-    return appends.tryAppend(producer, registration, firstSequence, records, caller);
-  }
-
-  private CompletableFuture<AppendResult> appendUnregistered(
-      String id, long firstSequence, RecordBodies records) {
-    ProducerId producer = producerId(id);
-    checkLimits(producer, firstSequence, records);
-    UnflushedRecords unflushed = unflushed();
-    return unflushed == null
-        ? appends.append(producer, firstSequence, records)
-        : unflushed.track(records.count(), () -> appends.append(producer, firstSequence, records));
-  }
-
-  @Override
-  public void refused(RaftLogException cause) {
-    appends.countFailure(cause);
-  }
-
-  @Override
-  public void complete(Runnable task) {
-    callbacks.execute(task);
-  }
-
-  @Override
-  public void completeAll(List<Runnable> tasks) {
-    callbacks.executeAll(tasks);
-  }
-
-  @Override
-  public void sendLater(Object sender, Runnable send) {
-    if (waitingForRoom.putIfAbsent(sender, send) == null) {
-      timer.execute(() -> sendNow(sender), RETRY_NANOS);
-    }
-  }
-
-  private void sendNow(Object sender) {
-    Runnable send = waitingForRoom.remove(sender);
-    if (send != null) {
-      complete(send);
-    }
   }
 
   @Nullable BackpressureException refusalOfResults() {
@@ -269,27 +173,18 @@ public final class NodeLog implements RaftLog, ProducerLog {
   }
 
   /**
-   * Called when the backend is closed. Lets waiting producers send at once: their appends fail now.
+   * Called when the backend is closed. Waiting producers send immediately, so that their appends
+   * fail.
    */
   public void closed() {
     producers.close();
     gate.close();
-    waitingForRoom.keySet().forEach(this::sendNow);
+    writes.sendAllNow();
   }
 
-  @Override
-  public long maxInFlightBytes() {
-    return log.maxInFlightBytes();
-  }
-
-  @Override
-  public long maxWaitingBytes() {
-    return log.maxWaitingBytes();
-  }
-
-  @Override
-  public void checkLimits(ProducerId producer, long firstSequence, RecordBodies records) {
-    log.sizes().check(producer, firstSequence, records);
+  /** Logs a warning with the names of the node and the log. */
+  public void warn(String problem) {
+    writes.warn(problem);
   }
 
   @Override

@@ -25,7 +25,7 @@ record RecordsFromStart(NodeLog log, StartAt start) implements RecordSource {
 
   @Override
   public boolean isRemote() {
-    return log.isRemote();
+    return log.backend().isRemote();
   }
 
   @Override

@@ -101,7 +101,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
    */
   static CompletableFuture<Subscription> claim(
       NodeLog log, SubscriptionId id, RecordSource start, SubscribeOptions options) {
-    return claim(log, id, log.nonce(), generation(log, id), start, options);
+    return claim(log, id, log.writes.nonce(), generation(log, id), start, options);
   }
 
   /** The generation that this node knows of, 0 for none. */
@@ -134,7 +134,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
                 .thenCompose(offset -> log.offsets().awaitEnd(offset).thenApply(known -> offset))
             : CompletableFuture.completedFuture(0L);
     return first
-        .thenCompose(offset -> log.append(new ControlRun.Claim(id, replaces, nonce, offset)))
+        .thenCompose(offset -> log.writes.append(new ControlRun.Claim(id, replaces, nonce, offset)))
         .thenCompose(
             outcome ->
                 switch (outcome.answer()) {
@@ -191,7 +191,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     checkNotNegative(nextOffset);
     CompletableFuture<Void> call =
         submit(nextOffset, Objects.requireNonNull(results, "results must not be null"));
-    UnflushedRecords unflushed = log.unflushed();
+    UnflushedRecords unflushed = log.writes.unflushed();
     return unflushed == null ? call : unflushed.watch(results.size(), call);
   }
 
@@ -244,7 +244,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
       }
       refusedOffsets.add(nextOffset); // until it is queued: whatever throws below refuses it too
       records = RecordBodies.ofMessages(results);
-      log.checkLimits(id.name(), 0, records);
+      log.writes.checkLimits(id.name(), 0, records);
     }
     if (nextOffset <= position) {
       return CompletableFuture.completedFuture(null);
@@ -262,7 +262,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     boolean fits =
         records == null
             || waitingBytes == 0
-            || waitingBytes + records.encodedBytes() <= log.maxWaitingBytes();
+            || waitingBytes + records.encodedBytes() <= log.writes.maxWaitingBytes();
     if (waitingCalls < MAX_CALLS && fits) {
       return records == null ? null : log.refusalOfResults();
     }
@@ -334,12 +334,15 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     // that would also send and complete the commits of other callers.
     CompletableFuture<ControlOutcome> sent;
     try {
-      sent = log.append(new ControlRun.Position(id, generation, wave.position).with(wave.results));
+      sent =
+          log.writes.append(
+              new ControlRun.Position(id, generation, wave.position).with(wave.results));
     } catch (OutOfMemoryError e) {
       sent = CompletableFuture.failedFuture(e);
     }
     var unused =
-        sent.whenCompleteAsync((outcome, thrown) -> sent(wave, outcome, thrown), log::complete);
+        sent.whenCompleteAsync(
+            (outcome, thrown) -> sent(wave, outcome, thrown), log.writes::complete);
   }
 
   private void sent(Wave wave, @Nullable ControlOutcome outcome, @Nullable Throwable thrown) {
@@ -377,7 +380,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     } else if (cause instanceof AppendOutcomeUnknownException) {
       send(wave);
     } else {
-      log.sendLater(this, () -> send(wave));
+      log.writes.sendLater(this, () -> send(wave));
     }
   }
 
@@ -399,13 +402,13 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     if (following != null) {
       send(following); // first: a callback of this wave may wait for the next
     }
-    log.room().freed();
+    log.writes.room().freed();
     tell(wave, failure != null && wave.doubtful ? unknown(failure) : failure);
     int abandoned =
         (failure == null ? 0 : wave.calls.size())
             + dropped.stream().mapToInt(unsent -> unsent.calls.size()).sum();
     if (abandoned > 0 && over instanceof NodeClosedException) {
-      log.warn(
+      log.writes.warn(
           "subscription \"%s\" was closed and abandoned %s commits, so records from offset %s on may be redelivered; wait for the last commit before closing"
               .formatted(id, abandoned, position));
     }
@@ -420,7 +423,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   }
 
   private void tell(Wave wave, @Nullable Throwable failure) {
-    log.completeAll(
+    log.writes.completeAll(
         wave.calls.stream()
             .<Runnable>map(
                 call ->
@@ -437,7 +440,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
       return CompletableFuture.failedFuture(over);
     }
     return Futures.unwrapped(
-        log.append(new ControlRun.Removal(id, generation))
+        log.writes
+            .append(new ControlRun.Removal(id, generation))
             .thenCompose(
                 outcome -> {
                   end(fenced());
@@ -480,7 +484,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
 
   @Override
   public boolean isRemote() {
-    return log.isRemote();
+    return log.writes.isRemote();
   }
 
   @Override

@@ -1,0 +1,158 @@
+package io.raftlog.internal.handles;
+
+import io.raftlog.AppendResult;
+import io.raftlog.NodeId;
+import io.raftlog.RaftLogException;
+import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.replica.append.AppendCaller;
+import io.raftlog.internal.replica.log.ControlOutcome;
+import io.raftlog.internal.support.AppendGate;
+import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.TaskTimer;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Passes the writes of a log's producers and subscriptions to its backend. Any thread. */
+final class LogWrites implements ProducerLog {
+  private static final Logger LOG = LoggerFactory.getLogger(LogWrites.class);
+
+  /** The pause before a producer retries appends that were rejected for lack of capacity. */
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private final NodeId node;
+  private final LogBackend log;
+  private final AppendGate gate;
+  private final GatedAppends appends;
+  private final Callbacks callbacks;
+  private final TaskTimer timer;
+  private final CapacityWaiters room;
+  private final LongSupplier nonces;
+
+  /** The producers and subscriptions that wait for capacity, each with the task that retries. */
+  private final Map<Object, Runnable> retries = new ConcurrentHashMap<>();
+
+  LogWrites(
+      NodeId node,
+      LogBackend log,
+      AppendGate gate,
+      Callbacks callbacks,
+      TaskTimer timer,
+      CapacityWaiters room,
+      LongSupplier nonces) {
+    this.node = node;
+    this.log = log;
+    this.gate = gate;
+    this.appends = new GatedAppends(log, gate);
+    this.callbacks = callbacks;
+    this.timer = timer;
+    this.room = room;
+    this.nonces = nonces;
+  }
+
+  @Override
+  public long nonce() {
+    return nonces.getAsLong();
+  }
+
+  @Override
+  public @Nullable UnflushedRecords unflushed() {
+    return log.unflushed();
+  }
+
+  @Override
+  public boolean isRemote() {
+    return log.isRemote();
+  }
+
+  @Override
+  public void warn(String problem) {
+    LOG.warn("node={} log={} {}", node, log.logId(), problem);
+  }
+
+  @Override
+  public CapacityWaiters room() {
+    return room;
+  }
+
+  @Override
+  public CompletableFuture<ControlOutcome> append(ControlRun run) {
+    return gate.pass(run.encodedBytes(), () -> log.append(run));
+  }
+
+  @Override
+  public @Nullable RaftLogException tryAppend(
+      ProducerId producer,
+      long registration,
+      long firstSequence,
+      RecordBodies records,
+      AppendCaller caller) {
+    return appends.tryAppend(producer, registration, firstSequence, records, caller);
+  }
+
+  @Override
+  public void refused(RaftLogException cause) {
+    appends.countFailure(cause);
+  }
+
+  @Override
+  public void complete(Runnable task) {
+    callbacks.execute(task);
+  }
+
+  @Override
+  public void completeAll(List<Runnable> tasks) {
+    callbacks.executeAll(tasks);
+  }
+
+  @Override
+  public void sendLater(Object sender, Runnable send) {
+    if (retries.putIfAbsent(sender, send) == null) {
+      timer.execute(() -> sendNow(sender), RETRY_NANOS);
+    }
+  }
+
+  private void sendNow(Object sender) {
+    Runnable send = retries.remove(sender);
+    if (send != null) {
+      complete(send);
+    }
+  }
+
+  @Override
+  public long maxWaitingBytes() {
+    return log.maxWaitingBytes();
+  }
+
+  @Override
+  public void checkLimits(ProducerId producer, long firstSequence, RecordBodies records) {
+    log.sizes().check(producer, firstSequence, records);
+  }
+
+  @Override
+  public long maxInFlightBytes() {
+    return log.maxInFlightBytes();
+  }
+
+  CompletableFuture<AppendResult> appendUnregistered(
+      ProducerId producer, long firstSequence, RecordBodies records) {
+    checkLimits(producer, firstSequence, records);
+    UnflushedRecords unflushed = unflushed();
+    return unflushed == null
+        ? appends.append(producer, firstSequence, records)
+        : unflushed.track(records.count(), () -> appends.append(producer, firstSequence, records));
+  }
+
+  /** Runs all pending retries without waiting for their pause. */
+  void sendAllNow() {
+    retries.keySet().forEach(this::sendNow);
+  }
+}
