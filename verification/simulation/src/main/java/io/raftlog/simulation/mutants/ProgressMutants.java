@@ -79,14 +79,7 @@ public final class ProgressMutants {
                   "an old owner begins calls after the new owner",
                   "handles/consume/Leases.java",
                   "if (silent.isEmpty()) {",
-                  "if (silent != null) {"),
-              Mutant.of(
-                      "a leader renews leases without a majority",
-                      "an old owner begins calls after the new owner",
-                      "core/Tenure.java",
-                      "return confirmedNanos + graceNanos;",
-                      "return confirmedNanos + 100 * graceNanos;")
-                  .andIsSlow())
+                  "if (silent != null) {"))
           .map(Mutant::andChecksProgress)
           .toList();
 

@@ -2,6 +2,7 @@ package io.raftlog.simulation.operations;
 
 import io.raftlog.Consistency;
 import io.raftlog.DiskSpace;
+import io.raftlog.LogStatus;
 import io.raftlog.RaftLog;
 import io.raftlog.RetryLaterException;
 import io.raftlog.simulation.cluster.SeededRandom;
@@ -444,7 +445,7 @@ public final class ProgressScenarios {
     site.network.cut(owner.id(), deaf.id());
     site.network.cut(deaf.id(), owner.id());
     script.sleep(random.between(Site.SECOND, 5 * Site.SECOND));
-    var unused = log(leader).transferLeadership(deaf.id().value());
+    lead(deaf);
     endPartitionLater();
   }
 
@@ -469,10 +470,12 @@ public final class ProgressScenarios {
     onSpecial(process -> {});
   }
 
-  /** Tries to move the leadership. A node that leads only if it must may decline. */
-  private void lead(NodeProcess process) {
-    CompletableFuture<?> transfer = log(process).transferLeadership(process.id().value());
-    load.await("the transfer", transfer.handle((leader, thrown) -> true));
+  private void lead(NodeProcess next) {
+    Predicate<NodeProcess> leads = each -> log(each).status().role() == LogStatus.Role.LEADER;
+    script.insist(
+        "transfer the leadership",
+        () -> site.where(server -> server.process().filter(leads).isPresent()),
+        agent -> log(any(leads)).transferLeadership(next.id().value()));
   }
 
   private NodeProcess ownerOfSpecialSlice() {
