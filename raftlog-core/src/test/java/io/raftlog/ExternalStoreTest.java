@@ -7,6 +7,11 @@ import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlog.memory.MemoryNetwork;
+import io.raftlog.memory.MemoryStorage;
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -193,6 +198,32 @@ class ExternalStoreTest {
         .containsExactly(
             OptionalLong.empty(), OptionalLong.empty(), OptionalLong.empty(), OptionalLong.of(3));
     assertThat(cluster.node("n1").usedFeatureLevel(LOG)).hasValue(13);
+  }
+
+  @Test
+  void shouldKeepWhatWasConfirmedInABackup(@TempDir Path directory) throws IOException {
+    append(10);
+    consumeAll(TWO, store);
+    Path file = directory.resolve("backup.zip");
+    ClusterBackup.export(cluster.node("n1"), file);
+    MemoryStorage restored = new MemoryStorage();
+    ClusterBackup.restore(restored, "moved", "m1", file);
+    store.rows.clear();
+
+    try (RaftLogNode node =
+        RaftLogNode.builder("m1")
+            .cluster("moved")
+            .members("m1=a")
+            .transport(new MemoryNetwork().transport())
+            .storage(restored.reopened())
+            .log(LOG, TestCluster.FAST)
+            .start()) {
+      awaitBlocked(node.log(LOG).consumeBatches(GROUP, TWO, store), "lost commits");
+
+      assertThat(lastCheck().confirmed()).isEqualTo(Map.of(2, List.of(9L, 10L)));
+      assertThat(lastCheck().storeId()).contains(store.id);
+      assertThat(node.usedFeatureLevel(LOG)).hasValue(13);
+    }
   }
 
   private void append(int count) {
