@@ -44,6 +44,8 @@ class DocumentLinksTest {
           "raftlog-core",
           "raftlog-transport-netty",
           "raftlog-storage-rocksdb",
+          "raftlog-jdbc",
+          "raftlog-kafka-connect",
           "raftlog-spring-boot-starter",
           "verification/simulation");
 
