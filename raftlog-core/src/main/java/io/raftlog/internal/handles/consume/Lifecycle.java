@@ -1,6 +1,7 @@
 package io.raftlog.internal.handles.consume;
 
 import io.raftlog.internal.replica.port.LogDroppedException;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -45,8 +46,12 @@ final class Lifecycle {
 
   private volatile boolean isClosedByApplication;
 
+  private Phase current() {
+    return Objects.requireNonNull(phase.get());
+  }
+
   State state() {
-    return phase.get().state;
+    return current().state;
   }
 
   /** Whether the consumer is closing or has stopped. */
@@ -87,12 +92,12 @@ final class Lifecycle {
   }
 
   boolean isCloseOverdue(long nowNanos) {
-    Phase now = phase.get();
+    Phase now = current();
     return now.state == State.CLOSING && nowNanos - now.deadlineNanos >= 0;
   }
 
   @Nullable Throwable failure() {
-    return phase.get().failure;
+    return current().failure;
   }
 
   /** Whether the consumer has ended with its log, and the application has not closed it since. */
