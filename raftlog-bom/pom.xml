@@ -160,6 +160,10 @@
             <version>3.12.0</version>
             <configuration>
               <excludePackageNames>io.raftlog.internal:io.raftlog.internal.*:io.raftlog.admin.internal:io.raftlog.spring.internal:io.raftlog.spring.internal.*:io.raftlog.testkit.internal</excludePackageNames>
+              <!-- The javadoc of JDK 17 crashes on its annotation, which names an internal record with nested types. It has no API. -->
+              <sourceFileExcludes>
+                <exclude>**/RaftLogAutoConfiguration.java</exclude>
+              </sourceFileExcludes>
               <!-- Private fields of serializable classes would count as missing. -->
               <doclint>all,-missing</doclint>
               <failOnWarnings>true</failOnWarnings>

@@ -97,7 +97,8 @@
     <dledger.version>0.4.3</dledger.version>
     <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
     <jraft.version>1.4.1</jraft.version>
-    <kafka.version>4.4.0</kafka.version>
+    <!-- Also the oldest version that the connector supports. verification/connect runs the connector on the newest. -->
+    <kafka.version>4.1.1</kafka.version>
     <ratis.version>3.3.0</ratis.version>
 
     <!-- What we check with. Error Prone and google-java-format: the last that run on JDK 17, so they stay until 17 is dropped. -->

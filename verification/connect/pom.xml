@@ -19,6 +19,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Kafka's own dependencies do not converge. -->
     <enforcer.skip>true</enforcer.skip>
+    <!-- The newest version. The connector is compiled against the oldest supported version. -->
+    <kafka.version>4.4.0</kafka.version>
     <!-- The version that Kafka ships, with which the plugin must work. -->
     <slf4j.version>1.7.36</slf4j.version>
   </properties>
