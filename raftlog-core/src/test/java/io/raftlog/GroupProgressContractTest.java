@@ -234,6 +234,10 @@ class GroupProgressContractTest {
     soon(() -> handled.size() == 2 && unfit.status().state() == State.STANDBY);
     assertThat(unfit.status().problem()).contains("no connection");
     assertThat(unfit.status().failures()).isZero();
+
+    unfit.setProblem(new UnfitInstanceException("still none", Duration.ZERO, null));
+    unfit.setProblem(null);
+    soon(() -> unfit.status().problemKind().equals(ProblemKind.NONE));
   }
 
   @Test

@@ -17,8 +17,7 @@ import java.util.stream.Stream;
 /** Describes blocked consumers and abandoned holds, each with the command that ends it. */
 final class Blockages {
   /** Unless they block a consumer, these problems end by themselves or with a dead letter. */
-  private static final Set<ProblemKind> ORDINARY =
-      Set.of(ProblemKind.NONE, ProblemKind.DELAYED, ProblemKind.RECORD);
+  private static final Set<ProblemKind> WAITS = Set.of(ProblemKind.DELAYED, ProblemKind.RECORD);
 
   private Blockages() {}
 
@@ -32,21 +31,40 @@ final class Blockages {
         .toList();
   }
 
-  /** Describes the problems of consumers that are not blocked, except for ordinary retries. */
+  /** Describes the problems of consumers that are not blocked, except for ordinary waits. */
   static List<String> warnings(Collection<NodeView> nodes, BiPredicate<String, String> isPaused) {
-    return reports(nodes)
-        .filter(
-            each ->
-                needsWarning(each.consumer())
-                    && !isPaused.test(each.log().log(), each.consumer().name()))
+    return summarize(
+        reports(nodes)
+            .filter(
+                each ->
+                    needsWarning(each.consumer())
+                        && !isPaused.test(each.log().log(), each.consumer().name())));
+  }
+
+  /** Describes the consumers that wait for a delay or a backoff, which explains their lag. */
+  static List<String> waits(Collection<NodeView> nodes) {
+    return summarize(
+        reports(nodes)
+            .filter(
+                each ->
+                    each.consumer().state() == ConsumerStatus.State.ACTIVE
+                        && WAITS.contains(each.consumer().problemKind())));
+  }
+
+  private static List<String> summarize(Stream<Report> reports) {
+    return reports
         .map(
             each ->
-                "consumer %s of log %s on %s (%s): %s"
+                "consumer %s of log %s on %s (%s): %s%s"
                     .formatted(
                         each.consumer().name(),
                         each.log().log(),
                         each.consumer().node(),
                         Terminal.cell(each.consumer().state()),
+                        each.consumer().blockedOffset() == null
+                            ? ""
+                            : "retries offset %s after a backoff: "
+                                .formatted(each.consumer().blockedOffset()),
                         each.consumer().problem()))
         .distinct()
         .toList();
@@ -54,7 +72,8 @@ final class Blockages {
 
   private static boolean needsWarning(NodeView.Consumer consumer) {
     return consumer.state() != ConsumerStatus.State.BLOCKED
-        && !ORDINARY.contains(consumer.problemKind());
+        && !consumer.problem().isEmpty()
+        && !WAITS.contains(consumer.problemKind());
   }
 
   /**

@@ -70,6 +70,7 @@ final class StatusCommand extends Action {
     terminal.text("");
     report.problems().forEach(problem -> terminal.text("PROBLEM: " + problem));
     report.warnings().forEach(warning -> terminal.text("WARNING: " + warning));
+    Blockages.waits(nodes).forEach(wait -> terminal.text("WAITING: " + wait));
     if (!report.healthy()) {
       return Exit.PROBLEM_FOUND;
     }

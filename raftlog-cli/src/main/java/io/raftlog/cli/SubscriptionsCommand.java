@@ -103,6 +103,7 @@ final class SubscriptionsCommand {
       ReplayCommand.printBookmarks(view.logs(), terminal);
       Blockages.of(List.of(view)).forEach(problem -> terminal.text("PROBLEM: " + problem));
       groups.warnings(List.of(view)).forEach(warning -> terminal.text("WARNING: " + warning));
+      Blockages.waits(List.of(view)).forEach(wait -> terminal.text("WAITING: " + wait));
       if (view.logs().stream().anyMatch(log -> log.consumers() == null)) {
         terminal.note(
             "%s runs an older version of raftlog, which does not report consumers"

@@ -226,7 +226,7 @@ class FailedDeliveryTest {
 
     awaitStatus(
         second, ConsumerStatus.State.ACTIVE, ProblemKind.RECORD, ListenerStatus.State.RETRYING);
-    assertThat(status().exitCode()).isEqualTo(EXIT_HEALTHY);
+    awaitCli(EXIT_HEALTHY, "WAITING", second);
     cluster.await(cluster.log().skip(GROUP, 0));
     awaitOutcome(List.of("a"), List.of());
     assertThat(singleCalls()).isOne();
@@ -268,7 +268,7 @@ class FailedDeliveryTest {
 
     awaitStatus(
         instance, ConsumerStatus.State.ACTIVE, ProblemKind.DELAYED, ListenerStatus.State.ACTIVE);
-    assertThat(status().exitCode()).isEqualTo(EXIT_HEALTHY);
+    awaitCli(EXIT_HEALTHY, "WAITING", instance);
     awaitOutcome(List.of(), List.of());
   }
 

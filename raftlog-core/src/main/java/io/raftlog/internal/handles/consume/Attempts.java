@@ -117,7 +117,9 @@ final class Attempts {
       tried.used = Math.min(note.attempts(), call.options().attempts() - 1);
       tried.problem =
           failure(
-              offset, "the record failed %s times on previous owners".formatted(note.attempts()));
+              offset,
+              "the record failed in attempt %s on a previous owner, whose log names the exception"
+                  .formatted(note.attempts()));
     }
     if (note.kind() == AttemptNote.Kind.POSTPONED) {
       tried.problem =

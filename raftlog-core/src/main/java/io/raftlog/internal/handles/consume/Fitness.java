@@ -88,7 +88,11 @@ final class Fitness {
     abandoned.add(delivery);
   }
 
+  /** An application that withdraws its report knows of the recovery, so no probation follows. */
   void setReported(@Nullable String why) {
+    if (reported != null && why == null) {
+      lastStall = null;
+    }
     reported = why;
   }
 
