@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 final class Confirmation {
   private static final long NO_REQUEST = Long.MAX_VALUE;
 
-  /** One request at a time is timed. A response to a later request confirms it too. */
+  /** Only one request is timed at a time. A response to a later request also confirms it. */
   private long timedRequestId = NO_REQUEST;
 
   private long timedNanos;

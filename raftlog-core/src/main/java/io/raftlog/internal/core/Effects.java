@@ -6,15 +6,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the caller of {@link RaftCore} must do. All {@code sends} may leave at once, even before
- * {@code write} is durable: the core holds back each message that depends on a write.
+ * What the caller of {@link RaftCore} must do. All {@code sends} may be sent immediately, even
+ * before {@code write} is durable: the core holds back each message that depends on a write.
  *
  * @param sends messages, in order
  * @param write what to store, or null
  * @param commitIndex the last index that is known to be committed
- * @param reads reads that may be served now, or that failed because this replica does not lead
+ * @param reads linearizable reads that may now be served, or that failed because this replica is
+ *     not the leader
  * @param roleChange the new role, or null when nothing changed
- * @param notices what an operator should know, each once
+ * @param notices warnings for the operator, each reported only once
  */
 public record Effects(
     List<Send> sends,
@@ -55,19 +56,23 @@ public record Effects(
   public record RoleChange(Role.Kind role, long term, @Nullable NodeId leader) {}
 
   /**
-   * Something that an operator should know.
+   * A warning for the operator.
    *
    * @param kind what happened
-   * @param peer the node whose message showed it
+   * @param peer the node whose message revealed the problem
    */
   public record Notice(Kind kind, NodeId peer) {
-    /** What an operator should know. */
+    /** The kinds of warning. */
     public enum Kind {
-      /** This node's storage was emptied: it must not vote until it has been re-admitted. */
+      /** This node's disk was wiped: it must not vote until it has been readmitted. */
       AWAITING_READMISSION,
-      /** The peer's log was formed by another first election; its messages are ignored. */
+      /**
+       * The peer's log has the same name but was bootstrapped separately; its messages are ignored.
+       */
       FOREIGN_FORMATION,
-      /** The peer is configured with other members, so no log can be formed with it. */
+      /**
+       * The peer is configured with different members, so the log cannot be bootstrapped with it.
+       */
       MEMBERS_DIFFER
     }
   }

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs elections: pre-votes and votes (§5.2, §5.4.1, thesis §9.6). Owned by the loop thread.
  *
- * <p>A log is formed by its first election. That one needs the votes of all configured members,
- * each with an empty storage, or each with the same imported file. Later elections need a majority
- * of the voters.
+ * <p>A log is bootstrapped by its first election, which needs the votes of all configured members.
+ * They must all have empty storage, or all have imported the same file. Later elections need a
+ * majority of the voters.
  */
 final class Elections {
   private final RaftState state;
@@ -28,11 +28,12 @@ final class Elections {
   private @Nullable UUID votedForIncarnation;
 
   /**
-   * Whether this learner stands at its next timeout, because a voter with an older log has counted
-   * on its vote. The failure otherwise: (1) n1 appends the joint membership that replaces n3 by n4,
-   * and is cut off; (2) n2 is elected, sends its first entry only to n4, and fails. Now n3 needs
-   * the vote of n1, and n1 that of n4, and each has the older log. Only n4 can be elected. It then
-   * hands over like a removed leader.
+   * Whether this learner becomes a candidate at its next timeout, because a voter with an older log
+   * has asked for its vote. Without this, elections can deadlock: (1) n1 appends the joint
+   * membership that replaces n3 by n4, and is partitioned; (2) n2 is elected, sends its first entry
+   * only to n4, and fails. Now n3 needs the vote of n1, and n1 needs the vote of n4, but each has
+   * an older log than the node it asks. Only n4 can be elected. It then transfers leadership like a
+   * removed leader.
    */
   private boolean blocksElection;
 
@@ -42,8 +43,8 @@ final class Elections {
 
   void onElectionTimeout(long nowNanos) {
     state.resetElectionDeadline(nowNanos);
-    // On a disk slower than the election timeout, a candidate would begin the next term before its
-    // vote in this one is durable, again and again.
+    // Wait for the vote to be durable. Otherwise, on a disk slower than the election timeout, a
+    // candidate would keep starting new terms without ever completing one.
     if (!state.isHardStateDurable()) {
       return;
     }
@@ -53,7 +54,8 @@ final class Elections {
     blocksElection = false;
     if (!mayStand) {
       if (state.role().leader() != null) {
-        state.becomeFollower(state.term(), null, nowNanos); // silent leader; voters elect another
+        // The leader is silent, so forget it. The voters will elect another.
+        state.becomeFollower(state.term(), null, nowNanos);
       }
       return;
     }
@@ -73,8 +75,8 @@ final class Elections {
   }
 
   /**
-   * The candidacy in the current term, also during pre-votes for the next one; null if there is
-   * none.
+   * This replica's candidacy in the current term, or null. It stays valid during the pre-vote for
+   * the next term.
    */
   private @Nullable Candidate candidacy() {
     return switch (state.role().kind()) {
@@ -85,8 +87,8 @@ final class Elections {
   }
 
   /**
-   * Becomes a candidate in the next term. The vote requests leave, and the candidate's own vote
-   * counts, only when that vote is durable.
+   * Becomes a candidate in the next term. Its vote for itself must be durable before that vote
+   * counts, and before the vote requests are sent.
    */
   private void stand(boolean transfer, long nowNanos) {
     state.setHardState(state.hardState().inTerm(state.term() + 1).votingFor(state.config.self()));
@@ -113,9 +115,9 @@ final class Elections {
   }
 
   /**
-   * Grants a pre-vote for the next term only when the vote in this term is durable, and so on its
-   * way. Otherwise, on a disk slower than elections, each term would end before its votes are
-   * durable, and no candidate would ever win.
+   * Grants a pre-vote for the next term only once this term's vote is durable, and has therefore
+   * been sent. Otherwise, on a disk slower than the election timeout, each term would end before
+   * its votes are durable, and no candidate would ever win.
    */
   void onPreVoteRequest(Envelope envelope, PreVoteRequest request, long nowNanos) {
     boolean granted =
@@ -125,7 +127,8 @@ final class Elections {
             && isUpToDate(request.lastTerm(), request.lastIndex())
             && mayVoteFor(envelope, request.members(), true);
     if (granted && nowNanos - state.electionDeadlineNanos > 0) {
-      // On a busy node the request has overtaken the timer. Standing too would split the vote.
+      // Our election timeout has expired but has not been handled yet. Reset it, because a second
+      // candidate would split the vote.
       state.resetElectionDeadline(nowNanos);
     }
     state.outbox.replyNow(envelope, new PreVoteResponse(state.term(), request.term(), granted));
@@ -186,7 +189,8 @@ final class Elections {
             && upToDate;
     if (granted) {
       if (state.role().kind() == Role.Kind.PRE_CANDIDATE) {
-        // A late pre-vote must not make this replica stand against the candidate that it votes for.
+        // End our own pre-vote, so that a late response cannot make us compete with the candidate
+        // that we vote for.
         state.becomeFollower(state.term(), null, nowNanos);
       }
       state.setHardState(state.hardState().votingFor(envelope.from()));
@@ -200,9 +204,9 @@ final class Elections {
   }
 
   /**
-   * Whether the sender is the candidate that got this term's vote, and only repeats its request.
-   * Two incarnations of one node id are two candidates. The voted incarnation is not stored, so
-   * after a restart neither gets the vote again.
+   * Whether the sender already has this term's vote, and is only retrying its request. Two
+   * incarnations of one node id count as different candidates. The incarnation is not stored with
+   * the vote, so after a restart neither receives the vote again.
    */
   private boolean votedForThis(Envelope envelope, NodeId votedFor) {
     return votedFor.equals(envelope.from())
@@ -257,21 +261,24 @@ final class Elections {
     return state.cluster.standing() == Standing.UNFORMED ? state.plan.voters() : List.of();
   }
 
-  /** Whether a response counts: an unformed replica counts only responses of unformed replicas. */
+  /**
+   * Whether a response counts. Before bootstrap, a replica counts only responses from replicas that
+   * are not bootstrapped either.
+   */
   private boolean countsHere(Envelope envelope) {
     return state.hardState().isFormed() || !PeerRecognition.isFormed(envelope);
   }
 
   /**
-   * Whether this replica may vote for the sender. If the sender's log is formed, the sender must
-   * know this replica's incarnation, and must be a voter or have an up-to-date log. Otherwise both
-   * must be unformed, with the same configured members.
+   * Whether this replica may vote for the sender. If the sender's log is bootstrapped, the sender
+   * must know this replica's incarnation, and must be a voter or have an up-to-date log. Otherwise
+   * neither log may be bootstrapped, and both nodes must have the same configured members.
    *
-   * <p>A sender with an up-to-date log need not be a voter in this replica's membership. The
-   * failure otherwise, with five nodes: (1) n2 restarts with an empty disk and is re-admitted while
-   * n5 is away; (2) an entry is committed on n1, n2 and n3; (3) n1 and n3 fail. Now only n2 can be
-   * elected, and it needs the vote of n5, which does not know of the re-admission yet. Whether n2's
-   * own vote counts is decided by n2's membership (§6).
+   * <p>A sender with an up-to-date log need not be a voter in this replica's membership. Requiring
+   * that could block elections. With five nodes: (1) n2 restarts with an empty disk and is
+   * readmitted while n5 is down; (2) an entry is committed on n1, n2 and n3; (3) n1 and n3 fail.
+   * Now only n2 can be elected, and it needs the vote of n5, which does not know of the readmission
+   * yet. Whether n2's own vote counts is decided by n2's membership (§6).
    */
   private boolean mayVoteFor(Envelope envelope, List<NodeId> members, boolean upToDate) {
     if (PeerRecognition.isFormed(envelope)) {
@@ -289,8 +296,8 @@ final class Elections {
   }
 
   /**
-   * §5.4.1: whether the sender's last term is higher than here, or equal and its log at least as
-   * long.
+   * Whether the sender's log is at least as up to date as this replica's (§5.4.1): its last term is
+   * higher, or the last terms are equal and its log is at least as long.
    */
   private boolean isUpToDate(long lastTerm, long lastIndex) {
     return lastTerm > state.log.lastTerm()

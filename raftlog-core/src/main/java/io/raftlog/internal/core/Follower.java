@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 final class Follower implements Role {
   private final @Nullable NodeId leader;
 
-  /** The write that makes the term durable. Nothing is acknowledged before. */
+  /** The write that makes the term durable. No entry is acknowledged until it completes. */
   final long termWriteId;
 
-  /** The last index up to which this term's leader has shown that its log matches this one. */
+  /** The last index up to which this log is known to match the log of this term's leader. */
   long verifiedIndex;
 
   /** The highest request id seen from this term's leader. */

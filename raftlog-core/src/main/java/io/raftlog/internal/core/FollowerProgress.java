@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
 import java.util.UUID;
 
 /**
- * What the leader knows of one follower (§5.3, figure 2). Owned by the loop thread.
+ * What the leader knows about one follower (§5.3, figure 2). Owned by the loop thread.
  *
  * <p>The leader first probes: it sends one request at a time until it finds where the logs match.
  * Then it pipelines requests, up to a bound, and nextIndex runs ahead of matchIndex.
@@ -15,26 +15,29 @@ import java.util.UUID;
 final class FollowerProgress {
   /** How requests are sent. */
   enum Mode {
-    /**
-     * One at a time: the matching index is not known, or the next entries are no longer in memory.
-     */
+    /** One request at a time: the match index is unknown, or the next entries are not in memory. */
     PROBE,
     /** Requests without entries: the logs have diverged, so entries would probably be rejected. */
     SEARCH,
-    /** Pipelined, from the storage: the follower is too far away for one request at a time. */
+    /** Pipelined from storage: the follower's latency is too high for one request at a time. */
     STREAM,
-    /** Pipelined. */
+    /** Pipelined from memory. */
     REPLICATE,
-    /** Heartbeats only: the follower lacks entries that are trimmed, and gets a snapshot. */
+    /**
+     * Heartbeats only: the follower needs entries that have been trimmed, so it gets a snapshot.
+     */
     SNAPSHOT
   }
 
-  /** At this slowness a probe may take eight election timeouts, and carries a 64th of the bytes. */
+  /**
+   * The maximum {@link #slowness}, at which a probe may take eight election timeouts and carries
+   * 1/64 of the normal bytes.
+   */
   private static final int MAX_SLOWNESS = 3;
 
   /**
-   * Requests for a follower that catches up grow to this many times the normal size, or to half the
-   * window if that is more.
+   * Requests to a follower that is catching up grow to this multiple of the normal size, or to half
+   * the in-flight byte limit if that is larger.
    */
   private static final int MAX_GROWTH = 8;
 
@@ -58,18 +61,18 @@ final class FollowerProgress {
   /** Whether the outstanding probe was sent more than once. */
   private boolean probedAgain;
 
-  /**
-   * How slow the link is. Each step doubles the time that a probe may take, and quarters its size.
-   */
+  /** How slow the link is. Each step doubles a probe's timeout, and quarters its size. */
   private int slowness;
 
-  /** The size of the last request from the storage, as a multiple of the normal size. */
+  /** The size of the last request read from storage, as a multiple of the normal size. */
   private int growth = 1;
 
   /** The first entry of the outstanding probe. */
   private long probeFirstIndex;
 
-  /** The last entry of the outstanding probe; 0 if not known, since the storage is read for it. */
+  /**
+   * The last entry of the outstanding probe; 0 if unknown, because its entries come from storage.
+   */
   private long probeLastIndex;
 
   private int probeBytes;
@@ -79,18 +82,18 @@ final class FollowerProgress {
 
   private long readBeganNanos;
 
-  /** When the follower last answered in this term; initially the time of the leader's election. */
+  /** When the follower last responded in this term; initially the time of the leader's election. */
   long lastContactNanos;
 
   final Confirmation confirmation = new Confirmation();
 
-  /** When a request was last sent to it, other than a heartbeat that overtakes entries. */
+  /** When the last request was sent, not counting heartbeats that overtake entries. */
   long lastSentNanos;
 
-  /** When a request was last sent to it that does not wait behind entries in flight. */
+  /** When the last request was sent that did not queue behind entries in flight. */
   long lastUnqueuedNanos;
 
-  /** The highest request id that it has answered. */
+  /** The highest request id to which the follower has responded. */
   long ackedRequestId;
 
   /** Rejections of requests up to this id are stale. */
@@ -105,13 +108,13 @@ final class FollowerProgress {
   /** When entries were last pipelined to this follower. */
   long entriesSentNanos;
 
-  /** Whether it leads only if it must; see {@link Reluctance}. */
+  /** Whether the follower should lead only when no other node can; see {@link Reluctance}. */
   boolean isReluctant;
 
-  /** Whether it gets no entries, because its disk has no room. */
+  /** Whether replication to the follower is paused, because its disk is full. */
   boolean isPaused;
 
-  /** The commit index that was last sent to it. */
+  /** The commit index that was last sent to the follower. */
   long sentCommitIndex;
 
   FollowerProgress(Member member, long nextIndex, long nowNanos, long neverNanos) {
@@ -143,7 +146,7 @@ final class FollowerProgress {
     return mode;
   }
 
-  /** Starts again from no knowledge: the node has restarted with an emptied storage. */
+  /** Resets the follower's progress, because its node has restarted with a wiped disk. */
   void becomeIncarnation(UUID newIncarnation, long lastIndex) {
     member = new Member(member.node(), newIncarnation);
     matchIndex = 0;
@@ -163,7 +166,7 @@ final class FollowerProgress {
     inFlightBytes = 0;
   }
 
-  /** Sends no entries until the logs are found to match. The next heartbeat is due at once. */
+  /** Sends no entries until the logs are found to match. The next heartbeat is due immediately. */
   void search(long neverNanos) {
     mode = Mode.SEARCH;
     lastSentNanos = neverNanos;
@@ -191,9 +194,9 @@ final class FollowerProgress {
   }
 
   /**
-   * The size of the next request whose entries are read from the storage. It doubles while such
-   * requests are answered quickly. At the normal size, a follower gets less for each sync than a
-   * busy log appends, and never catches up.
+   * Returns the size of the next request whose entries are read from storage. The size doubles as
+   * long as the responses arrive quickly. At the normal size, a follower would receive less per
+   * fsync than a busy log appends, and would never catch up.
    */
   int nextCatchUpBytes(CoreConfig config, long nowNanos) {
     if (!continuesCatchUp()) {
@@ -206,7 +209,7 @@ final class FollowerProgress {
     return (int) Math.max(config.maxAppendBytes(), grown);
   }
 
-  /** Whether the last probe was read from the storage, and has arrived. */
+  /** Whether the last probe carried entries from storage, and the follower has acknowledged it. */
   private boolean continuesCatchUp() {
     return !probeOutstanding
         && slowness == 0
@@ -221,8 +224,9 @@ final class FollowerProgress {
 
   /**
    * Chooses between probing, streaming and pipelining from memory; called before entries are sent.
-   * Streaming begins when a probe from the storage has arrived, but too slowly for probes to grow.
-   * A read that fails is not reported, so streaming ends when a read takes an election timeout.
+   * Streaming begins when a probe with entries from storage was acknowledged, but too slowly for
+   * the probe size to grow. A failed storage read is not reported, so streaming ends when a read
+   * takes an election timeout.
    */
   void chooseMode(CoreConfig config, long tailFromIndex, long nowNanos) {
     boolean isInMemory = nextIndex >= tailFromIndex;
@@ -232,7 +236,8 @@ final class FollowerProgress {
       boolean isPlaceFound = nextIndex == matchIndex + 1;
       if (!isInMemory && isPlaceFound && continuesCatchUp() && !isQuick(config, nowNanos)) {
         mode = Mode.STREAM;
-        probeFirstIndex = 0; // after a loss, a new probe must arrive before streaming resumes
+        // After a lost request, streaming resumes only once a new probe is acknowledged.
+        probeFirstIndex = 0;
       }
     } else if (mode == Mode.STREAM) {
       if (readRequestId == 0 && isInMemory) {
@@ -244,8 +249,9 @@ final class FollowerProgress {
   }
 
   /**
-   * Begins a streamed request from nextIndex, if the window has room and no other one is being
-   * read. Only the read shows where the request ends, and so where the next one begins.
+   * Begins the storage read for a streamed request from nextIndex, unless the in-flight limits are
+   * reached or another read is in progress. Reads cannot overlap, because only a read's result
+   * shows where the next request begins.
    */
   boolean tryBeginRead(CoreConfig config, long requestId, long nowNanos) {
     if (readRequestId > 0 || !hasWindow(config)) {
@@ -257,7 +263,7 @@ final class FollowerProgress {
     return true;
   }
 
-  /** Notes where a request ends. Returns whether it is the streamed one that was being read. */
+  /** Records where a streamed request ends. Returns false if it is not the request being read. */
   boolean endRead(long requestId, long lastIndex, int bytes) {
     if (requestId != readRequestId) {
       return false;
@@ -270,10 +276,10 @@ final class FollowerProgress {
   }
 
   /**
-   * Notes that a probe is sent from nextIndex. A repeated probe is smaller: on a slow link,
+   * Records that a probe is sent from nextIndex. A resent probe is smaller, because on a slow link
    * full-size copies would delay all other messages.
    *
-   * @return how many bytes of entries it may carry
+   * @return the maximum bytes of entries that the probe may carry
    */
   int beginProbe(int maxBytes, long requestId, long nowNanos) {
     noteUnqueued(nowNanos);
@@ -304,10 +310,10 @@ final class FollowerProgress {
   }
 
   /**
-   * Whether the outstanding probe may still be answered, so that the next one must wait. A probe
-   * whose entries are read from the storage may take long, and answers to heartbeats do not show
-   * whether it was lost. So the wait is limited. The limit doubles each time that a probe is
-   * repeated to a follower that answers heartbeats, since that link is slow.
+   * Whether the next probe must wait, because the outstanding probe has not timed out. A timeout is
+   * needed because a probe with entries from storage may be slow, and heartbeat responses do not
+   * show whether it was lost. The timeout doubles each time a probe is resent to a follower that
+   * responds to heartbeats, since that indicates a slow link.
    */
   boolean awaitsProbe(long nowNanos, long patienceNanos) {
     return probeOutstanding && nowNanos - probeSentNanos < patienceNanos << slowness;
@@ -332,9 +338,9 @@ final class FollowerProgress {
    * Begins to pipeline when all further entries are in memory.
    */
   void matched(long match, long requestId, long tailFromIndex) {
-    // A match just before the probe does not show that the probe has arrived. A match further back
-    // does not even confirm the index where the probe begins. Requests that were pipelined before
-    // the probe may be answered after it was sent.
+    // A match index just before the probe's first entry does not prove that the probe has arrived,
+    // and a lower one does not even confirm where the probe begins. Responses to earlier pipelined
+    // requests may also arrive after the probe was sent.
     boolean isProbeAnswered = match >= probeFirstIndex && requestId >= probeRequestId;
     boolean isPlaceFound = match >= nextIndex - 1;
     matchIndex = Math.max(matchIndex, match);

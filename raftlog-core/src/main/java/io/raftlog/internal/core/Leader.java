@@ -13,7 +13,7 @@ final class Leader implements Role {
   final long electedNanos;
   private final NodeId self;
 
-  /** The first entry of this leader's term, 0 until it is proposed. */
+  /** The index of the first entry of this leader's term, or 0 until that entry is proposed. */
   long firstIndex;
 
   /** The id of the last append request; it grows with each request. */
@@ -22,7 +22,7 @@ final class Leader implements Role {
   /** When {@link FollowerProgress#measureCatchUp} was last called. */
   long catchUpMeasuredNanos;
 
-  /** When this leader steps down unless a quorum answers before; updated at each tick. */
+  /** When this leader steps down unless a quorum responds first; updated at each tick. */
   long deafAtNanos;
 
   /** The voter to which leadership is being transferred, or null. */
@@ -31,10 +31,10 @@ final class Leader implements Role {
   /** Whether the application has named the target of the current transfer. */
   boolean isTargetNamed;
 
-  /** When the current or last transfer is given up; initially the time of the election. */
+  /** When the current or last transfer times out; initially the time of the election. */
   long transferDeadlineNanos;
 
-  /** Whether this leader was removed, and has begun to hand over. */
+  /** Whether this leader was removed from the voters, and has begun to transfer leadership. */
   boolean isLeaving;
 
   Leader(RaftState state, VoteTally tally, long nowNanos) {

@@ -11,20 +11,25 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses a leader's next membership: it ends a joint one, re-admits a voter whose storage was
- * emptied, or carries out the plan (§6). Owned by the loop thread.
+ * Chooses a leader's next membership: it completes a joint consensus, readmits a voter whose disk
+ * was wiped, or moves towards the {@link MemberPlan} (§6). Owned by the loop thread.
  */
 final class MembershipChanges {
   private final RaftState state;
   private final Leader leader;
 
-  /** The newest plan version seen by {@link #tick}, and the last request before that. */
+  /**
+   * The newest plan version seen by {@link #tick}. {@link #planRequestId} is the id of the last
+   * append request sent before that version was seen.
+   */
   private long planVersion;
 
   private long planRequestId;
   private long nowNanos;
 
-  /** The commit index at the beginning of the present round of one election timeout. */
+  /**
+   * The commit index at the start of the current catch-up round, which lasts one election timeout.
+   */
   private long roundCommitIndex = Long.MAX_VALUE;
 
   private long roundBeganNanos;
@@ -35,7 +40,7 @@ final class MembershipChanges {
     this.roundBeganNanos = nowNanos;
   }
 
-  /** Begins a new round if one is due. An entry of this term must be committed. */
+  /** Begins a new catch-up round if one is due. Requires a committed entry of this term. */
   void noteCommitIndex(long now) {
     if (now - roundBeganNanos >= state.config.electionTimeoutNanos()) {
       roundBeganNanos = now;
@@ -44,8 +49,9 @@ final class MembershipChanges {
   }
 
   /**
-   * Whether a follower is at most an election timeout behind (thesis §4.2.1). Under load a far
-   * follower is always a round trip behind, which may be more than a heartbeat interval.
+   * Whether a follower is at most an election timeout behind (thesis §4.2.1). Under load a
+   * high-latency follower is always a round trip behind, which may be more than a heartbeat
+   * interval.
    */
   private boolean hasCaughtUp(FollowerProgress p) {
     return p.isCaughtUp() || p.matchIndex() >= roundCommitIndex;
@@ -73,7 +79,8 @@ final class MembershipChanges {
       return membership.settled();
     }
     if (membership.planVersion() == MemberPlan.FOUNDING) {
-      // Nodes found the catalog with these very incarnations, so they stay until it exists.
+      // Nodes bootstrap the catalog with exactly these incarnations, so the voters must not change
+      // until the catalog exists.
       return state.plan.isAgreed() ? membership.withPlanVersion(MemberPlan.FIRST_AGREED) : null;
     }
     for (FollowerProgress p : leader.tracker.followers()) {
@@ -88,13 +95,14 @@ final class MembershipChanges {
   }
 
   /**
-   * The step towards the plan. Null while a new voter, or a majority of the planned ones, could not
-   * commit it.
+   * Returns the next membership on the way to the plan. Returns null while any new voter, or a
+   * majority of the planned voters, is not ready to commit it.
    */
   private @Nullable Membership planned(Membership membership) {
     if (membership.voterIds().equals(state.plan.voters())) {
       return membership.withPlanVersion(
-          planVersion); // a leader with an older plan now leaves the voters alone
+          // The new version stops a leader with an older plan from changing the voters.
+          planVersion);
     }
     List<Member> next = new ArrayList<>();
     for (NodeId node : state.plan.voters()) {
@@ -113,7 +121,8 @@ final class MembershipChanges {
   }
 
   /**
-   * Whether a node has caught up, and has answered recently and since this leader knows the plan.
+   * Whether a node has caught up and responded recently, to a request that was sent after this
+   * leader learned of the plan.
    */
   private boolean isAble(Member member) {
     FollowerProgress p = leader.tracker.of(member.node());

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Collects the roles' messages, grants and notices as {@link Effects}. Owned by the loop thread.
+ * Collects outgoing messages, read results and warnings as {@link Effects}. Owned by the loop
+ * thread.
  */
 final class Outbox {
   private final RaftState state;
@@ -61,7 +62,7 @@ final class Outbox {
             state.cluster.envelope(to.node(), to.incarnation(), message), entries, behindEntries));
   }
 
-  /** Gives the operator a notice: once per peer, or only once if it is about this node itself. */
+  /** Warns the operator once per peer, or once in total if the warning is about this node. */
   void notice(Notice.Kind kind, NodeId peer) {
     boolean aboutSelf = kind == Notice.Kind.AWAITING_READMISSION;
     if (noticed.add(new Notice(kind, aboutSelf ? state.config.self() : peer))) {

@@ -14,14 +14,13 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which messages of which peers count, by membership, formation and incarnation. Owned by
- * the loop thread.
+ * Decides which messages to accept, based on the sender's membership, formation id and incarnation.
+ * Owned by the loop thread.
  */
 final class PeerRecognition {
   /**
-   * The most terms that a message may be ahead of this replica; others are dropped. A cluster would
-   * need decades of elections for more. After a term of 2^63 - 1 no further election would be
-   * possible.
+   * A message whose term is further ahead than this is dropped. A cluster would need decades of
+   * elections to get that far, and after a term of 2^63 - 1 no further election would be possible.
    */
   private static final long MAX_TERM_STEP = 1L << 32;
 
@@ -31,7 +30,7 @@ final class PeerRecognition {
   private @Nullable MemberPlan peersPlan;
   private List<NodeId> peers = List.of();
 
-  /** Whether a member has shown that it has the formed log. */
+  /** Whether a message from a member has shown that the log is already bootstrapped. */
   boolean hasHeardOfFormation;
 
   PeerRecognition(RaftState state) {
@@ -57,9 +56,10 @@ final class PeerRecognition {
   }
 
   /**
-   * Whether this replica may stand for election. A voter that is being removed may, until its
-   * removal is committed (thesis §4.2.2). The failure otherwise: (1) n1 appends the membership that
-   * has n2 alone, and restarts before n2 gets it; (2) n2 needs the vote of n1, whose log is longer.
+   * Whether this replica may become a candidate. A voter that is being removed may do so until its
+   * removal is committed (thesis §4.2.2). Otherwise no leader could be elected in this case: (1) n1
+   * appends the membership that contains only n2, and restarts before n2 receives it; (2) n2 needs
+   * the vote of n1, whose log is longer.
    */
   boolean mayStand() {
     return switch (standing()) {
@@ -76,8 +76,8 @@ final class PeerRecognition {
   }
 
   /**
-   * Whether the sender belongs to another formation of the log, or has imported another file. An
-   * empty replica may join any formed log, but does not help to form an imported one.
+   * Whether the sender's log was bootstrapped separately, or imported from a different file. An
+   * empty replica may join any bootstrapped log, but does not help to bootstrap an imported log.
    */
   boolean isForeign(Envelope envelope) {
     UUID own = state.hardState().formation();
@@ -93,10 +93,10 @@ final class PeerRecognition {
 
   /**
    * Whether a message may be processed; otherwise not even its term has an effect. The sender must
-   * be a member. A sender without a formation may only send pre-vote and vote messages, and append
-   * responses. Responses to pre-vote and vote requests must be addressed to this incarnation.
-   * Otherwise, when two nodes run under one id, one of them on an old copy of the disk, one could
-   * be elected by the other's votes.
+   * be a member. A sender without a formation id may only send pre-vote and vote messages, and
+   * append responses. Responses to pre-vote and vote requests must be addressed to this
+   * incarnation. Otherwise, when two nodes run under one id, one of them on an old copy of the
+   * disk, one could be elected by the other's votes.
    */
   boolean admits(Envelope envelope) {
     boolean believable = envelope.message().term() - state.term() <= MAX_TERM_STEP;
@@ -118,7 +118,7 @@ final class PeerRecognition {
   /**
    * Whether the sender's incarnation is a voter. Without a membership this replica cannot tell, and
    * returns true. Other checks then ensure that the sender knows this replica's incarnation, or
-   * that both are unformed.
+   * that neither log is bootstrapped.
    */
   boolean isVoter(Envelope envelope) {
     Membership membership = state.log.membership();
@@ -132,8 +132,8 @@ final class PeerRecognition {
   }
 
   /**
-   * As {@link #recognises}, for a request. If the result is false and this replica is not a voter,
-   * the operator gets a notice.
+   * Like {@link #recognises}, but also warns the operator if the request is for another incarnation
+   * and this replica has lost its vote.
    */
   boolean recognisesOrNotices(Envelope envelope) {
     if (!recognises(envelope) && hasLostItsVote()) {
@@ -143,8 +143,8 @@ final class PeerRecognition {
   }
 
   /**
-   * Gives the operator a notice if this replica is not a voter of the membership, which the peer
-   * may have sent.
+   * Warns the operator if this replica has lost its vote in the current membership, which may just
+   * have arrived from {@code peer}.
    */
   void noticeUnlessVoter(NodeId peer) {
     if (state.log.membership() != null && hasLostItsVote()) {
@@ -181,10 +181,10 @@ final class PeerRecognition {
   }
 
   /**
-   * The other nodes of the membership in force and of the plan, sorted; the same list until one of
-   * the two changes.
+   * The other nodes of the current membership and of the plan, sorted. Returns the same list
+   * instance until the membership or the plan changes.
    */
-  @SuppressWarnings("ReferenceEquality") // only tells whether to compute the peers again
+  @SuppressWarnings("ReferenceEquality") // identity only detects a stale cache
   List<NodeId> peers() {
     Membership membership = state.log.membership();
     if (membership != peersOf || state.plan != peersPlan) {
@@ -210,7 +210,7 @@ final class PeerRecognition {
         .count();
   }
 
-  /** The other voters of the membership in force or, before there is one, of the plan. */
+  /** The other voters of the current membership, or of the plan if there is no membership yet. */
   Set<NodeId> otherVoters() {
     Membership membership = state.log.membership();
     Set<NodeId> nodes = new TreeSet<>();

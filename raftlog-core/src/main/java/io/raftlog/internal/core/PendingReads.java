@@ -27,7 +27,10 @@ final class PendingReads {
     return inRound.isEmpty() && !waiting.isEmpty();
   }
 
-  /** Starts a round: a quorum of responses to this request or later ones confirms the leader. */
+  /**
+   * Starts a confirmation round, which ends when a quorum responds to {@code requestId} or a later
+   * request.
+   */
   void startRound(long requestId, long commitIndex) {
     inRound = waiting;
     waiting = new ArrayList<>();
@@ -35,7 +38,7 @@ final class PendingReads {
     roundReadIndex = commitIndex;
   }
 
-  /** Grants the reads of the round if a quorum has answered its request. */
+  /** Releases the current round's reads if a quorum has responded to the round's request. */
   void confirmed(long requestId, List<Effects.ReadGrant> grants) {
     if (inRound.isEmpty() || requestId < roundRequestId) {
       return;

@@ -15,8 +15,8 @@ import java.util.List;
  */
 final class PendingWrites {
   /**
-   * Most messages held. While a disk hangs, peers go on sending requests. The oldest responses are
-   * then dropped, as a network might do.
+   * The maximum number of held messages. While a disk hangs, peers keep sending requests. The
+   * oldest responses are then dropped, as a network might drop them.
    */
   static final int MAX_HELD = 1000;
 
@@ -61,8 +61,8 @@ final class PendingWrites {
   }
 
   /**
-   * Notes that all writes up to writeId are durable. Returns the messages that waited for them, in
-   * order.
+   * Records that all writes up to writeId are durable. Returns the messages that waited for them,
+   * in order.
    */
   List<Send> persisted(long writeId) {
     Invariants.check(

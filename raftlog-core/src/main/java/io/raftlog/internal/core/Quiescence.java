@@ -3,8 +3,8 @@ package io.raftlog.internal.core;
 import io.raftlog.NodeId;
 
 /**
- * Lets heartbeats between nodes stand in for those of an idle log. They move timers and renew
- * leases only: no commit, vote or read ever depends on them. Owned by the loop thread.
+ * Lets node-level heartbeats replace the Raft heartbeats of an idle log. They only reset timers and
+ * renew leases: no commit, vote or read ever depends on them. Owned by the loop thread.
  */
 public final class Quiescence {
   private final RaftState state;
@@ -33,18 +33,18 @@ public final class Quiescence {
         && core.standing() != Standing.AWAITING_READMISSION;
   }
 
-  /** Whether a read waits for the followers' own answers. */
+  /** Whether a linearizable read is waiting for responses to this log's own heartbeats. */
   public boolean isConfirming() {
     return state.role() instanceof Leader leader && !leader.reads.isEmpty();
   }
 
   /**
-   * Counts as contact that a peer's replica was settled in the same term and at the same index as
-   * this one.
+   * Treats a node-level heartbeat as contact with a peer. The heartbeat must report that the peer's
+   * replica is {@linkplain #isSettled settled} at the same term and index as this replica.
    *
-   * @param heardNanos when its node said so
+   * @param heardNanos when the peer's heartbeat was received
    * @param confirmedNanos when this node sent the last heartbeat that the peer had received by then
-   * @param coveredNanos up to when a follower needs no heartbeat of this log
+   * @param coveredNanos the time until which the follower needs no Raft heartbeat from this log
    * @return false if the peer still needs this log's heartbeats
    */
   public boolean vouch(NodeId peer, long heardNanos, long confirmedNanos, long coveredNanos) {

@@ -39,10 +39,10 @@ import org.jspecify.annotations.Nullable;
  * {@link LeaderLogic}; they share a {@link RaftState} and its {@link Outbox}.
  */
 public final class RaftCore {
-  /** Answer of {@link #propose}: only the leader can append. */
+  /** Result of {@link #propose}: only the leader can append. */
   public static final long NOT_LEADER = -1;
 
-  /** Answer of {@link #propose}: too much is uncommitted, or leadership is being transferred. */
+  /** Result of {@link #propose}: too much is uncommitted, or leadership is being transferred. */
   public static final long NO_CAPACITY = -2;
 
   private final RaftState state;
@@ -127,8 +127,9 @@ public final class RaftCore {
 
   private void onAppendResponse(Envelope envelope, AppendResponse response, long nowNanos) {
     if (response.term() > term()) {
-      // Also for a learner or a node without a formation: it accepts entries only in a term that is
-      // not behind its own, and takes over its term only from messages of others.
+      // Step down even for a learner, or for a node without a formation id. Such a node rejects
+      // entries from a lower term and never starts an election, so this is the only way to reach
+      // its term.
       state.becomeFollower(response.term(), null, nowNanos);
     } else if (response.term() == term() && role() instanceof Leader leader) {
       leader.leading.onAppendResponse(envelope, response, nowNanos);
@@ -145,7 +146,7 @@ public final class RaftCore {
   }
 
   /**
-   * Notes that every write up to this one is durable.
+   * Records that every write up to this one is durable.
    *
    * @param writeId the last durable write
    */
@@ -159,7 +160,7 @@ public final class RaftCore {
   }
 
   /**
-   * Asks for a linearizable read; the answer comes in {@link Effects#reads}.
+   * Requests a linearizable read; the result appears in {@link Effects#reads}.
    *
    * @param readId the caller's id for the read
    */
@@ -172,9 +173,9 @@ public final class RaftCore {
   }
 
   /**
-   * Transfers leadership to the voter with the highest matchIndex (thesis §3.10), but to a
-   * reluctant one last. Refuses proposals meanwhile, for at most an election timeout. Does nothing
-   * if this replica does not lead.
+   * Transfers leadership to the voter with the highest matchIndex (thesis §3.10), choosing a
+   * {@linkplain Reluctance reluctant} voter only as a last resort. Rejects proposals during the
+   * transfer, for at most an election timeout. Does nothing if this replica is not the leader.
    */
   public void transferLeadership(long nowNanos) {
     transferLeadership(node -> true, nowNanos);
@@ -188,7 +189,8 @@ public final class RaftCore {
   }
 
   /**
-   * Transfers leadership for a lasting reason, so that {@link #hasYielded} holds afterwards.
+   * Transfers leadership because this replica should not lead for some time. {@link #hasYielded}
+   * returns true afterwards.
    *
    * @param areNamed whether the application has named the eligible voters
    */
@@ -198,12 +200,18 @@ public final class RaftCore {
     }
   }
 
-  /** Whether this replica leads only because it had to, and a voter could take over. */
+  /**
+   * Whether this replica is a {@linkplain Reluctance reluctant} leader, and a voter that is not
+   * reluctant could take over.
+   */
   public boolean hasSuccessor(long nowNanos) {
     return role() instanceof Leader leader && leader.leading.hasSuccessor(nowNanos);
   }
 
-  /** Transfers leadership to an eligible successor, when that is due; see {@link Reluctance}. */
+  /**
+   * Transfers leadership from a reluctant leader to an eligible voter, unless the last attempt was
+   * too recent; see {@link Reluctance}.
+   */
   public void handBack(Predicate<NodeId> isEligible, long nowNanos) {
     if (role() instanceof Leader leader) {
       leader.leading.handBack(isEligible, nowNanos);
@@ -216,11 +224,10 @@ public final class RaftCore {
   }
 
   /**
-   * Notes that the connection to a peer was lost. If the peer leads, this follower soon requests
-   * pre-votes; followers that still hear from the leader refuse them. If the leader has failed, all
-   * followers lose it at the same moment, so they take turns by id, or they would split the vote.
-   *
-   * @param peer the peer
+   * Handles a lost connection to a peer. If the peer is the leader, this follower soon requests
+   * pre-votes, which followers that still hear from the leader reject. When a leader fails, all
+   * followers lose their connections at the same moment, so they take turns by id to avoid a split
+   * vote.
    */
   public void disconnected(NodeId peer, long nowNanos) {
     if (role().kind() == Role.Kind.FOLLOWER && peer.equals(role().leader())) {
@@ -235,17 +242,13 @@ public final class RaftCore {
     }
   }
 
-  /**
-   * Sets from where on the log's entries are in memory; only their sizes are known.
-   *
-   * @param index the first entry that is in memory
-   */
+  /** Sets the first index whose entry is in memory. The sizes of earlier entries are forgotten. */
   public void tailStartsAt(long index) {
     state.log.sizes().forgetBefore(index);
   }
 
   /**
-   * Notes which entries were attached to a request that had a limit in bytes.
+   * Records which entries were read from storage and attached to a size-limited append request.
    *
    * @param sent the request's envelope, from {@link Send}
    * @param lastIndex the last attached entry
@@ -263,9 +266,7 @@ public final class RaftCore {
 
   /**
    * Sets whether an append or a read on this node waits for a commit. If so, the leader is asked to
-   * report new commits at once instead of with its next heartbeat.
-   *
-   * @param wanted whether one waits
+   * report new commits immediately instead of with its next heartbeat.
    */
   public void wantCommit(boolean wanted) {
     following.wantCommit(wanted);
@@ -276,7 +277,7 @@ public final class RaftCore {
     return state.log.baseIndex();
   }
 
-  /** Notes that the entries up to an index can no longer be sent. */
+  /** Records that the entries up to an index can no longer be sent. */
   public void trimTo(long index) {
     Invariants.check(index <= commitIndex(), "a trim of uncommitted entries", index, commitIndex());
     state.log.trimTo(index);
@@ -286,8 +287,9 @@ public final class RaftCore {
    * Replaces a follower's log by an empty one that continues after the base of a snapshot (§7). To
    * be called right after {@link #takeEffects}.
    *
-   * @param snapshotIndex the index of the snapshot's tables; not before the base
-   * @param membership the one in force at snapshotIndex
+   * @param snapshotIndex the index at which the snapshot's tables were saved; at least {@code
+   *     baseIndex}
+   * @param membership the membership at {@code snapshotIndex}
    * @return the id of the write that the caller must make now; 0 if the snapshot is not needed
    */
   public long restartAfter(
@@ -296,8 +298,9 @@ public final class RaftCore {
   }
 
   /**
-   * Whether this replica expects to apply every further entry to its tables, so that it finds the
-   * outcomes of its appends. A follower that needs a snapshot, or has not reached it, does not.
+   * Whether this replica expects to apply every future entry, and so will see the outcomes of its
+   * own appends. False for a follower that needs a snapshot, or has not reached its snapshot's
+   * index.
    */
   public boolean followsEveryEntry() {
     return role() instanceof Leader
@@ -324,9 +327,9 @@ public final class RaftCore {
   }
 
   /**
-   * When {@link #tick} or {@link #takeEffects} has something to do next.
+   * Returns when {@link #tick} or {@link #takeEffects} must next be called.
    *
-   * @return steady clock, in nanoseconds
+   * @return monotonic clock, in nanoseconds
    */
   public long nextDeadlineNanos() {
     return role() instanceof Leader leader
@@ -349,13 +352,17 @@ public final class RaftCore {
     return state.commitIndex();
   }
 
-  /** Returns null unless this replica leads, and a majority has confirmed that. */
+  /**
+   * Returns the times that bound leases, or null unless a majority has confirmed this replica as
+   * the leader.
+   */
   public @Nullable Tenure tenure(long nowNanos) {
     if (!(role() instanceof Leader leader)) {
       return null;
     }
     OptionalLong confirmed = leader.tracker.confirmedNanos(nowNanos);
-    // A sleeping log's confirmation waits for a heartbeat of each node, and then for the next one.
+    // An idle log is confirmed through node-level heartbeats, which takes one heartbeat from each
+    // node and then the next one.
     long graceNanos = 3 * state.config.heartbeatNanos();
     return confirmed.isEmpty()
         ? null
@@ -376,12 +383,12 @@ public final class RaftCore {
     return state.role();
   }
 
-  /** Term, vote and formation, durable or about to be. */
+  /** The term, vote and formation id, which may not be durable yet. */
   public HardState hardState() {
     return state.hardState();
   }
 
-  /** The membership in force. */
+  /** The current membership. */
   public @Nullable Membership membership() {
     return state.log.membership();
   }
@@ -392,7 +399,7 @@ public final class RaftCore {
   }
 
   /**
-   * Sets the members that the log shall have; a leader acts on them from the next tick on. Ignores
+   * Sets the members that the log should have; a leader acts on them from the next tick on. Ignores
    * an older plan.
    */
   public void plan(MemberPlan plan) {
@@ -402,10 +409,10 @@ public final class RaftCore {
   }
 
   /**
-   * Begins an empty log with an entry that all its replicas make alike, so that a majority can
-   * elect the first leader. No replica leads in that entry's term.
+   * Bootstraps an empty log with a first entry that every replica builds identically, so that a
+   * majority is enough to elect the first leader. That entry's term has no leader.
    *
-   * @return false if the log was formed before
+   * @return false if the log is already bootstrapped
    */
   public boolean found(UUID formation, Extent first) {
     if (hardState().isFormed() || nextIndex() > 1) {
@@ -418,7 +425,7 @@ public final class RaftCore {
     return true;
   }
 
-  /** Whether another member has shown that it has the formed log, since this start. */
+  /** Whether another member has shown, since this replica started, that the log is bootstrapped. */
   public boolean hasHeardOfFormation() {
     return state.cluster.hasHeardOfFormation;
   }
@@ -469,7 +476,7 @@ public final class RaftCore {
 
   /**
    * Whether a message that the core does not process itself, such as a forward request, may be
-   * processed: the sender is a member and belongs to this formation.
+   * processed: the sender is a member and has this log's formation id.
    *
    * @param envelope the message
    * @return whether it may be processed

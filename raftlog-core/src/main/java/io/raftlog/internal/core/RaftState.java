@@ -29,13 +29,16 @@ final class RaftState {
   /** See {@link RaftCore#hasYielded}. */
   boolean hasYielded;
 
-  /** The index of the last snapshot's tables. Entries up to it are committed when they arrive. */
+  /** The index of the last installed snapshot. Entries up to it are committed as they arrive. */
   long snapshotIndex;
 
   private HardState hardState;
   private boolean hardStateChanged;
 
-  /** The hard state's formation before this replica was last elected to form the log. */
+  /**
+   * The formation id to restore if this replica wins the bootstrap election, but is deposed before
+   * its first entry.
+   */
   private UUID unformed = Envelope.UNFORMED;
 
   /** The write that makes the hard state durable. */
@@ -44,7 +47,9 @@ final class RaftState {
   private Role role = new Follower(null, 0);
   private long commitIndex;
 
-  /** When this term's leader last sent a message; valid if {@link #leaderContactKnown}. */
+  /**
+   * When the last message from this term's leader arrived; valid if {@link #leaderContactKnown}.
+   */
   private long leaderContactNanos;
 
   private boolean leaderContactKnown;
@@ -89,7 +94,7 @@ final class RaftState {
   }
 
   /**
-   * Whether the log's members follow the cluster's catalog, which takes feature level 4 on all
+   * Whether the cluster's catalog controls the log's members. That requires feature level 4 on all
    * nodes.
    */
   boolean isPlanned() {
@@ -104,8 +109,9 @@ final class RaftState {
     if (role instanceof Leader leading) {
       leading.reads.fail(outbox.readGrants());
       if (log.membership() == null) {
-        // Deposed before its first entry, so the formation is not stored. With a formation and no
-        // membership it would neither stand nor vote, and the log could never be formed.
+        // Deposed before its first entry, so discard the new formation id. With an id but no
+        // membership, this replica could neither become a candidate nor vote, and the log could
+        // never be bootstrapped.
         setHardState(new HardState(term(), hardState.votedFor(), unformed));
       }
     }
@@ -162,7 +168,10 @@ final class RaftState {
     resetElectionDeadline(nowNanos);
   }
 
-  /** Notes a past contact, unless a later one is known or the connection was lost since. */
+  /**
+   * Records an earlier contact with the leader, unless a later contact is known or the connection
+   * has since been lost.
+   */
   void maybeHeardFromLeader(long nanos) {
     if (leaderContactKnown && nanos - leaderContactNanos > 0) {
       heardFromLeader(nanos);

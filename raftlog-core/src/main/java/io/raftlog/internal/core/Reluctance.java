@@ -5,32 +5,39 @@ import io.raftlog.internal.core.state.CoreConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps leadership away from a <i>reluctant</i> replica, whose node leads only if it must. It only
- * delays elections and chooses transfers, so safety never depends on it. Owned by the loop thread.
+ * Keeps leadership away from a <i>reluctant</i> replica: one whose node is configured with {@code
+ * leadsOnlyIfItMust}. It only delays elections and chooses transfer targets, so safety never
+ * depends on it. Owned by the loop thread.
  *
  * <ol>
- *   <li>A reluctant replica that has won its pre-votes waits until all others have had their turn.
- *   <li>Its append responses say that it is reluctant, so a leader hands over to it last.
- *   <li>As a leader it hands back: it transfers to a voter that is not reluctant, once one has
- *       caught up. So reluctant replicas never pass leadership round.
- *   <li>It does not hand back if the application has named it in the transfer.
+ *   <li>A reluctant replica that has won its pre-vote waits until all other replicas have had time
+ *       to start an election.
+ *   <li>Its append responses say that it is reluctant, so a leader chooses it last as a transfer
+ *       target.
+ *   <li>As the leader, it <i>hands back</i>: it transfers leadership to a voter that is not
+ *       reluctant, once one has caught up. Reluctant replicas therefore never pass leadership among
+ *       themselves.
+ *   <li>It does not hand back if the application named it as the target of a transfer.
  * </ol>
  */
 final class Reluctance {
-  /** Election timeouts within which the timer of every other replica expires. */
+  /** The number of election timeouts within which every other replica's election timer expires. */
   private static final int TURN_TIMEOUTS = 2;
 
-  /** Election timeouts after which a wait is outdated: other voters may have returned since. */
+  /**
+   * After this many election timeouts a finished wait must be repeated, because other voters may
+   * have come back since.
+   */
   private static final int OUTDATED_TIMEOUTS = 6;
 
-  /** The pause after a failed attempt to hand back doubles up to 128 election timeouts. */
+  /** The backoff after a failed leadership transfer doubles up to 128 election timeouts. */
   private static final int MAX_DOUBLINGS = 7;
 
   private static final long NO_TERM = -1;
 
   private final CoreConfig config;
 
-  /** The term in which this replica has let the others go first, and until when. */
+  /** The term in which this replica lets the others go first, until {@link #waitEndNanos}. */
   private long waitTerm = NO_TERM;
 
   private long waitEndNanos;
@@ -38,10 +45,13 @@ final class Reluctance {
   /** The term for which the application has named this replica as the leader. */
   private long namedTerm = NO_TERM;
 
-  /** The term that this replica has yielded to a reluctant one, which must not hand it back. */
+  /**
+   * The term for which this replica transferred leadership to a reluctant replica, which must not
+   * transfer it back.
+   */
   private long yieldedTerm = NO_TERM;
 
-  /** The target of the last attempt to hand back, until it is seen to lead. */
+  /** The target of the last transfer attempt; cleared once that node is seen to lead. */
   private @Nullable NodeId successor;
 
   private int attempts;
@@ -51,7 +61,10 @@ final class Reluctance {
     this.config = config;
   }
 
-  /** How long this replica still waits before it stands, having won its pre-votes; 0 for not. */
+  /**
+   * How much longer this replica must wait after winning its pre-vote before it becomes a
+   * candidate; 0 if it need not wait.
+   */
   long waitNanos(long term, long nowNanos) {
     if (!config.isReluctant()) {
       return 0;
@@ -72,7 +85,7 @@ final class Reluctance {
     yieldedTerm = term;
   }
 
-  /** What this replica tells the leader of a term. */
+  /** Whether this replica reports itself as reluctant to the leader of a term. */
   boolean isShown(long term) {
     return config.isReluctant() || term == yieldedTerm;
   }
@@ -83,9 +96,10 @@ final class Reluctance {
   }
 
   /**
-   * Whether the last attempt to hand back is too recent. The pause outlasts the term. The failure
-   * otherwise, with five nodes: (1) n2 reaches only n1, which hands back to it; (2) n2 deposes n1,
-   * but is not elected; (3) n1 is elected again, and hands back at once.
+   * Whether the backoff after the last transfer attempt is still running. The backoff outlasts the
+   * term, to prevent this loop among five nodes: (1) n2 reaches only n1, which transfers leadership
+   * to it; (2) n2 deposes n1, but is not elected; (3) n1 is elected again, and immediately repeats
+   * the transfer.
    */
   boolean isPausing(long nowNanos) {
     return successor != null && nowNanos - retryNanos < 0;

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class ReplicationTracker {
-  /** Less than any number that a voter can have; its negation does not overflow. */
+  /**
+   * Stands for a missing value. It is lower than any real value, and its negation does not
+   * overflow.
+   */
   private static final long NOTHING = -Long.MAX_VALUE;
 
   private final RaftState state;
@@ -68,12 +71,12 @@ final class ReplicationTracker {
     return quorum(state.writes.durableIndex(), FollowerProgress::matchIndex);
   }
 
-  /** The highest request id that a quorum has answered. */
+  /** The highest request id to which a quorum has responded. */
   long quorumRequestId() {
     return quorum(Long.MAX_VALUE, p -> p.ackedRequestId);
   }
 
-  /** For how long no quorum has answered, in nanoseconds. */
+  /** The nanoseconds since a quorum last responded. */
   long silenceNanos(long nowNanos) {
     return -quorum(0, p -> p.lastContactNanos - nowNanos);
   }

@@ -11,9 +11,8 @@ public sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
     FOLLOWER,
     /** Asks whether it would be elected, without changing its term. */
     PRE_CANDIDATE,
-    /** Stands for election. */
+    /** Requests votes. */
     CANDIDATE,
-    /** Leads. */
     LEADER
   }
 
@@ -47,7 +46,7 @@ public sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
    * The last index up to which a follower is known to have the log durably.
    *
    * @param follower another member
-   * @return the index; 0 when this replica does not lead, or the follower has not answered yet
+   * @return the index; 0 when this replica does not lead, or the follower has not responded yet
    */
   default long matchIndex(NodeId follower) {
     return 0;
@@ -68,7 +67,9 @@ public sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
     return false;
   }
 
-  /** Whether this replica leads, and a follower has answered since a time of the steady clock. */
+  /**
+   * Whether this replica leads, and a follower has responded since a time of the monotonic clock.
+   */
   default boolean hasHeard(NodeId follower, long sinceNanos) {
     return false;
   }

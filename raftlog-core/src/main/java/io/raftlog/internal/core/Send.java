@@ -3,7 +3,7 @@ package io.raftlog.internal.core;
 import io.raftlog.internal.format.message.Envelope;
 
 /**
- * A message to send at once; for an append request, also which entries to attach.
+ * A message to send immediately; for an append request, also which entries to attach.
  *
  * @param envelope the message; an append request's entries are still missing
  * @param entries which entries to attach
@@ -16,8 +16,8 @@ public record Send(Envelope envelope, Entries entries, boolean behindEntries) {
    *
    * @param fromIndex the first entry
    * @param toIndex the last entry; below fromIndex for none
-   * @param maxBytes the most bytes of entries to attach, beginning with fromIndex, but at least one
-   *     entry; 0 to attach all, whose size the core has checked
+   * @param maxBytes the maximum bytes of entries to attach, beginning with fromIndex, but at least
+   *     one entry; 0 to attach all, whose size the core has checked
    */
   public record Entries(long fromIndex, long toIndex, int maxBytes) {
     private static final Entries NONE = new Entries(1, 0, 0);

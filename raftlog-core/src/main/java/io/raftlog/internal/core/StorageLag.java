@@ -10,12 +10,14 @@ import io.raftlog.internal.core.state.CoreConfig;
  */
 final class StorageLag {
   /**
-   * The most bytes of lag, as a multiple of {@link CoreConfig#maxUncommittedBytes}. Entries that
+   * The maximum lag in bytes, as a multiple of {@link CoreConfig#maxUncommittedBytes}. Entries that
    * are not durable here are held in memory.
    */
   private static final int MAX_BYTES_FACTOR = 4;
 
-  /** The most election timeouts that a committed entry may take to become durable here. */
+  /**
+   * The maximum number of election timeouts that a committed entry may take to become durable here.
+   */
   private static final int MAX_ELECTION_TIMEOUTS = 4;
 
   private final RaftState state;

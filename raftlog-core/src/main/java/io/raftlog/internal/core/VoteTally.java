@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Counts votes or pre-votes, by node and incarnation. Owned by the loop thread.
  *
- * <p>A log that was never formed has no membership yet. Then all configured members must grant
- * their votes, each with an empty storage. So a minority of emptied nodes cannot form a second log.
+ * <p>A log has no membership before bootstrap. All configured members must then grant their votes,
+ * each with empty storage, so that a minority of wiped nodes cannot bootstrap a second log.
  */
 final class VoteTally {
   private final Map<NodeId, UUID> granted = new TreeMap<>();
@@ -39,7 +39,7 @@ final class VoteTally {
     return membership != null && isMajority(refused, membership);
   }
 
-  /** The voters of a newly formed log: all members, since all have granted their votes. */
+  /** The voters of a newly bootstrapped log: all members, since all have granted their votes. */
   List<Member> members() {
     List<Member> members = new ArrayList<>();
     granted.forEach((node, incarnation) -> members.add(new Member(node, incarnation)));

@@ -10,17 +10,17 @@ import java.util.UUID;
  *
  * @param self this node
  * @param incarnation this node's incarnation
- * @param plan the plan at the start of the replica
- * @param electionTimeoutNanos a follower starts an election after one to two of these without a
- *     message from its leader
+ * @param plan the members that the log should have when the replica starts
+ * @param electionTimeoutNanos a follower starts an election after hearing nothing from its leader
+ *     for between one and two times this duration
  * @param heartbeatNanos the interval between an idle leader's heartbeats
- * @param maxAppendBytes most bytes of entries in one append request, but one entry at least;
- *     requests for a follower that catches up may grow beyond it
- * @param maxInflightBytes most bytes sent to one follower and not yet acknowledged
- * @param maxInflightRequests most requests sent to one follower and not yet acknowledged
- * @param maxUncommittedBytes most bytes of entries proposed and not yet committed
- * @param settings the limits of the producer table; used only when the log is formed
- * @param isReluctant whether this node leads only if it must
+ * @param maxAppendBytes the maximum bytes of entries in one append request, which always carries at
+ *     least one entry; requests to a follower that is catching up may be larger
+ * @param maxInflightBytes the maximum unacknowledged bytes per follower
+ * @param maxInflightRequests the maximum unacknowledged requests per follower
+ * @param maxUncommittedBytes the maximum bytes of entries that are proposed but not yet committed
+ * @param settings the limits of the producer table; used only when the log is bootstrapped
+ * @param isReluctant whether this node should lead only when no other node can
  */
 public record CoreConfig(
     NodeId self,
@@ -35,12 +35,12 @@ public record CoreConfig(
     LogSettings settings,
     boolean isReluctant) {
   /**
-   * When the next heartbeat is due: at the next multiple of the interval, whenever the last message
-   * was sent. So the heartbeats of all logs that a node leads are due together: they wake the node
-   * and each follower once, and travel in one packet. Followers also run at these times, and then
-   * process deferred messages ({@link RaftMessage#isDeferrable}).
+   * Returns when the next heartbeat is due: at the next multiple of the interval, regardless of
+   * when the last message was sent. This aligns the heartbeats of all logs that a node leads, so
+   * they wake the node and each follower once, and travel in one packet. Followers also wake at
+   * these times, and then process deferred messages ({@link RaftMessage#isDeferrable}).
    *
-   * @param nanos steady clock
+   * @param nanos monotonic clock
    * @return the first multiple of the interval after {@code nanos}
    */
   public long nextBeatNanos(long nanos) {

@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps what the algorithm knows of the log: terms, memberships, the sizes of the newest entries,
- * and the changes that the next write must store. Owned by the loop thread.
+ * The log metadata that the Raft algorithm needs: terms, memberships, the sizes of the newest
+ * entries, and the changes that the next write must store. Owned by the loop thread.
  */
 public final class EntryLog {
   /** A membership and the index of its entry. */
@@ -17,7 +17,7 @@ public final class EntryLog {
 
   private TermHistory terms;
 
-  /** Newest first. The older ones are needed if the newest is truncated. */
+  /** Newest first. The older memberships are needed if the newest entry is truncated. */
   private final ArrayDeque<MembershipAt> memberships = new ArrayDeque<>();
 
   private TailSizes sizes;
@@ -25,7 +25,7 @@ public final class EntryLog {
   /** The last entry that was trimmed, 0 for none. It is committed, and only its term is known. */
   private long baseIndex;
 
-  /** The last index that writes have been asked to store. */
+  /** The last index that has been included in a write, which may not be durable yet. */
   private long writtenIndex;
 
   /** The first index that changed since the last write; beyond the last index if none. */
@@ -66,7 +66,7 @@ public final class EntryLog {
     }
   }
 
-  /** Keeps the newest committed membership and those after it. */
+  /** Drops the memberships that are older than the newest committed membership. */
   private void forgetMembershipsBefore(long commitIndex) {
     boolean committedSeen = false;
     for (Iterator<MembershipAt> i = memberships.iterator(); i.hasNext(); ) {
@@ -95,7 +95,9 @@ public final class EntryLog {
     baseIndex = index;
   }
 
-  /** Drops all entries, and continues after another base. The caller stores this change. */
+  /**
+   * Drops all entries, and continues the log after {@code index}. The caller stores this change.
+   */
   public void restartAfter(long index, long term, MembershipAt membership) {
     Invariants.check(!hasChanges(), "a snapshot overtook a write", index);
     baseIndex = index;
@@ -108,12 +110,12 @@ public final class EntryLog {
     changedFrom = index + 1;
   }
 
-  /** Whether there are changes that no write has been asked to store. */
+  /** Whether the log has changes that have not been included in a write yet. */
   public boolean hasChanges() {
     return changedFrom <= lastIndex() || changedFrom <= writtenIndex;
   }
 
-  /** Takes the changes that the next write must store; afterwards there are none. */
+  /** Returns the changes that the next write must store, and marks them as written. */
   public LogChange takeChange() {
     long truncateFrom = changedFrom <= writtenIndex ? changedFrom : 0;
     LogChange change = new LogChange(truncateFrom, changedFrom, lastIndex());
@@ -152,18 +154,20 @@ public final class EntryLog {
     return terms.lastIndexUpToTerm(term);
   }
 
-  /** The membership in force: the newest in the log, committed or not (§6); null if none yet. */
+  /**
+   * The current membership: the newest in the log, committed or not (§6); null if there is none.
+   */
   public @Nullable Membership membership() {
     MembershipAt newest = memberships.peek();
     return newest == null ? null : newest.membership();
   }
 
-  /** The membership before the one in force, if that may be uncommitted; else possibly null. */
+  /** The membership before the current one. May be null once the current one is committed. */
   public @Nullable Membership previousMembership() {
     return memberships.stream().skip(1).findFirst().map(MembershipAt::membership).orElse(null);
   }
 
-  /** The index of the membership in force, 0 if there is none. */
+  /** The index of the current membership, or 0 if there is none. */
   public long membershipIndex() {
     MembershipAt newest = memberships.peek();
     return newest == null ? 0 : newest.index();

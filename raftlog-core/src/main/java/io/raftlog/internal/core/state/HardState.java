@@ -10,23 +10,29 @@ import org.jspecify.annotations.Nullable;
  *
  * @param term the latest term that the replica has seen
  * @param votedFor the candidate that got the replica's vote in that term, or null
- * @param formation the random id that the log got in its first election, {@link Envelope#UNFORMED}
- *     if the replica does not know of one yet; but see {@link #imported}
+ * @param formation the random id that the log received at bootstrap, or {@link Envelope#UNFORMED}
+ *     if the replica does not know it yet; imported logs differ, see {@link #imported}
  */
 public record HardState(long term, @Nullable NodeId votedFor, UUID formation) {
   /** The hard state of a replica whose storage is empty. */
   public static final HardState EMPTY = new HardState(0, null, Envelope.UNFORMED);
 
   /**
-   * The first 32 bits of the id of a log that began with feature level 8 or later: "RLv8". Older
-   * versions keep and pass on the id like any other, and a node with an emptied disk gets it back.
+   * The first 32 bits of the formation id of a log bootstrapped at feature level 8 or later:
+   * "RLv8". The flag is part of the id because older versions store and forward the id unchanged,
+   * and a node with a wiped disk receives it again.
    */
   private static final int MAY_COMPRESS = 0x524C7638;
 
-  /** The next 24 bits of the id of a log that began with feature level 12 or later: "v12". */
+  /**
+   * The next 24 bits of the formation id of a log bootstrapped at feature level 12 or later: "v12".
+   */
   private static final long MAY_PACK = 0x763132;
 
-  /** The hard state of an imported log, which is not formed yet. The origin identifies the file. */
+  /**
+   * The hard state of an imported log before bootstrap. {@code origin} identifies the imported
+   * file.
+   */
   public static HardState imported(long term, long origin) {
     return new HardState(term, null, new UUID(origin == 0 ? 1 : origin, 0));
   }
@@ -36,8 +42,8 @@ public record HardState(long term, @Nullable NodeId votedFor, UUID formation) {
   }
 
   /**
-   * Forms the log under an id of two random halves. An imported log keeps its origin as the upper
-   * half, and repeats the origin's last 32 bits in the lower one.
+   * Returns this state with a new formation id, built from two random halves. An imported log keeps
+   * its origin as the upper half, and repeats the origin's last 32 bits in the lower half.
    */
   public HardState formedAnew(long upper, long lower) {
     long origin = formation.getMostSignificantBits();
@@ -48,24 +54,27 @@ public record HardState(long term, @Nullable NodeId votedFor, UUID formation) {
             own == 0 ? 1 : own));
   }
 
-  /** Marks the upper half of a new log's id; see {@link #mayCompress}. */
+  /** Sets the {@link #mayCompress} flag in the upper half of a new formation id. */
   public static long markMayCompress(long upper) {
     return ((long) MAY_COMPRESS << Integer.SIZE) | Integer.toUnsignedLong((int) upper);
   }
 
-  /** Whether the log has no older format to keep, so that it is compressed by default. */
+  /**
+   * Whether the log is compressed by default, because it need not stay readable by older versions.
+   */
   public boolean mayCompress() {
     return (int) (formation.getMostSignificantBits() >>> Integer.SIZE) == MAY_COMPRESS;
   }
 
   /**
-   * Whether the log has no older format to keep, so that its offset commits are packed by default.
+   * Whether offset commits are packed by default, because the log need not stay readable by older
+   * versions.
    */
   public boolean mayPackCommits() {
     return mayCompress() && (int) formation.getMostSignificantBits() >>> Byte.SIZE == MAY_PACK;
   }
 
-  /** Whether a formation began with an import. */
+  /** Whether a formation id belongs to an imported log. */
   public static boolean isOfImport(UUID formation) {
     return (int) formation.getMostSignificantBits() == (int) formation.getLeastSignificantBits();
   }

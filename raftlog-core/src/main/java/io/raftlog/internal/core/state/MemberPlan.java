@@ -7,18 +7,18 @@ import java.util.List;
  * The members that the cluster wants each log to have. A leader changes its log's membership to
  * match the plan. Safety does not depend on the plan: nodes may have plans of any age.
  *
- * @param version grows whenever the voters change; a log never returns to an older one
- * @param voters the nodes that shall vote, sorted
- * @param learners the other nodes that get entries
- * @param isSettled whether this node may take part in forming a log. It may not during a change of
- *     members, nor while it may have lost a storage that had the log
+ * @param version increases whenever the voters change; a log never returns to an older version
+ * @param voters the nodes that should vote, sorted
+ * @param learners the nodes that receive entries without voting
+ * @param isSettled whether this node may help to bootstrap a log. False during a membership change,
+ *     and while the node may have lost a disk that held the log
  */
 public record MemberPlan(
     long version, List<NodeId> voters, List<NodeId> learners, boolean isSettled) {
-  /** The version of the one membership whose voters found the cluster's catalog. */
+  /** The plan version of the membership with which the cluster's catalog is bootstrapped. */
   public static final long FOUNDING = 1;
 
-  /** The version of the catalog's first plan. Its voters are the founders. */
+  /** The version of the catalog's first plan, whose voters are the nodes that bootstrapped it. */
   public static final long FIRST_AGREED = 2;
 
   /** Sorts the lists. */
@@ -27,7 +27,7 @@ public record MemberPlan(
     learners = learners.stream().sorted().toList();
   }
 
-  /** This plan for a node that must not form a log. */
+  /** Returns a copy of this plan that forbids the node to bootstrap a log. */
   public MemberPlan unsettled() {
     return new MemberPlan(version, voters, learners, false);
   }
@@ -37,9 +37,7 @@ public record MemberPlan(
     return new MemberPlan(0, members, List.of(), true);
   }
 
-  /**
-   * Whether this plan comes from the catalog. The configured members then mean nothing to a log.
-   */
+  /** Whether this plan comes from the catalog. If so, logs ignore the configured members. */
   public boolean isAgreed() {
     return version >= FIRST_AGREED;
   }

@@ -5,9 +5,9 @@ import io.raftlog.internal.format.entry.Membership;
 import java.util.List;
 
 /**
- * Thrown when a node is configured with other members than the log has. A member that is missing in
- * the configuration could not be reached. A configured node that is not a member would wait for
- * ever.
+ * Thrown when a node's configured members differ from the log's members. A member that is missing
+ * from the configuration would be unreachable, and a configured node that is not a member would
+ * wait forever.
  */
 public final class MembersDifferException extends IllegalStateException {
   private static final long serialVersionUID = 1;
@@ -27,7 +27,7 @@ public final class MembersDifferException extends IllegalStateException {
    *
    * @param membership the membership, from the storage or from a leader
    * @param plan this node's plan
-   * @throws MembersDifferException if the membership has other nodes
+   * @throws MembersDifferException if the membership's voters differ from the configured members
    */
   public static void check(Membership membership, MemberPlan plan) {
     if (!plan.isAgreed()

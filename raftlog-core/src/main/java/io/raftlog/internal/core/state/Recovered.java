@@ -6,13 +6,13 @@ import java.util.List;
 /**
  * What a replica found in its storage.
  *
- * @param hardState term, vote and formation
+ * @param hardState the term, vote and formation id
  * @param firstIndex the first entry in the storage
  * @param lastIndex the last entry in the storage; all entries are durable
- * @param terms where each term begins; after a trim, from the entry before the first on
- * @param memberships the newest committed membership and those after it, oldest first
+ * @param terms the first index of each term; after a trim, also covers the last trimmed entry
+ * @param memberships the newest committed membership and all later memberships, oldest first
  * @param commitIndex the last index that is known to be committed
- * @param snapshotIndex the index of a snapshot that the log has not reached yet, else 0
+ * @param snapshotIndex the index of an installed snapshot that is ahead of the log's entries, or 0
  */
 public record Recovered(
     HardState hardState,
@@ -22,7 +22,7 @@ public record Recovered(
     List<EntryLog.MembershipAt> memberships,
     long commitIndex,
     long snapshotIndex) {
-  /** A log that waits for no entries of a snapshot. */
+  /** Creates the state of a log that is not behind an installed snapshot. */
   public Recovered(
       HardState hardState,
       long firstIndex,

@@ -1,10 +1,10 @@
 package io.raftlog.internal.core.state;
 
 /**
- * Keeps the sizes of the newest entries, as running totals. The limits in bytes on uncommitted and
- * unacknowledged entries use them. The sizes cover the entries that are held in memory, which are
- * bounded in bytes. Entries from before a start are not covered, so those that were uncommitted
- * count as 0 bytes. Owned by the loop thread.
+ * Keeps the sizes of the newest entries as running totals, to enforce the byte limits on
+ * uncommitted and unacknowledged entries. It covers only the entries in memory, which are bounded
+ * in bytes. Entries written before a restart count as 0 bytes, even if they are uncommitted. Owned
+ * by the loop thread.
  */
 public final class TailSizes {
   /** At slot(i): the sum of the sizes of all entries up to i since this log was opened. */
@@ -14,7 +14,7 @@ public final class TailSizes {
   private long toIndex;
   private long totalBefore;
 
-  /** Begins empty; the first entry added has this index. */
+  /** Creates an empty instance, whose first entry will have {@code fromIndex}. */
   TailSizes(long fromIndex) {
     this.fromIndex = fromIndex;
     this.toIndex = fromIndex - 1;
@@ -55,7 +55,7 @@ public final class TailSizes {
     return fromIndex;
   }
 
-  /** Bytes of the entries from one to another, both included. */
+  /** The total size of the entries in an index range, both ends included. */
   public int between(long from, long to) {
     Invariants.check(from >= fromIndex && to <= toIndex, "no sizes are known for", from, to);
     return (int) (totalTo(to) - totalTo(from - 1));

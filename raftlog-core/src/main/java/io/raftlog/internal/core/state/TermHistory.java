@@ -3,8 +3,8 @@ package io.raftlog.internal.core.state;
 import java.util.Arrays;
 
 /**
- * Knows the term of each entry, as pairs of a term and its first index, so that no question about a
- * term reads a disk. Owned by the loop thread.
+ * Stores the first index of each term, so that looking up an entry's term never reads the disk.
+ * Owned by the loop thread.
  */
 final class TermHistory {
   private long[] terms = new long[8];
@@ -61,13 +61,13 @@ final class TermHistory {
     return at < 0 ? -1 : terms[at];
   }
 
-  /** The first index of the term that the entry at index has. */
+  /** The first index with the same term as the entry at {@code index}. */
   long firstIndexOfTermAt(long index) {
     int at = floor(firsts, index);
     return at < 0 ? 0 : firsts[at];
   }
 
-  /** The last index whose term is at most this one; 0 when there is none. */
+  /** The last index whose term is at most {@code term}, or 0 if there is none. */
   long lastIndexUpToTerm(long term) {
     int at = floor(terms, term);
     if (at < 0) {
