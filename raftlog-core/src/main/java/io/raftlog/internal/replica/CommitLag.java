@@ -1,9 +1,9 @@
 package io.raftlog.internal.replica;
 
 /**
- * Measures whether this replica keeps up with its leader. Under load a follower is always some
- * entries behind. So the limit is a time to reach the leader's commit index, and not a number of
- * entries. Owned by the loop thread.
+ * Measures whether this replica keeps up with its leader. Under load a follower is always a few
+ * entries behind, so the criterion is the time it takes to reach the leader's commit index, not a
+ * number of entries. Owned by the loop thread.
  */
 final class CommitLag {
   private static final long NONE = -1;

@@ -21,17 +21,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps records away from full disks. Followers report their disks, the leader decides whether the
- * log takes records, and each node refuses the appends that are called on it. Only there is it
- * certain that a refused append is not in the log. Owned by the loop thread.
+ * Rejects appends while disks are full. Followers report the state of their disks, the leader
+ * decides whether the log accepts records, and each node rejects the appends that are called on it.
+ * Only the calling node can be certain that a rejected append is not in the log. Owned by the loop
+ * thread.
  *
- * <p>Full disks refuse the application's records. The internal records of a state machine use the
- * reserve until the disks are exhausted, because its log can be trimmed only after a snapshot.
+ * <p>A <i>full</i> disk has only its reserve left, and causes the application's records to be
+ * rejected. A state machine's internal records may use the reserve until the disk is
+ * <i>exhausted</i>, because its log can be trimmed only after a snapshot.
  *
- * <p>Sets of members are bits, as in {@link DiskReport}.
+ * <p>Sets of members are bit masks, as in {@link DiskReport}.
  */
 final class DiskGuard {
-  /** Election timeouts before a full leader hands over: disks of one size fill together. */
+  /**
+   * Election timeouts that a leader with a full disk waits before it transfers leadership. The
+   * other disks may be about to fill too, since they are often the same size.
+   */
   private static final int HANDOVER_TIMEOUTS = 2;
 
   private final RaftCore core;
@@ -40,7 +45,7 @@ final class DiskGuard {
   private final AppendAccumulator accumulator;
   private final ReplicaLogger log;
 
-  /** The core's peers for which the next four fields were made. */
+  /** The peer list from which the next four fields were computed. */
   private @Nullable List<NodeId> peers;
 
   private List<NodeId> members = List.of();
@@ -52,21 +57,21 @@ final class DiskGuard {
 
   private volatile Optional<DiskSpace> space = Optional.empty();
 
-  /** The last append request's report. */
+  /** The disk report in the leader's last append request. */
   private DiskReport ofLeader = DiskReport.NONE;
 
-  /** The members whose disks make this node refuse records, and their ids. */
+  /** The members whose disks make this node reject records, and their ids. */
   private int blocking;
 
   private List<NodeId> blockingIds = List.of();
 
-  /** Whether this node refuses internal records too. */
+  /** Whether this node rejects internal records too. */
   private boolean blocksInternal;
 
-  /** The committed end offset; it stands still while this leader takes no records. */
+  /** The committed end offset; frozen while this leader accepts no records. */
   private long committedEnd;
 
-  /** When a handover was last tried, or there was no reason for one. */
+  /** When a leadership transfer was last attempted, or last found to be unnecessary. */
   private long handoverNanos;
 
   DiskGuard(
@@ -86,7 +91,7 @@ final class DiskGuard {
     followMembers();
   }
 
-  /** Numbers the members again when the membership or the plan has changed. */
+  /** Reassigns the members' bit positions when the membership or the plan has changed. */
   @SuppressWarnings("ReferenceEquality") // the core makes a new list for each change
   private void followMembers() {
     if (peers == core.peers()) {
@@ -122,9 +127,7 @@ final class DiskGuard {
     return true;
   }
 
-  /**
-   * Takes the storage's newest measurement between two rounds. Returns whether the disk is full.
-   */
+  /** Refreshes the disk measurement outside a loop round. Returns whether the disk is full. */
   boolean measure() {
     Optional<DiskSpace> now = disk.get();
     space = now;
@@ -135,12 +138,12 @@ final class DiskGuard {
     handoverNanos += nanos;
   }
 
-  /** Any thread. */
+  /** The latest measurement of this node's disk; any thread. */
   Optional<DiskSpace> space() {
     return space;
   }
 
-  /** The members whose disks make this node refuse records. */
+  /** The members whose disks make this node reject records. */
   List<NodeId> fullDisks() {
     return blockingIds;
   }
@@ -151,7 +154,7 @@ final class DiskGuard {
     return index >= 0 && reports[index].fullMembers() == 0;
   }
 
-  /** Notes the report in a message that is not of an earlier term. */
+  /** Records the disk report of a message from the current or a later term. */
   void received(Envelope envelope) {
     int sender = members.indexOf(envelope.from());
     if (envelope.message() instanceof AppendRequest) {
@@ -161,7 +164,7 @@ final class DiskGuard {
     }
   }
 
-  /** Adds the report to a message that leaves. */
+  /** Adds the disk report to an outgoing message. */
   Envelope stamp(Envelope envelope) {
     if (envelope.message() instanceof AppendRequest) {
       return blocking == 0 ? envelope : envelope.with(new DiskReport(blocking, blocksInternal, 0));
@@ -170,8 +173,9 @@ final class DiskGuard {
   }
 
   /**
-   * Acts on the disks' state. To be called after the round's proposals, before the core's effects
-   * are taken. The admission is null unless this replica leads.
+   * Decides whether to accept records, pause followers or transfer leadership. Must be called after
+   * the round's proposals, and before the core's effects are taken. {@code admission} is null
+   * unless this replica is the leader.
    */
   void work(@Nullable Admission admission, long nowNanos) {
     followMembers();
@@ -212,7 +216,8 @@ final class DiskGuard {
       committedEnd = tail.appliedEndOffset();
     }
     pauseExhaustedFollowers();
-    // Without a majority that takes all records, one that takes a snapshot is the next best.
+    // Prefer a majority whose disks are not full. Failing that, prefer a majority whose disks are
+    // not exhausted, since it can still store a snapshot.
     int cramped = hasMajorityBeside(full) ? full : exhausted;
     int roomy = present & ~cramped;
     if ((cramped & (1 << self)) == 0 || !hasMajorityBeside(cramped)) {
@@ -224,7 +229,10 @@ final class DiskGuard {
     }
   }
 
-  /** Members that this leader does not hear count too: the next leader may reach them. */
+  /**
+   * Whether the other voters form a majority. Voters that this leader cannot reach count too,
+   * because the next leader may reach them.
+   */
   private boolean hasMajorityBeside(int these) {
     return isMajority(~these);
   }
@@ -243,9 +251,10 @@ final class DiskGuard {
   }
 
   /**
-   * An exhausted follower gets entries only while it lacks no record. When the log refuses all
-   * records, it gets the uncommitted ones too: a trim could not be committed behind them otherwise.
-   * It still gets them after a faster follower has committed them, or it would miss that trim.
+   * Pauses replication to a follower with an exhausted disk as soon as it is missing a record.
+   * While the log rejects all records, the follower still receives the uncommitted records, because
+   * a trim entry behind them could not be committed otherwise. That continues after a faster
+   * follower has committed them, so that this follower does not miss the trim.
    */
   private void pauseExhaustedFollowers() {
     for (int i = 0; i < reports.length; i++) {

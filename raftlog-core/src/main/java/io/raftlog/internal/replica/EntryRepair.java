@@ -22,24 +22,25 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /**
- * Fetches damaged entries from the other members, stores them again, and then checks the whole log.
+ * Fetches corrupt entries from the other members, stores them again, and then checks the whole log.
  * Owned by the loop thread; the storage is used on the catch-up executor.
  *
  * <p>Any member's copy will do: entries with the same index and term are equal (§5.3), and the
- * terms of this log are in memory. Nothing is truncated, so the replica goes on voting and
+ * terms of this log are in memory. Nothing is truncated, so the replica continues voting and
  * acknowledging meanwhile.
  *
- * <p>When no member sends an entry, the reads that wait for it are given up. The entry is noted in
+ * <p>When no member sends an entry, the reads that wait for it fail. The entry is recorded in
  * {@link DamagedEntries}, and requested again until it is repaired or trimmed.
  */
 final class EntryRepair {
   /**
-   * Election timeouts for which a read waits for a copy, and between later requests for it. A read
-   * of an entry that was given up before waits for one timeout.
+   * Election timeouts for which a read waits for an intact copy, and the interval between later
+   * requests for it. If an earlier repair of the entry has failed, a read waits for only one
+   * timeout.
    */
   private static final int PATIENCE_TIMEOUTS = 10;
 
-  /** Election timeouts between two ERROR lines while entries stay damaged: a minute by default. */
+  /** Election timeouts between two ERROR lines while entries stay corrupt: a minute by default. */
   private static final int REPORT_TIMEOUTS = 120;
 
   private static final String CANNOT_REPAIR = "this storage cannot repair entries";
@@ -49,7 +50,7 @@ final class EntryRepair {
     IDLE,
     /** The entry of the first waiting read has been requested. */
     FETCHING,
-    /** A task on the catch-up executor has yet to report. */
+    /** A task on the catch-up executor is accessing the storage. */
     ON_DISK
   }
 
@@ -124,7 +125,7 @@ final class EntryRepair {
     return roundNanos - sinceNanos >= timeouts * core.config().electionTimeoutNanos();
   }
 
-  /** Requests the entries that were given up, in turn. */
+  /** Requests the entries whose repair has failed again, one at a time. */
   private void maybeRequestAgain() {
     if (awaitsCopies() && havePassed(PATIENCE_TIMEOUTS, requestedNanos)) {
       long next = damaged.firstAfter(requestedIndex);
@@ -182,7 +183,8 @@ final class EntryRepair {
 
   private void serve(NodeId to, long index) {
     try {
-      // Bounded in inflated bytes, since the other node inflates the copies on its network thread.
+      // Bounded in decompressed bytes, since the other node decompresses the copies on its network
+      // thread.
       int maxBytes = parts.config().core().maxAppendBytes();
       List<LogEntry> read = LogEntry.read(parts.storage(), index, readAhead.storedBytes(maxBytes));
       List<ByteBuffer> body = bytes(readAhead.fitting(read, maxBytes));
@@ -190,7 +192,7 @@ final class EntryRepair {
           .loop()
           .execute(() -> parts.outbound().send(to, new RepairResponse(core.term(), index), body));
     } catch (StorageException | MalformedEntryException e) {
-      // This node lacks the entry, or its copy is damaged too. Another member may have it.
+      // This node lacks the entry, or its copy is corrupt too. Another member may have it.
     }
   }
 
@@ -222,7 +224,7 @@ final class EntryRepair {
     long first = entries.get(0).index();
     try {
       parts.storage().repair(first, bytes(entries));
-      // Read back as a reader does, or a repair without effect would be repeated for ever.
+      // Read back as a reader does, or a repair without effect would be repeated forever.
       var unused = LogEntry.read(parts.storage(), first, parts.config().core().maxAppendBytes());
       parts.loop().execute(() -> stored(from, first, first + entries.size() - 1));
     } catch (Throwable e) {
@@ -274,7 +276,9 @@ final class EntryRepair {
     return reads;
   }
 
-  /** Gives up the reads of an entry, when it is known which trim would remove the entry. */
+  /**
+   * Fails the reads of an entry, after looking up which trim would remove it for the error message.
+   */
   private void giveUp(long index, String why) {
     try {
       disk.execute(
@@ -288,7 +292,10 @@ final class EntryRepair {
     }
   }
 
-  /** The entry's header may be damaged, so its end is searched in the storage's index. */
+  /**
+   * Returns the command that would trim an entry. The entry's header may be corrupt, so its end
+   * offset is found through the storage's index.
+   */
   private String trimPast(long index) {
     try {
       CommittedRange view = parts.applier().view();
@@ -316,7 +323,7 @@ final class EntryRepair {
     }
     List<FailedRead> reads = take(index, index);
     if (reads.isEmpty()) {
-      return; // a copy that no read waited for could not be stored
+      return; // Storing a copy failed, but no read was waiting for it.
     }
     Throwable cause = reads.get(0).cause();
     String problem =

@@ -8,15 +8,15 @@ import io.raftlog.internal.replica.log.ReplicaParts;
 import java.util.concurrent.Executor;
 
 /**
- * Reads the stored entries again and again, so that damage is repaired while another member has an
- * intact copy. An entry that cannot be repaired is logged, and stops nothing. Owned by the loop
- * thread; the storage is read on the catch-up executor.
+ * Scrubs the log: reads all stored entries periodically, so that corruption is repaired while
+ * another member still has an intact copy. An entry that cannot be repaired is logged, and does not
+ * stop the replica. Owned by the loop thread; the storage is read on the catch-up executor.
  *
  * <p>A pass takes the same time for a log of any size. So a node reads its disk once in that time,
  * however many logs it has.
  */
 final class EntryScan {
-  /** Election timeouts between two steps. A sleeping replica runs as often. */
+  /** Election timeouts between two steps. A sleeping replica wakes at least this often. */
   private static final int STEP_TIMEOUTS = 120;
 
   /** The steps of one pass: a week by default. */
@@ -31,7 +31,10 @@ final class EntryScan {
 
   private long toIndex;
 
-  /** The entries that are due, times {@link #STEPS}; negative after a read that returned more. */
+  /**
+   * The number of entries that should be read now, multiplied by {@link #STEPS}. Negative after a
+   * read that returned more than that.
+   */
   private long due;
 
   private long steppedNanos;
@@ -39,7 +42,7 @@ final class EntryScan {
   /** Whether this pass runs without pauses. */
   private boolean isUrgent;
 
-  /** The entries of this pass that stay unreadable. */
+  /** The number of unreadable entries in this pass. */
   private long unreadable;
 
   EntryScan(ReplicaParts parts, Executor disk, long nowNanos) {
@@ -49,7 +52,7 @@ final class EntryScan {
     this.steppedNanos = nowNanos;
   }
 
-  /** Begins a pass without pauses, since damage rarely comes alone. */
+  /** Begins a pass at full speed, since one corrupt entry often means that there are more. */
   void checkAll() {
     if (!isUrgent) {
       isUrgent = true;
@@ -72,7 +75,8 @@ final class EntryScan {
       return;
     }
     if (toIndex == 0) {
-      // The first pass begins anywhere, or a node that restarts daily would never reach the end.
+      // Start the first pass at an arbitrary entry. Otherwise a node that restarts daily would
+      // never reach the end.
       begin(Math.floorMod(parts.config().session(), STEPS) * settledEntries() / STEPS);
     }
     fromIndex = Math.max(fromIndex, core.baseIndex() + 1);
@@ -102,7 +106,7 @@ final class EntryScan {
   }
 
   private void skip(long index, Throwable cause) {
-    if (unreadable++ == 0 && !LogEntry.isDamage(cause)) { // the repair has logged damage
+    if (unreadable++ == 0 && !LogEntry.isDamage(cause)) { // corruption is logged by EntryRepair
       parts
           .log()
           .error(

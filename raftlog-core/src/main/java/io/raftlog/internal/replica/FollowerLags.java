@@ -17,15 +17,15 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes how many committed records each follower lacks, on the leader. The core knows only the
- * entries that a follower has, but an operator counts records. Also says why a follower cannot
- * catch up. Owned by the loop thread.
+ * Computes each follower's lag in records, on the leader. The core tracks followers by entry index,
+ * but operators count records. Also explains why a follower cannot catch up. Owned by the loop
+ * thread.
  */
 final class FollowerLags {
   /** An entry's index, and the offset after its last record. */
   private record Place(long index, long endOffset) {}
 
-  /** An entry that was sent to a follower which was not known to have the entry's feature level. */
+  /** An entry that was sent to a follower which may not support the entry's feature level. */
   private record TooNew(long index, int level, BooleanSupplier isStillOlder) {}
 
   private final RaftCore core;
@@ -37,8 +37,8 @@ final class FollowerLags {
   private final Map<NodeId, Place> places = new TreeMap<>();
 
   /**
-   * For each follower, where the requests begin and end that were read from the storage and may be
-   * in flight: end offsets by index.
+   * For each follower, maps entry index to end offset at the boundaries of the requests that were
+   * read from storage and may be in flight.
    */
   private final Map<NodeId, TreeMap<Long, Long>> read = new TreeMap<>();
 
@@ -51,7 +51,7 @@ final class FollowerLags {
     this.damaged = damaged;
   }
 
-  /** Notes where entries are that were read from the storage for a follower. */
+  /** Records the offsets of entries that were read from storage for a follower. */
   void add(Replicator.CatchUp catchUp) {
     LogEntry first = catchUp.entries().get(0);
     LogEntry last = catchUp.entries().get(catchUp.entries().size() - 1);
@@ -65,7 +65,7 @@ final class FollowerLags {
     ends.put(last.index(), last.header().endOffset());
   }
 
-  /** Notes entries that a follower's version may be too old for. */
+  /** Remembers the first sent entry that the follower's version may be too old to decode. */
   void sent(NodeId follower, List<LogEntry> entries, FeatureLevels levels) {
     if (levels.common() == FeatureLevels.OWN) {
       return;
@@ -86,7 +86,7 @@ final class FollowerLags {
     try {
       return entry.featureLevel();
     } catch (MalformedEntryException e) {
-      return FeatureLevels.BASIC; // no update helps with that
+      return FeatureLevels.BASIC; // upgrading the follower would not help
     }
   }
 
@@ -101,7 +101,7 @@ final class FollowerLags {
       return OptionalLong.empty();
     }
     if (match >= applier.appliedIndex()) {
-      // Noted now, since the entry may have left the memory when more is committed.
+      // Record the offset now, since the entry may be evicted by the time more is committed.
       places.put(follower, new Place(applier.appliedIndex(), tail.appliedEndOffset()));
       return OptionalLong.of(0);
     }
@@ -111,7 +111,10 @@ final class FollowerLags {
         : OptionalLong.of(Math.max(0, tail.appliedEndOffset() - place.endOffset()));
   }
 
-  /** Why a follower that answers this leader cannot catch up: its version, or damage here. */
+  /**
+   * Why a reachable follower cannot catch up: its version is too old, or an entry on this node is
+   * corrupt.
+   */
   Optional<String> problem(NodeId follower, long nowNanos) {
     if ((damaged.isEmpty() && tooNew.isEmpty())
         || !core.role().hasHeard(follower, nowNanos - core.config().electionTimeoutNanos())) {
@@ -143,7 +146,8 @@ final class FollowerLags {
       places.put(follower, found);
       return found;
     }
-    return last != null && last.index() < match ? last : null; // it has at least those
+    // The follower has at least the entries up to its last known position.
+    return last != null && last.index() < match ? last : null;
   }
 
   private @Nullable Place find(NodeId follower, long match) {

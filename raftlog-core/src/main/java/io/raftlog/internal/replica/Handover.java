@@ -37,7 +37,7 @@ final class Handover {
     deadlineNanos = nowNanos + 2 * core.config().electionTimeoutNanos();
   }
 
-  /** When the handover ends at the latest. */
+  /** The deadline of the handover. */
   long deadlineNanos() {
     return deadlineNanos;
   }

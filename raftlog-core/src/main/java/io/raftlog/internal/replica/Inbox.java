@@ -17,24 +17,27 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Queues tasks from other threads for a replica's loop. Any thread adds, the loop thread takes.
- * Messages are bounded in bytes: more are dropped, as a network may do.
+ * Queues tasks from other threads for a replica's loop. Any thread may add tasks, and the loop
+ * thread runs them. Messages are bounded in bytes: more are dropped, as a network may do.
  *
- * <p>Messages with a body take long to handle. They can pile up until a leader takes its followers
- * for silent although their answers have arrived. So messages without a body overtake them, except
- * append requests: a heartbeat that arrived before the entries sent ahead of it would be refused.
+ * <p>Messages with a body are slow to handle. They can pile up until a leader considers its
+ * followers unreachable, although their responses have arrived. Messages without a body therefore
+ * overtake them. Append requests are the exception, because a heartbeat that overtook earlier
+ * entries would be rejected.
  */
 final class Inbox implements Executor {
-  /** Most bytes of messages that wait for the loop: 128 MiB, four of the largest frames. */
+  /** The maximum bytes of messages that wait for the loop: 128 MiB, four of the largest frames. */
   static final long MAX_BYTES = 128L << 20;
 
   /**
-   * Most tasks of one round, apart from those in {@link #bulk}: other threads add more all the
-   * time.
+   * The maximum number of urgent tasks per round. Without a limit, other threads could keep a round
+   * from ending.
    */
   static final int MAX_TASKS_OF_A_ROUND = 4096;
 
-  /** Bytes that each message counts for beside its body, and each verdict in it. */
+  /**
+   * The estimated overhead of a message in bytes, excluding its body. Each verdict counts the same.
+   */
   private static final int MESSAGE_BYTES = 256;
 
   /** A task, and the bytes of the message that it holds. */
@@ -48,7 +51,7 @@ final class Inbox implements Executor {
 
   private final AtomicLong bytes = new AtomicLong();
 
-  /** Peers whose lost connection is queued: once is enough. */
+  /** Peers for which a disconnect event is already queued, so that it is not queued twice. */
   private final Set<NodeId> lost = ConcurrentHashMap.newKeySet();
 
   Inbox(Runnable wakeUp) {
@@ -75,7 +78,10 @@ final class Inbox implements Executor {
     }
   }
 
-  /** A task that throws stays queued: the replica stops, and the task then fails its caller. */
+  /**
+   * Runs a queue's first task. A task that throws stays queued, so that it runs again after the
+   * replica has stopped, and can then fail its caller.
+   */
   private void runFirst(Queue<Queued> queue) {
     queue.element().task().run();
     bytes.addAndGet(-queue.remove().bytes());
@@ -125,8 +131,8 @@ final class Inbox implements Executor {
   }
 
   /**
-   * Queues the loss of a peer's connection behind the peer's messages. If they came after it, the
-   * peer would seem to be alive.
+   * Queues a disconnect event behind the peer's messages. If those messages were handled after the
+   * event, the peer would seem to be alive.
    */
   void disconnected(NodeId peer, Runnable handler) {
     if (lost.add(peer)) {

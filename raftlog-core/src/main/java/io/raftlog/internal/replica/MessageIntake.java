@@ -108,14 +108,16 @@ final class MessageIntake {
     }
   }
 
-  /** Keeps the received entries that the core has taken into its log. */
+  /** Adds the received entries that the core has accepted to the in-memory tail. */
   private void keep(long leaderTerm, List<LogEntry> entries) {
     if (core.term() != leaderTerm) {
       return;
     }
     for (LogEntry entry : entries) {
       if (entry.index() <= core.baseIndex()) {
-        continue; // trimmed here, so its term is unknown; the core has taken the entries after it
+        // The entry is trimmed here, so its term is unknown. The core may still have accepted later
+        // entries.
+        continue;
       }
       if (core.termAt(entry.index()) != entry.term()) {
         return;
@@ -130,8 +132,8 @@ final class MessageIntake {
   }
 
   /**
-   * Compares this node's clock with the leader's, by the last entry. Its timestamp is from the
-   * leader's clock only if it is of the leader's own term.
+   * Compares this node's clock with the leader's, using the last entry's timestamp. That timestamp
+   * comes from the leader's clock only if the entry is from the leader's own term.
    */
   private void compareClocks(Envelope envelope, List<LogEntry> entries) {
     if (!entries.isEmpty()) {

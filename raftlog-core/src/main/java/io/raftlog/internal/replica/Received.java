@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A checked message, with its entries, or with its body if that has no entries. */
+/** A validated message, with its parsed entries, or with its raw body if it carries no entries. */
 record Received(Envelope envelope, List<LogEntry> entries, ByteBuffer body) {
   private static final ByteBuffer NO_BODY = ByteBuffer.allocate(0);
 
@@ -27,11 +27,12 @@ record Received(Envelope envelope, List<LogEntry> entries, ByteBuffer body) {
         yield new Received(withEntries(envelope, entries), entries, NO_BODY);
       }
       case FORWARD_REQUEST -> {
-        // A copy: this becomes an entry, and the frame's buffers may be the sender's own.
+        // Copy the body, because it becomes an entry and the frame's buffers may belong to the
+        // sender.
         ByteBuffer joined = joined(body);
         ByteBuffer draft = ByteBuffer.allocate(joined.remaining()).put(joined).flip();
         for (RunCursor run = new RunCursor(draft); run.nextRun(); ) {
-          // Checked here, since the checksum of the new entry would hide earlier damage.
+          // Checked here, since the checksum of the new entry would hide earlier corruption.
           run.checkBodies();
           if (run.isPacked()) {
             throw new MalformedEntryException("a forwarded batch must not contain packed commits");
@@ -42,7 +43,8 @@ record Received(Envelope envelope, List<LogEntry> entries, ByteBuffer body) {
       case REPAIR_RESPONSE -> {
         long prevIndex = ((RepairResponse) message).index() - 1;
         List<LogEntry> copies = parseEntries(prevIndex, 0, message.term(), joined(body));
-        // A copy that a reader would refuse too must not count as a repair, or that would not end.
+        // Validate the copy as a reader would. Storing an unreadable copy would cause endless
+        // repairs.
         copies.forEach(copy -> copy.inflated().checkBody());
         yield new Received(envelope, copies, NO_BODY);
       }

@@ -86,12 +86,14 @@ public final class Replica {
 
   private boolean hasClosed;
 
-  /** Why this replica has stopped, and whether all waiting calls have failed with that. */
+  /**
+   * Why this replica has stopped. {@link #isFailureTold} is set once all waiting calls have failed.
+   */
   private @Nullable Throwable failure;
 
   private boolean isFailureTold;
 
-  /** The time of the present round. */
+  /** The time of the current round. */
   private long roundNanos;
 
   /**
@@ -156,7 +158,8 @@ public final class Replica {
     this.sleepPolicy =
         new SleepPolicy(parts, dispatcher, reading, handover, disks, trimming, repair);
     this.status = new StatusBoard(core, applier, journal, lags, disks, ports, nowNanos);
-    makeRoom(); // before the next log is recovered: replayed entries would add up
+    // Evict replayed entries before the next log is recovered, so that they do not accumulate.
+    makeRoom();
     log.recovered(recovery, applier.view().endOffset());
   }
 
@@ -175,7 +178,7 @@ public final class Replica {
     return trimming.calls();
   }
 
-  /** The positions of the durable subscriptions, as far as this replica knows; any thread. */
+  /** The committed offsets of the durable subscriptions, as known to this replica; any thread. */
   public PositionTable positions() {
     return applier.tables().positions();
   }
@@ -260,15 +263,18 @@ public final class Replica {
     loop.execute(() -> beginClose(roundNanos));
   }
 
-  /** Whether the replica is closed, or has failed and all waiting calls with it. Loop thread. */
+  /**
+   * Whether the replica is closed, or has failed and has failed all waiting calls. Loop thread
+   * only.
+   */
   public boolean isClosed() {
     return hasClosed || isFailureTold;
   }
 
   /**
    * Runs one round: does all the work that is due now. Never blocks. Any failure stops this replica
-   * and fails all waiting calls. Throws only if there is no memory even for that. Then it has to be
-   * called again after a pause, until the replica {@link #isClosed}.
+   * and fails all waiting calls. Throws only if it runs out of memory while doing so. The caller
+   * must then retry after a backoff, until the replica {@link #isClosed}.
    */
   public void doWork(long nowNanos) {
     try {
@@ -317,7 +323,8 @@ public final class Replica {
     dispatcher.dispatch(admission, nowNanos);
     disks.work(admission, nowNanos);
     if (core.hasSuccessor(nowNanos)) {
-      core.handBack(disks::hasRoom, nowNanos); // a full leader would hand over again
+      // Skip full disks, since such a leader would only transfer leadership again.
+      core.handBack(disks::hasRoom, nowNanos);
     }
     reading.ask(nowNanos);
     core.wantCommit(
@@ -336,7 +343,10 @@ public final class Replica {
     }
   }
 
-  /** Frees memory that this log may not keep, or that other logs need more. Loop thread. */
+  /**
+   * Evicts cached data that exceeds this log's limits, or whose memory other logs need. Loop thread
+   * only.
+   */
   public void makeRoom() {
     accumulator.giveBack();
     if (isClosed()) {
@@ -349,8 +359,8 @@ public final class Replica {
   }
 
   private void perform(Effects effects, long nowNanos) {
-    // Messages leave before the write begins, since the way to the followers' disks is longer than
-    // to this node's own. The core holds back messages that depend on a write until it is durable.
+    // Send before starting the local write, because reaching the followers' disks takes longer. The
+    // core holds back messages that depend on a write until that write is durable.
     replicator.perform(effects.sends(), tail);
     Effects.Write write = effects.write();
     if (write != null) {
@@ -369,7 +379,8 @@ public final class Replica {
     }
     log.tellWithheld(core.standing(), nowNanos);
     members.refresh();
-    journal.useLevel(appliedLevel()); // a checkpoint may prove a level that no stored entry has
+    // A checkpoint may show a feature level that no stored entry uses.
+    journal.useLevel(appliedLevel());
     journal.writeLevelIfChanged(ports.storage());
     tenure.refresh(nowNanos);
     status.refresh(nowNanos);
@@ -412,9 +423,11 @@ public final class Replica {
     log.closed(abandoned);
   }
 
-  /** Stops the replica for good. Appends in flight may be in the log; the other nodes go on. */
+  /**
+   * Stops the replica permanently. Appends in flight may be in the log; the other nodes continue.
+   */
   private void fail(Throwable cause) {
-    failure = cause; // first: if memory runs out below, the next round tries again
+    failure = cause; // Set first, so that the next round retries if memory runs out below.
     RaftLogException refusal = failures.failed(RaftLogException.Fate.NOT_APPENDED, cause);
     refuse(LogStatus.Role.FAILED, refusal, Optional.of(AppendFailures.reason(cause)));
     pending.failAll(
@@ -425,7 +438,10 @@ public final class Replica {
     log.failed(cause);
   }
 
-  /** Refuses new calls, then shows that in the status. Waiting appends fail after that. */
+  /**
+   * Rejects new calls, and then publishes the new status. The caller fails waiting appends
+   * afterwards.
+   */
   private void refuse(LogStatus.Role role, RaftLogException refusal, Optional<String> why) {
     accumulator.close(refusal);
     reading.close(refusal);
@@ -434,9 +450,9 @@ public final class Replica {
   }
 
   /**
-   * When {@link #doWork} has to be called although nothing happens.
+   * Returns when {@link #doWork} must next be called if no event arrives earlier.
    *
-   * @return steady clock
+   * @return monotonic clock
    */
   public long nextDeadlineNanos(long nowNanos) {
     if (isClosed()) {

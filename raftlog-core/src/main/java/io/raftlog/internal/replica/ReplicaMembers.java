@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows a replica's members to other threads, and takes their plans to its core. Any thread, but
- * for {@link #refresh}.
+ * Publishes a replica's members to other threads, and passes their membership plans to its core.
+ * Any thread, except for {@link #refresh}.
  */
 public final class ReplicaMembers {
   final FeatureLevels levels = new FeatureLevels();
@@ -40,7 +40,7 @@ public final class ReplicaMembers {
     refresh();
   }
 
-  /** Follows the core; once a round, on the loop thread. */
+  /** Publishes the core's current members. Called once per round, on the loop thread. */
   @SuppressWarnings("ReferenceEquality") // a change always makes a new object
   void refresh() {
     if (peers != core.peers() || isPlanned != core.isPlanned()) {
@@ -75,7 +75,9 @@ public final class ReplicaMembers {
     return hasHeardOfFormation;
   }
 
-  /** Sets a task that runs when a membership with a plan version is committed. It never blocks. */
+  /**
+   * Sets a task to run when a membership with a plan version is committed. The task must not block.
+   */
   public void onPlanCommitted(Runnable task) {
     listener = task;
   }

@@ -126,7 +126,8 @@ final class Replicator implements MessageSender {
     } catch (OutOfMemoryError e) {
       // As if the message was lost: the core sends it again.
     } catch (Throwable e) {
-      // The core sends the probe again, so the follower waits for a repair or a trim.
+      // The core resends the probe, so the follower receives entries again after a repair or a
+      // trim.
       Consumer<Throwable> giveUp = LogEntry.isDamage(e) ? cause -> {} : loop::fail;
       loop.readFailed(new FailedRead(fromIndex, e, () -> {}, giveUp, copy -> sendCopy(send, copy)));
     }

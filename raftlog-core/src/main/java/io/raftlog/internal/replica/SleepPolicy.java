@@ -12,7 +12,10 @@ import io.raftlog.internal.replica.read.WaitingReads;
 import io.raftlog.internal.replica.trim.Trimming;
 import io.raftlog.internal.support.Nanos;
 
-/** Tells the loop when a replica has to run, and whether it may sleep. Owned by the loop thread. */
+/**
+ * Tells the event loop when a replica must run, and whether it may <i>sleep</i>: stay suspended
+ * while node-level heartbeats replace its own. Owned by the loop thread.
+ */
 public final class SleepPolicy {
   /** A sleeping replica runs at least once in this many election timeouts: a minute by default. */
   private static final int LONGEST_SLEEP_TIMEOUTS = 120;
@@ -56,14 +59,14 @@ public final class SleepPolicy {
         handover.hasBegun() ? Nanos.earlier(next, handover.deadlineNanos()) : next);
   }
 
-  /** Whether the replica runs, and all members understand heartbeats between nodes. */
+  /** Whether the replica is running, and all members support node-level heartbeats. */
   public boolean usesNodeHeartbeats() {
     return parts.loop().isRunning().getAsBoolean()
         && !handover.hasBegun()
         && parts.levels().common() >= FeatureLevels.MEMBERS;
   }
 
-  /** Whether this log's heartbeats would carry no news from this replica. */
+  /** Whether this replica is idle, so that its heartbeats would carry no new information. */
   public boolean isSettled(long nowNanos) {
     return quiescence.isSettled()
         && !core.hasSuccessor(nowNanos)
@@ -76,7 +79,10 @@ public final class SleepPolicy {
     return quiescence.vouch(peer, heardNanos, confirmedNanos, coveredNanos);
   }
 
-  /** How long a settled replica may sleep while its peers are vouched for; 0 for not at all. */
+  /**
+   * How long an idle replica may sleep while node-level heartbeats cover its peers; 0 if it must
+   * stay awake.
+   */
   public long longestSleepNanos(long nowNanos) {
     if (handover.hasAppends()
         || reading.awaitsConfirmation()
@@ -92,7 +98,7 @@ public final class SleepPolicy {
     return Math.max(0, reading.nextDeadlineNanos(nowNanos + nanos) - nowNanos);
   }
 
-  /** Whether the replica runs without a leader, and no call waits for a timer of it. */
+  /** Whether the replica is running without a leader, and no pending call depends on its timers. */
   public boolean awaitsOnlyAnElection() {
     return core.role().leader() == null
         && parts.loop().isRunning().getAsBoolean()
@@ -103,18 +109,20 @@ public final class SleepPolicy {
         && !parts.applier().machine().awaitsCommits();
   }
 
-  /** Ends a sleep, during which the node has run for this long. */
+  /**
+   * Adjusts the replica's clocks after it has slept for {@code nanos} while the node was running.
+   */
   public void slept(long nanos) {
     parts.tail().slept(nanos);
     disks.slept(nanos);
   }
 
-  /** Updates the disk in the status. Returns whether it is full. */
+  /** Refreshes the disk space shown in the status. Returns whether the disk is full. */
   public boolean measureDisk() {
     try {
       return disks.measure();
     } catch (Throwable e) {
-      parts.loop().fail(e); // as in a round: the other logs go on
+      parts.loop().fail(e); // Stop only this replica, as a failure in a loop round would.
       return false;
     }
   }

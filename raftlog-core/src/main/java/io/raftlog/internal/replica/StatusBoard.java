@@ -37,7 +37,7 @@ final class StatusBoard {
   private final Member self;
   private List<NodeId> others = List.of();
 
-  /** What the leader knows of the others, refreshed every half heartbeat interval. */
+  /** The status of the other members. A leader refreshes it every half heartbeat interval. */
   private List<PeerStatus> peers = List.of();
 
   private long peersNanos;
@@ -65,14 +65,13 @@ final class StatusBoard {
   }
 
   /**
-   * The status of the last round of the loop, with the present offsets and the present state of the
-   * connections; any thread.
+   * The status from the last loop round, with current offsets and connection states; any thread.
    */
   LogStatus current() {
     LogStatus last = current;
-    CommittedRange view = applier.view(); // readers see it before the round ends
+    CommittedRange view = applier.view(); // Readers can see new offsets before the round ends.
     Map<NodeId, PeerConnection> known = connections.get();
-    Optional<DiskSpace> disk = disks.space(); // it changes while the replica sleeps
+    Optional<DiskSpace> disk = disks.space(); // Disk space changes even while the replica sleeps.
     return new LogStatus(
         last.role(),
         last.term(),
@@ -128,9 +127,9 @@ final class StatusBoard {
   }
 
   /**
-   * Takes the status of this round. No leader is shown before the log's first entry is committed: a
-   * leader in the status means that there is a majority, but until then the loss of any node keeps
-   * the cluster from being formed.
+   * Builds this round's status. It shows no leader until the log's first entry is committed. A
+   * leader in the status implies that a majority is enough, but until then the loss of any one node
+   * blocks the bootstrap.
    */
   private LogStatus snapshot(long nowNanos) {
     CommittedRange view = applier.view();
@@ -167,10 +166,10 @@ final class StatusBoard {
   }
 
   /**
-   * Whether this node counts as a voter of a membership. The status asks this of the membership in
-   * force and of the last committed one. So a node that is being re-admitted is shown as voting
-   * only when the new voters alone are committed: before that, the loss of one other node may keep
-   * the rest from electing a leader.
+   * Whether this node counts as a voter of a membership. The status checks both the current and the
+   * last committed membership, so a node that is being readmitted is shown as voting only once the
+   * joint consensus has ended. Before that, the loss of one other node may keep the rest from
+   * electing a leader.
    */
   private boolean isVoting(@Nullable Membership membership) {
     return membership != null && membership.counts(self);
@@ -189,7 +188,8 @@ final class StatusBoard {
                   id ->
                       new PeerStatus(
                           id, true, followerLags.problem(id, nowNanos), followerLags.of(id)))
-              .collect(toUnmodifiableList()); // each status would copy the result of toList()
+              // Not toList(), whose result every LogStatus would copy.
+              .collect(toUnmodifiableList());
     }
   }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * The tasks that the loop runs when a replica's status has changed. Any thread adds and removes.
+ * The tasks that the loop runs when a replica's status changes. Any thread may add or remove tasks.
  */
 public final class StatusListeners {
   private final List<Runnable> tasks = new CopyOnWriteArrayList<>();
@@ -19,7 +19,7 @@ public final class StatusListeners {
         || before.isReady() != after.isReady();
   }
 
-  /** Adds a task that never blocks. */
+  /** Adds a task, which must not block. */
   public void add(Runnable task) {
     tasks.add(task);
   }

@@ -23,19 +23,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides, as the leader, which appends get into the log, one {@link AdmissionBatch} at a time, and
- * answers the nodes that sent them. It exists while this replica leads one term. Owned by the loop
- * thread.
+ * The leader's check of incoming appends. Decides which appends enter the log, one {@link
+ * AdmissionBatch} at a time, and responds to the nodes that sent them. Each instance lives for one
+ * term of leadership. Owned by the loop thread.
  *
- * <p>An append that is in the log already, committed or not, is left out: its node sees the entry
- * when it is committed. An append that must be refused is parked until a quorum has confirmed that
- * this replica still leads. Then it is checked again, since the missing append may have arrived
- * meanwhile. A producer is reported as unknown only when the committed tables do not know it
- * either. Otherwise a caller that begins again with 0 would get the result of its earlier records.
+ * <p>An append that is already in the log, committed or not, is dropped; its node sees the original
+ * entry once that is committed. An append that must be rejected is first <i>parked</i>: held until
+ * a quorum has confirmed that this replica is still the leader. It is then checked again, since a
+ * missing earlier append may have arrived meanwhile. A producer is reported as unknown only when
+ * the committed tables do not know it either. Otherwise a caller that restarts at sequence 0 would
+ * get the results of its earlier records.
  */
 public final class Admission {
   /**
-   * The node and the request that brought appends; verdicts go back there.
+   * The node and request from which appends came, and to which the verdicts are sent.
    *
    * @param appliedIndex the last entry that the node had applied, so it knows the outcomes up to
    *     there
@@ -43,12 +44,12 @@ public final class Admission {
   public record Origin(NodeId node, long session, long requestId, long appliedIndex) {}
 
   /**
-   * The answer to a batch.
+   * The leader's response to a batch.
    *
    * @param accepted false when the whole batch has to be sent again
-   * @param complete false when appends were parked; the complete answer follows when a quorum has
+   * @param complete false when appends were parked; the complete response follows once a quorum has
    *     confirmed this leader
-   * @param verdicts on the appends that were not simply appended
+   * @param verdicts the verdicts on the appends that were duplicates or were rejected
    */
   public record Answer(boolean accepted, boolean complete, List<Verdict> verdicts) {
     static final Answer SEND_AGAIN = new Answer(false, true, List.of());
@@ -66,7 +67,10 @@ public final class Admission {
   private final long maxParkedBytes;
   private final Map<Long, Parked> parked = new HashMap<>();
 
-  /** Parked until all entries are committed that were in the log at that time. */
+  /**
+   * Parked appends that wait for the commit of all entries that were in the log when they were
+   * parked.
+   */
   private final ArrayDeque<Parked> awaitingCommit = new ArrayDeque<>();
 
   private long parkedBytes;
@@ -78,7 +82,7 @@ public final class Admission {
   private boolean takesRecords = true;
 
   /**
-   * Makes the admission of a new term.
+   * Creates the admission for a new term.
    *
    * @param tables a copy of the committed tables that includes the uncommitted entries; owned by
    *     this object from now on
@@ -123,8 +127,8 @@ public final class Admission {
   }
 
   /**
-   * Appends the precedence of registered producers in an entry of its own. That waits until it is
-   * needed, because older versions cannot read the log afterwards.
+   * Appends an entry that makes the producer table evict unregistered producers first. It is
+   * written only when needed, because older versions cannot read the log afterwards.
    */
   private void append(ControlRun.Precedence run) {
     LogEntry entry = tail.single(run, core.nextIndex(), core.term());
@@ -141,20 +145,20 @@ public final class Admission {
   }
 
   /**
-   * Appends the records and control runs of a batch that are next.
+   * Appends the records and control runs of a batch that pass the sequence checks.
    *
-   * @param draft an entry whose header is empty. If all of it is next, the draft itself becomes the
-   *     entry, so its records must not change any more
+   * @param draft an entry with an empty header. If all its runs are accepted, the draft itself
+   *     becomes the entry, so its records must not change afterwards
    */
   Answer admit(ByteBuffer draft, Origin origin) {
     return decide(draft, origin, new ArrayList<>(), false);
   }
 
   /**
-   * Checks parked appends again, and refuses them for good if it must: a quorum has confirmed that
-   * this replica led when the read was requested.
+   * Checks parked appends again, now that a quorum has confirmed this leader, and rejects the ones
+   * that still fail.
    *
-   * @return the answer and the origin of the appends, or null if none were parked under this id
+   * @return the response and the origin of the appends, or null if none were parked under this id
    */
   public @Nullable Confirmed confirmed(long readId) {
     Parked waiting = parked.remove(readId);
@@ -168,12 +172,12 @@ public final class Admission {
     return new Confirmed(waiting.origin(), answer);
   }
 
-  /** The answer to appends that were parked, and their sender. */
+  /** The response to parked appends, and their sender. */
   public record Confirmed(Origin origin, Answer answer) {}
 
   /**
-   * Whether appends of a node would be accepted now. Half of the bytes that may be uncommitted is
-   * for this node's own appends, half for forwarded ones, so that neither keeps the other out.
+   * Whether there is capacity for appends from a node. Half of the limit on uncommitted bytes is
+   * for this node's own appends and half for forwarded appends, so that neither starves the other.
    */
   boolean hasRoom(NodeId node) {
     for (Extent first = ownUncommitted.peek();
@@ -192,7 +196,7 @@ public final class Admission {
 
   /**
    * Whether the last entry with this node's own appends is neither durable here nor committed.
-   * Forwarded appends do not count, since some of them may always be under way.
+   * Forwarded appends do not count, since some of them may always be in progress.
    */
   boolean isOwnUnderWay() {
     Extent last = ownUncommitted.peekLast();
@@ -200,8 +204,9 @@ public final class Admission {
   }
 
   /**
-   * Sets whether the disks have room for records. Without room, a batch with records has to be sent
-   * again: it was in flight before its node began to refuse, or comes from an older version.
+   * Sets whether the disks have space for records. If not, the sender is told to resend any batch
+   * with records. Such a batch was either in flight before its node began to reject appends, or
+   * comes from an older version.
    */
   public void takeRecords(boolean takes) {
     takesRecords = takes;
@@ -216,7 +221,10 @@ public final class Admission {
     return false;
   }
 
-  /** Appends what is next. An append that must be refused is parked, unless {@code forGood}. */
+  /**
+   * Appends the runs that pass the checks. The others are rejected if {@code forGood} is true, and
+   * parked otherwise.
+   */
   private Answer decide(ByteBuffer draft, Origin origin, List<Verdict> verdicts, boolean forGood) {
     if (!hasRoom(origin.node()) || (!takesRecords && hasRecords(draft))) {
       return Answer.SEND_AGAIN;
@@ -248,7 +256,8 @@ public final class Admission {
     if (toPark == null) {
       return new Answer(true, true, verdicts);
     }
-    // If there is no room to park them, the origin sends all again, and finds what was appended.
+    // If they cannot be parked, the origin resends the whole batch, and finds the accepted part in
+    // the log.
     return park(toPark, origin, verdicts, batch.isTooEarly())
         ? new Answer(true, false, verdicts)
         : Answer.SEND_AGAIN;
@@ -261,10 +270,10 @@ public final class Admission {
       return false;
     }
     parkedBytes += refused.length();
-    // This node gets its verdicts at once. Another node gets one answer, when that is complete.
+    // This node gets its verdicts immediately. Another node gets them all in one final response.
     List<Verdict> unsent = origin.node().equals(core.config().self()) ? List.of() : verdicts;
     Parked waiting = new Parked(origin, refused.finish(), unsent, core.nextIndex() - 1);
-    // In the order of arrival: the decision on one batch may make another one next.
+    // Keep arrival order, because accepting one batch may close the sequence gap before another.
     if (untilCommitted || !awaitingCommit.isEmpty()) {
       awaitingCommit.add(waiting);
     } else {
@@ -280,8 +289,8 @@ public final class Admission {
   }
 
   /**
-   * Asks for the confirmation of parked appends that waited for entries which are committed by now.
-   * The committed tables must include those entries.
+   * Requests leader confirmation for the parked appends whose awaited entries are now committed.
+   * The committed tables must already include those entries.
    */
   void commitAdvanced() {
     while (!awaitingCommit.isEmpty() && awaitingCommit.peek().afterIndex() <= core.commitIndex()) {

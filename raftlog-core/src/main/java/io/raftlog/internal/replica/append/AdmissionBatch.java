@@ -19,8 +19,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one batch into an entry: checks each append against the leader's tables, and accepts it or
- * leaves it out. Used once, by {@link Admission}. Owned by the loop thread.
+ * Turns one batch into an entry: checks each append against the leader's tables, and accepts or
+ * drops it. Used once, by {@link Admission}. Owned by the loop thread.
  */
 final class AdmissionBatch {
   private final RaftCore core;
@@ -46,7 +46,7 @@ final class AdmissionBatch {
   private int takenRecords;
   private boolean tookAny;
 
-  /** End of the first part of the draft, of which all was accepted. */
+  /** The end of the draft's prefix in which every run was accepted. */
   private int takenTo = EntryLayout.HEADER_BYTES;
 
   /**
@@ -55,9 +55,9 @@ final class AdmissionBatch {
    * @param tables the committed tables with all of this leader's entries; accepted appends are
    *     added
    * @param draft an entry whose header is empty
-   * @param verdicts gets the verdicts on appends that are not simply accepted
+   * @param verdicts receives the verdicts on duplicate and rejected appends
    * @param mayRefuse whether a quorum has confirmed this leader since the draft was first checked;
-   *     if not, appends that must be refused are to be parked
+   *     if not, appends that must be rejected are to be parked
    */
   AdmissionBatch(
       RaftCore core,
@@ -98,12 +98,15 @@ final class AdmissionBatch {
     return tookAny ? entry() : null;
   }
 
-  /** The appends to park, because they cannot be refused yet; null if there are none. */
+  /** The appends to park, because they cannot be rejected yet; null if there are none. */
   @Nullable EntryDraft toPark() {
     return toPark;
   }
 
-  /** Whether an append is to be parked whose producer the committed tables still know. */
+  /**
+   * Whether a parked append's producer is gone from the leader's tables, but still in the committed
+   * tables.
+   */
   boolean isTooEarly() {
     return tooEarly;
   }
@@ -113,15 +116,15 @@ final class AdmissionBatch {
     return originLags;
   }
 
-  /** Whether a producer has expired at the present log time, which no entry has recorded yet. */
+  /** Whether a producer has expired at the current log time, which no entry has recorded yet. */
   boolean needsTime() {
     return needsTime;
   }
 
   /**
-   * Accepts a control run that has no outcome yet. Any other is left out without a verdict: its
-   * origin sees the run that came first when that is committed, and so do all clients that it
-   * fences.
+   * Accepts a control run that has no outcome yet, and drops any other without a verdict. No
+   * verdict is needed, because the origin and all fenced clients see the winning run once it is
+   * committed.
    */
   private void takeControl(RunCursor run) {
     ControlRun control = run.control();
@@ -183,7 +186,7 @@ final class AdmissionBatch {
         }
       }
       case FENCED -> {
-        // Left out without a verdict, like a control run.
+        // Dropped without a verdict: the origin sees the newer registration in the log.
       }
       case DUPLICATE, REUSED -> verdicts.add(Verdict.duplicate(producer, sequence, count));
       case GAP, UNKNOWN_PRODUCER -> {
@@ -233,9 +236,9 @@ final class AdmissionBatch {
   }
 
   /**
-   * Whether an append that is next may be in the log already, from before its producer was removed
-   * from the tables, and its origin has not applied that entry yet. With a registration it cannot,
-   * since a producer that returns gets a new one.
+   * Whether an append with the expected sequence could still be a duplicate: its producer may have
+   * been evicted by an entry that the origin has not applied yet. That is impossible for a
+   * registered producer, which gets a new registration when it returns.
    */
   private boolean mayBeAgain(RunCursor run) {
     return run.registration() == 0 && wasForgottenSinceSent(run.producer());
@@ -250,8 +253,8 @@ final class AdmissionBatch {
   }
 
   /**
-   * Makes the origin send the append again, until it has applied the producer's removal. If it has
-   * found the append in the log by then, it does not send it any more.
+   * Makes the origin resend the append until it has applied the producer's removal. If the origin
+   * has found the append in the log by then, it stops resending.
    */
   private void mustComeAgain() {
     originLags = true;
@@ -259,7 +262,7 @@ final class AdmissionBatch {
   }
 
   /**
-   * Whether a producer has expired at the log time of the next entry. That entry must then be made,
+   * Whether a producer expires at the log time of the next entry. That entry must then be written,
    * or no node would ever apply the expiry.
    */
   private boolean forgetsByTimeAlone() {
@@ -267,11 +270,12 @@ final class AdmissionBatch {
   }
 
   /**
-   * Makes the verdict on a refused append. The expected sequence is from the committed table, since
-   * callers take everything before it as committed. With the leader's own table this could happen:
-   * (1) 0 to 3 are in this leader's log, not committed, since the disk hangs; (2) 5 is refused, and
-   * 4 expected; (3) the caller resends from 4 and drops 0 to 3; (4) the disk fails, and 0 to 3 are
-   * lost. Resending records that are about to be committed does no harm.
+   * Creates the verdict for a rejected append. The expected sequence is from the committed table,
+   * since callers assume that all earlier sequences are committed. With the leader's own table this
+   * could happen: (1) sequences 0 to 3 are in this leader's log, not committed, since the disk
+   * hangs; (2) 5 is rejected with 4 as the expected sequence; (3) the caller resends from 4 and
+   * drops 0 to 3; (4) the disk fails, and 0 to 3 are lost. Resending records that are about to be
+   * committed does no harm.
    */
   private Verdict refusal(Check.Kind kind, ProducerId producer, long sequence, int count) {
     long commitIndex = core.commitIndex();

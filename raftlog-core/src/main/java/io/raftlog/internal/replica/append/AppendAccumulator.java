@@ -32,14 +32,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the callers' appends until the loop takes them as batches. Any thread adds, the loop thread
- * takes; a lock is held while an append is copied. Limits the appends that have no outcome yet,
- * wherever they are: their number and bytes for this log, and their bytes for all logs of the node.
+ * Collects the callers' appends until the loop takes them as batches. Any thread may add an append,
+ * which is copied under a lock. Also limits the appends in flight, from the call until the outcome:
+ * by number and bytes for this log, and by bytes for all logs of the node.
  */
 public final class AppendAccumulator {
   /**
-   * A batch of this many bytes does not wait for the one before it. It would hardly get cheaper by
-   * growing, and the network, the disks and the callers can then work on different batches.
+   * A batch of this size is sent without waiting for the previous batch. Growing further would save
+   * little, and sending it lets the network, the disks and the callers work on different batches in
+   * parallel.
    */
   private static final int LARGE_BATCH_BYTES = 128 << 10;
 
@@ -57,15 +58,17 @@ public final class AppendAccumulator {
   private volatile boolean isReserveUsedUp;
   private volatile Supplier<List<NodeId>> olderMembers = List::of;
 
-  /** Guarded by the lock; the last one is open. */
+  /** Guarded by the lock. Only the last batch accepts more appends. */
   private final ArrayDeque<AppendBatch> batches = new ArrayDeque<>();
 
-  /** Changed under the lock; why no appends are accepted any more. */
+  /**
+   * The exception for new appends once the accumulator is closed, or null. Changed under the lock.
+   */
   private volatile @Nullable RaftLogException closed;
 
   /**
-   * Buffers of earlier batches, reused by the next: one array is filled while the other one is
-   * taken and copied. At most {@link AppendBatch#MAX_KEPT_ROOM_BYTES} long.
+   * Buffers of earlier batches, kept for reuse: one is filled while the other is copied. Each is at
+   * most {@link AppendBatch#MAX_KEPT_ROOM_BYTES} long.
    */
   private final Queue<byte[]> spareRooms = new ArrayBlockingQueue<>(2);
 
@@ -97,7 +100,7 @@ public final class AppendAccumulator {
   /**
    * Copies records into a batch.
    *
-   * @return why they are refused; null if the caller will get an outcome
+   * @return the reason for rejecting the records, or null if {@code caller} will receive an outcome
    */
   public @Nullable RaftLogException tryAppend(
       ProducerId producer,
@@ -126,7 +129,7 @@ public final class AppendAccumulator {
     return refusal;
   }
 
-  /** Appends a control run; it does not get into the log if another one has come first. */
+  /** Appends a control run. It does not enter the log if a conflicting run gets there first. */
   public CompletableFuture<ControlOutcome> append(ControlRun run) {
     BackpressureException refused = run.kind() == RunKind.RESULTS ? refusalOfResults() : null;
     if (refused != null) {
@@ -148,7 +151,10 @@ public final class AppendAccumulator {
             .formatted(config.logId(), full));
   }
 
-  /** A state machine's own records may use the reserve: only a snapshot lets its log be trimmed. */
+  /**
+   * Returns why internal records are rejected now, or null. A state machine's internal records may
+   * use the disk reserve, because its log can be trimmed only after a snapshot.
+   */
   private @Nullable BackpressureException refusalOfInternalRecords() {
     List<NodeId> full = fullDisks;
     if (full.isEmpty() || !isReserveUsedUp || closed != null) {
@@ -159,7 +165,10 @@ public final class AppendAccumulator {
             .formatted(config.logId(), full));
   }
 
-  /** Why a position with records is refused now, whatever its size; null if it is not. */
+  /**
+   * Returns why an offset commit with result records is rejected now, regardless of its size, or
+   * null.
+   */
   public @Nullable BackpressureException refusalOfResults() {
     List<NodeId> older = olderMembers.get();
     if (older.isEmpty() || closed != null) {
@@ -170,7 +179,7 @@ public final class AppendAccumulator {
             .formatted(config.logId(), older));
   }
 
-  /** Refuses the log's first position with records until all members can parse it. */
+  /** Rejects the log's first offset commit with result records until all members can parse it. */
   public void guardResults(FeatureLevels levels, ReplicatedTables committed) {
     olderMembers =
         () ->
@@ -212,7 +221,7 @@ public final class AppendAccumulator {
     return null;
   }
 
-  /** Whether waiting appends of this many bytes are sent without growing further. */
+  /** Whether a batch of this size is sent without waiting for more appends. */
   boolean isLarge(long bytes) {
     return bytes >= Math.min(LARGE_BATCH_BYTES, config.maxBatchBytes());
   }
@@ -258,7 +267,7 @@ public final class AppendAccumulator {
     onRelease.run();
   }
 
-  /** Sets a task to run each time an append has got its outcome, so that others may fit. */
+  /** Sets a task to run whenever an append completes and so frees capacity. */
   public void onRelease(Runnable task) {
     onRelease = task;
   }
@@ -268,7 +277,7 @@ public final class AppendAccumulator {
     inFlightAppends.decrementAndGet();
   }
 
-  /** Gives back the memory that this log does not need. Loop thread only. */
+  /** Releases the memory that this log does not need. Loop thread only. */
   public void giveBack() {
     share.giveBack(inFlightBytes);
     if (inFlightBytes.get() > 0) {
@@ -278,7 +287,7 @@ public final class AppendAccumulator {
     }
   }
 
-  /** Sets the port to the log's observers; null if there are none. */
+  /** Sets the probe that reports to the log's observers; null if there are none. */
   public void observe(@Nullable Probe newProbe) {
     probe = newProbe;
   }
@@ -303,7 +312,10 @@ public final class AppendAccumulator {
     return inFlightBytes.get();
   }
 
-  /** Whether only offset commits are waiting that may wait for another append. */
+  /**
+   * Whether the waiting batches hold only offset commits that may be delayed until another append
+   * arrives.
+   */
   boolean isDeferrable() {
     return isDeferrable;
   }
@@ -314,8 +326,9 @@ public final class AppendAccumulator {
   }
 
   /**
-   * Hands over waiting batches, oldest first: at least one, and no more once they have {@code
-   * enoughBytes}. If some are left, the loop is woken again. No batch is lost if memory runs out.
+   * Moves waiting batches into {@code taken}, oldest first: at least one, and then more until they
+   * total {@code enoughBytes}. Wakes the loop again if batches remain. No batch is lost if memory
+   * runs out.
    */
   void takeInto(Collection<AppendBatch> taken, long enoughBytes) {
     if (openBytes == 0) {
@@ -343,7 +356,7 @@ public final class AppendAccumulator {
   }
 
   /**
-   * Refuses records because of these members' disks; takes them again if there are none.
+   * Rejects records because the given members' disks are full. An empty list accepts records again.
    *
    * @param internalToo whether the internal records of a state machine are refused too
    */
@@ -352,7 +365,7 @@ public final class AppendAccumulator {
     fullDisks = full;
   }
 
-  /** Refuses all appends from now on. */
+  /** Rejects all appends from now on. */
   public void close(RaftLogException why) {
     lock.lock();
     try {

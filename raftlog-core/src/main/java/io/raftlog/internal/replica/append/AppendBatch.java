@@ -15,12 +15,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class AppendBatch {
   /**
-   * Longest buffer that is kept for another batch, since an idle log holds on to it: 2 MiB, the
-   * largest batch by default.
+   * The largest buffer that is kept for reuse: 2 MiB, the default maximum batch size. It is limited
+   * because an idle log keeps its buffers.
    */
   static final int MAX_KEPT_ROOM_BYTES = 2 << 20;
 
-  /** Most appends in a batch: many small ones cost the loop as much as a few large ones. */
+  /**
+   * The maximum number of appends in a batch. Many small appends cost the loop as much as a few
+   * large ones.
+   */
   static final int MAX_APPENDS = 4096;
 
   private final EntryDraft draft;
@@ -63,8 +66,8 @@ final class AppendBatch {
   }
 
   /**
-   * Allocates all the memory that an append needs, before it is encoded. What is in the draft will
-   * be appended, so from then on the caller must not get an {@code OutOfMemoryError}.
+   * Allocates all the memory that an append needs before it is encoded. Anything in the draft will
+   * be appended, so the caller must not get an {@code OutOfMemoryError} after encoding.
    */
   private void prepare(PendingAppend append) {
     draft.reserve(append.reservedBytes);
@@ -72,7 +75,7 @@ final class AppendBatch {
     reservedBytes += append.reservedBytes;
   }
 
-  /** Whether the next append belongs into another batch. */
+  /** Whether this batch has reached {@link #MAX_APPENDS}. */
   boolean isFull() {
     return appends.size() >= MAX_APPENDS;
   }

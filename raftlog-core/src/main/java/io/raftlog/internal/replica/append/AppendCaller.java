@@ -8,11 +8,14 @@ import io.raftlog.internal.format.entry.RecordBodies;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Gets the outcome of one append of records, on the callback executor. */
+/** Receives the outcome of one append of records, on the callback executor. */
 public interface AppendCaller {
   void succeeded(AppendResult result);
 
-  /** The supplier copies the append's records out of their batch; any thread may use it. */
+  /**
+   * Reports a failed append. Any thread may call {@code records} to copy its records out of their
+   * batch.
+   */
   void failed(RaftLogException cause, Supplier<RecordBodies> records);
 
   /** Called instead of {@link #failed} when a member denies a client's append. */

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Decides which of this node's appends go to the leader, and when. A {@link LocalRoute} or a {@link
  * RemoteRoute} takes them there. Owned by the loop thread.
  *
- * <p>Lost messages do no harm. When the leader changes, an answer is missing, or an append has
- * overtaken an earlier one of its producer, all appends without an outcome are sent again in order.
- * The leader recognises those that are in the log already.
+ * <p>Lost messages do no harm. When the leader changes, a response is missing, or an append has
+ * overtaken an earlier append of its producer, all pending appends are resent in order. The leader
+ * deduplicates the ones that are already in the log.
  */
 public final class AppendDispatcher {
   /** How long periodic offset commits wait to share an entry, and its fsync, with other writes. */
@@ -40,7 +40,7 @@ public final class AppendDispatcher {
   private long session;
   private long lastRequestId;
 
-  /** Since when the open batch waits for the one before it. */
+  /** When the open batch began to wait for the previous batch. */
   private long growingSinceNanos;
 
   private long growingLimitNanos;
@@ -95,9 +95,10 @@ public final class AppendDispatcher {
   }
 
   /**
-   * Whether the waiting appends should wait longer and become a larger batch. A small batch does
-   * while the last one is under way, but for a heartbeat interval at most: a disk may hang, and
-   * appends have deadlines. Periodic offset commits wait briefly even if no batch is under way.
+   * Whether to delay the waiting appends so that they form a larger batch. A small batch waits
+   * while the previous batch is in flight, but at most for a heartbeat interval, because a disk may
+   * hang and appends have deadlines. Periodic offset commits wait briefly even if no batch is in
+   * flight.
    */
   private boolean mayGrow(long nowNanos) {
     boolean busy = route != null && (route.isBusy() || (isCrowded && !pending.isEmpty()));
@@ -113,14 +114,17 @@ public final class AppendDispatcher {
   }
 
   /**
-   * Sets whether many logs wait for this node's loop. Fewer entries then shorten the wait of all,
-   * so a batch counts as under way until it is committed.
+   * Sets whether many logs are waiting for this node's event loop. Fewer, larger entries then
+   * reduce the latency of all logs, so a batch counts as in flight until it is committed.
    */
   public void setCrowded(boolean crowded) {
     isCrowded = crowded;
   }
 
-  /** Sends new batches as they were encoded if they are next. Encodes all other appends anew. */
+  /**
+   * Sends new batches in their existing encoding if no earlier append is unsent. Re-encodes all
+   * other unsent appends.
+   */
   private void sendAll(Route to, List<AppendBatch> batches, long nowNanos) {
     for (AppendBatch batch : batches) {
       if (!to.isProbing() && to.maySend() && pending.sendAsTheyAre(batch.appends())) {
@@ -139,7 +143,8 @@ public final class AppendDispatcher {
       }
     }
     if (enough <= 0) {
-      wakeUp.run(); // first another round of the loop, so that a leader's heartbeats are not late
+      // Continue in the next loop round, so that a leader's heartbeats are not delayed.
+      wakeUp.run();
     }
   }
 
@@ -151,7 +156,7 @@ public final class AppendDispatcher {
     to.send(draft, appends, lastRequestId, nowNanos);
   }
 
-  /** Handles the leader's answer to a request that this node has forwarded. */
+  /** Handles the leader's response to a request that this node has forwarded. */
   public void onResponse(NodeId from, ForwardResponse response, long nowNanos) {
     if (route instanceof RemoteRoute remote && response.term() == sentTerm && from.equals(sentTo)) {
       remote.onResponse(response, nowNanos);
@@ -166,7 +171,7 @@ public final class AppendDispatcher {
     }
   }
 
-  /** When {@link #dispatch} has to be called again although nothing happens. */
+  /** Returns when {@link #dispatch} must next be called if no event arrives earlier. */
   public long nextDeadlineNanos(long nowNanos) {
     long next =
         growing

@@ -19,7 +19,7 @@ import io.raftlog.internal.replica.tables.Check;
 import java.util.List;
 
 /**
- * Makes the exceptions for the callers of one log. They say why a call failed, and whether its
+ * Creates the exceptions for the callers of one log. They say why a call failed, and whether its
  * append is in the log.
  */
 public final class AppendFailures {
@@ -31,7 +31,7 @@ public final class AppendFailures {
     this.members = members;
   }
 
-  /** The leader has refused the append. */
+  /** The leader has rejected the append. */
   RaftLogException refused(PendingAppend append, Verdict verdict) {
     String producer = append.subject.toString();
     long sequence = append.span().firstSequence();
@@ -40,13 +40,13 @@ public final class AppendFailures {
           new SequenceGapException(
               producer, sequence, append.span().count(), verdict.expectedSequence());
       case UNKNOWN_PRODUCER ->
-          // An earlier attempt may have got it into the log before the producer was evicted.
+          // An earlier attempt may have reached the log before the producer was evicted.
           append.attempts > 1 ? unknown(append) : new UnknownProducerException(producer, sequence);
       case DUPLICATE -> throw new IllegalArgumentException("a duplicate is not a refusal");
     };
   }
 
-  /** Other records are in the log under the append's sequence. */
+  /** The log already has different records with the append's sequence numbers. */
   static RaftLogException reused(PendingAppend.Records append, Check found) {
     return new SequenceReusedException(append.subject.toString(), found.sequence(), found.offset());
   }
@@ -56,7 +56,9 @@ public final class AppendFailures {
     return new ProducerFencedException(append.subject.toString(), append.firstSequence);
   }
 
-  /** The append's deadline has passed. If the log has not been formed, the message says so. */
+  /**
+   * The append's deadline has passed. If the log has not been bootstrapped, the message says so.
+   */
   RaftLogException expired(PendingAppend append, boolean formed) {
     if (append.attempts > 0) {
       return unknown(append);
@@ -67,7 +69,7 @@ public final class AppendFailures {
             .formatted(logId, what(append), why, again(append)));
   }
 
-  /** No leader has confirmed in time what is committed, or this node has not caught up with it. */
+  /** No leader confirmed the commit index in time, or this node did not catch up with it. */
   public RaftLogException notConfirmed(boolean formed) {
     String why =
         formed
@@ -126,7 +128,7 @@ public final class AppendFailures {
         "log %s: this node is closed; nothing was appended, use another node".formatted(logId));
   }
 
-  /** The replica has stopped for good. */
+  /** The replica has stopped permanently. */
   public LogFailedException failed(RaftLogException.Fate fate, Throwable cause) {
     if (cause instanceof LogDroppedException) {
       return new LogFailedException(fate, "log " + logId + ": " + reason(cause), cause);
@@ -144,7 +146,7 @@ public final class AppendFailures {
     try {
       message = cause.getMessage();
     } catch (Throwable e) {
-      // The exception may be of any class. That this replica has stopped must be reported anyway.
+      // A foreign exception's getMessage may throw. The replica's failure must still be reported.
     }
     return message == null ? cause.getClass().getName() : message;
   }

@@ -4,7 +4,8 @@ import io.raftlog.RaftLogException;
 import io.raftlog.internal.replica.port.Probe;
 
 /**
- * Sums up successful appends, so that observers are called once a batch. Owned by the loop thread.
+ * Aggregates successful appends, so that observers are called once per batch. Owned by the loop
+ * thread.
  */
 final class AppendTally {
   private final AppendAccumulator accumulator;

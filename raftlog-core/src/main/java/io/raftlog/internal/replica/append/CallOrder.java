@@ -4,16 +4,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps pending appends in the order of their calls, and knows which of them were sent to the
- * present leader. Owned by the loop thread.
+ * current leader. Owned by the loop thread.
  *
- * <p>The links of the list are in the appends themselves, since most appends leave from its middle
- * when those of other subjects are slower.
+ * <p>It is an intrusive linked list, because appends are often removed from the middle when other
+ * producers' appends are slower.
  */
 final class CallOrder {
   private @Nullable PendingAppend first;
   private @Nullable PendingAppend last;
 
-  /** The first append that was not sent to the present leader; null when all were sent. */
+  /** The first append that was not sent to the current leader; null when all were sent. */
   private @Nullable PendingAppend unsent;
 
   void add(PendingAppend append) {
@@ -30,7 +30,8 @@ final class CallOrder {
   }
 
   /**
-   * Removes an append. With its links, one in the old generation would keep all later ones alive.
+   * Removes an append and clears its links. Otherwise a removed append in the old GC generation
+   * would keep all later appends alive.
    */
   void remove(PendingAppend append) {
     if (append.previous == null) {

@@ -11,22 +11,22 @@ import java.nio.ByteBuffer;
 /**
  * Decides which of a leader's new entries are compressed. Owned by the loop thread.
  *
- * <p>The leader compresses an entry after its admission. So forwarded and partly accepted batches
- * need no way of their own, and the node that chooses the format knows the members' versions at
- * first hand.
+ * <p>The leader compresses an entry after admitting it. Forwarded and partly accepted batches
+ * therefore need no special handling, and the format is chosen by the node that best knows the
+ * members' versions.
  */
 public final class EntryCompressor {
-  /** An entry stays plain unless compression saves this part of it: an eighth. */
+  /** An entry stays uncompressed unless compression saves at least 1/8 of its size. */
   private static final int LEAST_SAVING = 8;
 
-  /** The most entries that are left plain between two attempts. */
+  /** The maximum number of entries to skip between two compression attempts. */
   private static final int MAX_SKIPPED = 63;
 
   private final ReplicaConfig config;
   private final RaftCore core;
   private final FeatureLevels levels;
 
-  /** The entries to skip after the next failed attempt; doubles with each one. */
+  /** The number of entries to skip after the next failed attempt; doubles with each failure. */
   private int pause;
 
   private int toSkip;
@@ -69,7 +69,10 @@ public final class EntryCompressor {
     return entry;
   }
 
-  /** An existing log must opt in, so that an upgrade alone does not prevent a downgrade. */
+  /**
+   * Whether to pack offset commits. An existing log must opt in, so that an upgrade alone does not
+   * prevent a downgrade.
+   */
   private boolean isPackingWanted() {
     // A log created at runtime stores AUTO as ON, so its ON is no explicit choice.
     boolean isStatic = config.logId().equals(config.storageId());

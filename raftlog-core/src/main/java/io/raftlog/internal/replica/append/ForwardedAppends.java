@@ -16,14 +16,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Handles the appends that other nodes forward to this one as the leader. Owned by the loop thread.
  *
- * <p>Each request is acted on at most once, and none after a later one. Otherwise this could
- * happen: (1) a request with sequence 6 is delayed in the network; (2) its origin sends 6 again,
- * and is refused, since 5 is missing; (3) the caller learns that 6 is definitely not in the log,
- * and sends 5 and another 6; (4) 5 arrives, and then the delayed request: the first 6 would be
- * appended.
+ * <p>Each request is processed at most once, and never after a later request from the same node.
+ * Otherwise this could happen: (1) a request with sequence 6 is delayed in the network; (2) its
+ * origin resends 6, which is rejected because 5 is missing; (3) the caller learns that 6 is
+ * definitely not in the log, and sends 5 and a different 6; (4) 5 arrives, followed by the delayed
+ * request, and the original 6 is appended.
  */
 public final class ForwardedAppends {
-  /** The newest request of a node that was acted on. The higher of two sessions is the later. */
+  /**
+   * The newest request from a node that was processed. A higher session number means a later start
+   * of that node.
+   */
   private record Seen(long session, long requestId) {
     static final Seen NOTHING = new Seen(-1, 0);
 
@@ -35,7 +38,7 @@ public final class ForwardedAppends {
 
   private final MessageSender outbound;
 
-  /** Only of the present term: requests of other terms are not acted on at all. */
+  /** Covers only the current term, because requests from other terms are never processed. */
   private final Map<NodeId, Seen> seen = new HashMap<>();
 
   private long seenTerm;
@@ -62,22 +65,22 @@ public final class ForwardedAppends {
     }
     Seen newest = seen.getOrDefault(from, Seen.NOTHING);
     if (request.session() < newest.session()) {
-      // The request was delayed, or the node's clock was put back and it needs a higher session.
+      // The request was delayed, or the node's clock was set back and it needs a higher session.
       Admission.Origin superseded =
           new Admission.Origin(from, newest.session(), request.forwardId(), request.appliedIndex());
       respond(superseded, term, Status.SUPERSEDED, List.of());
     } else if (newest.isBefore(request)) {
       seen.put(from, new Seen(request.session(), request.forwardId()));
       Admission.Answer answer = admission.admit(draft, origin);
-      // An incomplete answer is not sent. If the rest were lost, the origin would wait for it until
-      // its callers' deadlines. Without any answer it sends the appends again.
+      // Do not send a partial response. If the rest were lost, the origin would wait until its
+      // callers' deadlines, whereas without any response it resends the appends.
       if (answer.complete()) {
         respond(origin, answer, term);
       }
     }
   }
 
-  /** Sends a complete answer, in parts if it has more verdicts than fit into one message. */
+  /** Sends a complete response, in parts if it has more verdicts than fit into one message. */
   public void respond(Admission.Origin origin, Admission.Answer answer, long term) {
     respond(
         origin, term, answer.accepted() ? Status.ACCEPTED : Status.SEND_AGAIN, answer.verdicts());

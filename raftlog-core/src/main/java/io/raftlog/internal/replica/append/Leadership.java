@@ -54,7 +54,7 @@ public final class Leadership {
    * Makes an admission when this replica has become leader, drops it when it has lost leadership,
    * and appends the control entries that the core wants.
    *
-   * @return the admission of the present term, or null if this replica does not lead
+   * @return the admission of the current term, or null if this replica does not lead
    */
   public @Nullable Admission refresh(PendingAppends pending) {
     if (core.role().kind() != Role.Kind.LEADER) {

@@ -25,8 +25,8 @@ final class LocalRoute extends Route {
 
   @Override
   void send(ByteBuffer draft, List<PendingAppend> appends, long requestId, long nowNanos) {
-    // The entry is made in place from the batch's bytes, which are needed again if leadership is
-    // lost. Only the header is written, and no append reads that.
+    // The entry is built in place from the batch's bytes, which are needed again if leadership is
+    // lost. That is safe because only the header is written, and a resend does not read it.
     var origin = new Admission.Origin(core.config().self(), 0, requestId, pending.appliedIndex());
     Admission.Answer answer = admission.admit(draft, origin);
     onAnswer(answer, requestId, nowNanos);

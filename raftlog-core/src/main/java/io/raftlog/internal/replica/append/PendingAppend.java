@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract sealed class PendingAppend {
   /**
-   * An append waits for two events, which come in either order: the leader answers its request, and
-   * the committed tables get its result. Sending it again takes the answer back.
+   * An append waits for two events, in either order: the leader's response to its request
+   * ("answer"), and its result appearing in the committed tables. Resending the append discards the
+   * response.
    *
    * <pre>
    * OPEN  -- answer --> ANSWERED
@@ -29,8 +30,8 @@ public abstract sealed class PendingAppend {
    * FOUND -- answer --> READY -- earlier calls of its subject have ended --> ENDED
    * </pre>
    *
-   * A refusal, the deadline or the replica's stop ends it in any state: with its result if it has
-   * one, otherwise with a failure.
+   * A rejection, the deadline or the replica's shutdown ends the append in any state: with its
+   * result if it has one, otherwise with a failure.
    */
   enum State {
     OPEN,
@@ -47,35 +48,35 @@ public abstract sealed class PendingAppend {
     }
   }
 
-  /** Its producer or subscription. Outcomes of one subject come in the order of the calls. */
+  /** The append's producer or subscription. Calls with the same subject complete in call order. */
   final Subject subject;
 
   final long reservedBytes;
 
-  /** When it fails if it has no outcome by then; set when the loop takes it. */
+  /** When the append times out; set when the loop takes it. */
   long deadlineNanos;
 
   /**
-   * How often it was handed to a leader, this node or another. If never, it has put nothing into
-   * the log.
+   * How often the append was sent to a leader, local or remote. If 0, it cannot have added anything
+   * to the log.
    */
   public int attempts;
 
-  /** The request with which it was last handed on. */
+  /** The id of the request that last carried the append. */
   long requestId;
 
   private State state = State.OPEN;
 
-  /** Why the leader refuses it, from its verdict on that request; null if it does not. */
+  /** The leader's rejection of the append in that request, or null. */
   @Nullable Verdict refusal;
 
-  /** Whether it was in the log before it was first sent. */
+  /** Whether the append was already in the log before it was first sent. */
   boolean duplicate;
 
-  /** Null unless it is timed for an observer. */
+  /** Null unless the append is timed for an observer. */
   @Nullable AppendStopwatch stopwatch;
 
-  /** The next and previous one in the order of the calls. */
+  /** The next and previous appends in call order. */
   @Nullable PendingAppend next;
 
   @Nullable PendingAppend previous;
@@ -89,12 +90,12 @@ public abstract sealed class PendingAppend {
     return state;
   }
 
-  /** Whether it still waits for its result in the committed tables. */
+  /** Whether the append's result has not yet appeared in the committed tables. */
   boolean isMissing() {
     return state == State.OPEN || state == State.ANSWERED;
   }
 
-  /** Notes that it is handed to a leader, whose answer is to come. */
+  /** Records that the append was sent to a leader, whose response is now awaited. */
   void handedOn(long withRequest) {
     if (stopwatch != null) {
       stopwatch.handedOn();
@@ -104,19 +105,22 @@ public abstract sealed class PendingAppend {
     state = isMissing() ? State.OPEN : State.FOUND;
   }
 
-  /** Notes that the leader has answered, or that no answer is needed. It must not have ended. */
+  /**
+   * Records that the leader has responded, or that no response is needed. The append must not have
+   * ended.
+   */
   void answered() {
     state = isMissing() ? State.ANSWERED : State.READY;
   }
 
-  /** Looks for its result in the committed tables, if that is missing. */
+  /** Looks up the append's result in the committed tables, unless it is already known. */
   void lookUp(ReplicatedTables committed) {
     if (isMissing() && takeResult(committed)) {
       state = state == State.ANSWERED ? State.READY : State.FOUND;
     }
   }
 
-  /** Called on the callback thread, just before its future succeeds. */
+  /** Called on the callback thread, just before the append's future succeeds. */
   void stopTiming() {
     if (stopwatch != null) {
       stopwatch.acknowledged();
@@ -130,12 +134,14 @@ public abstract sealed class PendingAppend {
   /** Tells the caller of a failure; called on the callback thread. */
   abstract void fail(RaftLogException cause);
 
-  /** Its sequences; empty for a control run, on which a leader gives no verdicts. */
+  /**
+   * The append's sequence numbers; empty for a control run, for which a leader sends no verdicts.
+   */
   abstract Span span();
 
   abstract void encodeInto(EntryDraft draft);
 
-  /** Keeps its result from the committed tables; returns false if they have none. */
+  /** Stores the append's result from the committed tables; returns false if they have none. */
   abstract boolean takeResult(ReplicatedTables committed);
 
   /** Returns the number of records, without those that a state machine writes for itself. */
@@ -159,7 +165,7 @@ public abstract sealed class PendingAppend {
     /** The result from the producer table; null until it is found. */
     @Nullable Check check;
 
-    /** The batch that has its encoded records. */
+    /** The batch that holds the encoded records. */
     private final AppendBatch batch;
 
     private int recordsFrom;
@@ -192,7 +198,7 @@ public abstract sealed class PendingAppend {
       return firstSequence + payloadCrcs.length - 1;
     }
 
-    /** Whether it was called under the registration in force, or without one. */
+    /** Whether the append was called under the given registration, or without any registration. */
     boolean isOf(long inForce) {
       return registration == 0 || registration == inForce;
     }

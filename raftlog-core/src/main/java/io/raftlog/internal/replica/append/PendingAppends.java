@@ -30,10 +30,9 @@ import org.jspecify.annotations.Nullable;
  * Holds every append that was called on this node, in the order of the calls, until it has an
  * outcome. Owned by the loop thread; bounded by the accumulator.
  *
- * <p>This node is a replica, so it finds the outcome of an append in the committed entries that it
- * applies, and not in an answer of the leader. Therefore a read on this node finds every record
- * whose append has completed. The leader's verdicts only refuse appends, or mark them as
- * duplicates.
+ * <p>This node is a replica, so it learns an append's outcome from the committed entries that it
+ * applies, not from the leader's response. A read on this node therefore finds every record whose
+ * append has completed. The leader's verdicts only reject appends, or mark them as duplicates.
  */
 public final class PendingAppends implements CommitListener {
   private final AppendFailures failures;
@@ -48,12 +47,14 @@ public final class PendingAppends implements CommitListener {
 
   private final Map<Subject, SubjectCalls> bySubject = new HashMap<>();
 
-  /** Subjects whose first pending call was refused, but must not fail yet: see {@link #isEarly}. */
+  /**
+   * Subjects whose first pending call was rejected, but must not fail yet: see {@link #isEarly}.
+   */
   private final Set<Subject> refused = new LinkedHashSet<>();
 
   private long appliedIndex;
 
-  /** Whether the committed tables have no room for another durable subscription. */
+  /** Whether the committed tables have reached the maximum number of durable subscriptions. */
   private boolean isFull;
 
   public PendingAppends(
@@ -97,7 +98,7 @@ public final class PendingAppends implements CommitListener {
     accumulator.takeInto(arriving, enoughBytes);
     List<AppendBatch> taken = List.copyOf(arriving);
     for (AppendBatch batch : taken) {
-      // Now, since the caller of a failed append reads these bytes on another thread.
+      // Encode now, because the caller of a failed append reads these bytes on another thread.
       var unused = batch.encoded();
       for (PendingAppend append : batch.appends()) {
         append.deadlineNanos = deadlineNanos;
@@ -120,9 +121,9 @@ public final class PendingAppends implements CommitListener {
   }
 
   /**
-   * Marks all appends to be sent again, in order: to a new leader, or because a message was lost.
-   * Those that were found in the log are not sent but count as answered: if their producer was
-   * evicted since, they would be appended again.
+   * Marks all appends for resending in order, after a leader change or a lost message. Appends
+   * already found in the log are treated as answered instead: if their producer has since been
+   * evicted, resending would duplicate them.
    */
   void rewind() {
     order.rewind();
@@ -142,9 +143,9 @@ public final class PendingAppends implements CommitListener {
   }
 
   /**
-   * Returns the next appends to send, in order, and marks them as sent: as many as fit, and at
-   * least one if there is one. Appends that were found in the log are left out: if their producer
-   * was evicted since, they would be appended again.
+   * Returns the next appends to send, in order, and marks them as sent: as many as fit, but at
+   * least one if any is unsent. Skips appends already found in the log: if their producer has since
+   * been evicted, resending would duplicate them.
    */
   List<PendingAppend> takeUnsent(int maxBytes) {
     List<PendingAppend> taken = new ArrayList<>();
@@ -170,10 +171,10 @@ public final class PendingAppends implements CommitListener {
   }
 
   /**
-   * Marks a batch as sent if it may be sent as it is.
+   * Marks a batch as sent if it can be sent without re-encoding.
    *
-   * @return false if it may not, and nothing was changed: other appends go before it, or some of
-   *     its own are in the log already
+   * @return false, without changing anything, if earlier appends must be sent first or some of the
+   *     batch's appends are already in the log
    */
   boolean sendAsTheyAre(List<PendingAppend> batch) {
     if (batch.isEmpty() || order.firstUnsent() != batch.get(0)) {
@@ -200,8 +201,8 @@ public final class PendingAppends implements CommitListener {
       boolean wasFull = isFull;
       isFull = committed.positions().isFull();
       if (isFull && !wasFull) {
-        // The leader leaves out claims without a verdict when the table is full. They fail here,
-        // now that this node's table is full too.
+        // When the subscription table is full, the leader drops claims without a verdict. Fail them
+        // here, now that this node's table is full too.
         Set<Subject> subjects = new LinkedHashSet<>();
         for (PendingAppend append = order.first(); append != null; append = append.next) {
           if (append.subject instanceof SubscriptionId) {
@@ -256,7 +257,8 @@ public final class PendingAppends implements CommitListener {
     AppendResult result = new AppendResult(found.offset(), found.timestamp(), outcome);
     completions.add(
         () -> {
-          accumulator.release(append.reservedBytes); // first: a callback may append again
+          // Release first, because the callback may append again.
+          accumulator.release(append.reservedBytes);
           append.stopTiming();
           append.caller.succeeded(result);
         });
@@ -292,8 +294,8 @@ public final class PendingAppends implements CommitListener {
   /**
    * Applies a leader's verdicts on some appends of a request.
    *
-   * @return false when some must be sent again: an earlier append of their producer is still on its
-   *     way
+   * @return false when some must be resent, because an earlier append of their producer is still in
+   *     flight
    */
   boolean decide(List<Verdict> verdicts, long requestId) {
     Map<ProducerId, List<Verdict>> grouped = new LinkedHashMap<>();
@@ -316,8 +318,8 @@ public final class PendingAppends implements CommitListener {
   }
 
   /**
-   * Marks the appends that are duplicates. Of equal calls in one request the leader takes the
-   * first, so its verdicts are on the last ones.
+   * Marks the appends that are duplicates. If one request has several identical appends, the leader
+   * accepts the first, so its verdicts apply to the last ones.
    */
   private static void noteDuplicates(SubjectCalls calls, List<Verdict> verdicts, long requestId) {
     Map<PendingAppend.Span, Integer> counts = new HashMap<>();
@@ -364,7 +366,10 @@ public final class PendingAppends implements CommitListener {
     return true;
   }
 
-  /** Fails the first calls of a subject that were refused; returns false if one must wait. */
+  /**
+   * Fails the rejected calls at the head of a subject's queue. Returns false if a rejection must
+   * wait; see {@link #isEarly}.
+   */
   private boolean failRefused(Subject subject) {
     PendingAppend head = head(subject);
     while (head != null && head.refusal != null) {
@@ -383,17 +388,17 @@ public final class PendingAppends implements CommitListener {
   }
 
   /**
-   * Whether a refusal has to wait until this replica has applied what the leader had committed.
-   * Otherwise a caller whose producer is unknown would begin again with 0, and get the result of
-   * its earlier records. And an append that was sent before may be in the log, although its
-   * producer was evicted since and has begun again.
+   * Whether a rejection must wait until this replica has applied what the leader had committed.
+   * Otherwise a caller whose producer is unknown would restart at sequence 0, and get the results
+   * of its earlier records. A resent append may also be in the log already, even though its
+   * producer has since been evicted and has restarted.
    */
   private boolean isEarly(PendingAppend append, Verdict refusal) {
     boolean matters = append.attempts > 1 || refusal.kind() == Verdict.Kind.UNKNOWN_PRODUCER;
     return matters && appliedIndex < refusal.committedIndex();
   }
 
-  /** Notes how far the log is applied, and fails the appends whose refusal had to wait for that. */
+  /** Records the applied index, and fails the appends whose rejection was waiting for it. */
   @Override
   public void applied(long index) {
     boolean more = index > appliedIndex;
@@ -437,7 +442,7 @@ public final class PendingAppends implements CommitListener {
   }
 
   /**
-   * Ends an append without the leader's answer: with its result if it was found in the log,
+   * Ends an append without the leader's response: with its result if it was found in the log,
    * otherwise with the failure.
    */
   private void endWithout(PendingAppend append, RaftLogException cause) {
@@ -449,8 +454,8 @@ public final class PendingAppends implements CommitListener {
   }
 
   /**
-   * Ends all appends because the replica stops, including those that still are in the accumulator.
-   * That must be closed, so that no more arrive.
+   * Ends all appends because the replica stops, including those still in the accumulator. The
+   * accumulator must be closed first, so that no more arrive.
    */
   public void failAll(Function<PendingAppend, RaftLogException> cause) {
     for (PendingAppend append = order.first(); append != null; append = order.first()) {

@@ -15,24 +15,27 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Forwards appends to another node, for one term that it leads. Owned by the loop thread. */
+/** Forwards appends to a remote leader, for one term. Owned by the loop thread. */
 final class RemoteRoute extends Route {
   /**
-   * How often a time is doubled at most: the pause after a refusal to two heartbeat intervals, the
-   * wait for an answer to eight election timeouts.
+   * The maximum number of times a delay is doubled. The backoff after a rejection grows to two
+   * heartbeat intervals, and the response timeout to eight election timeouts.
    */
   private static final int MAX_DOUBLINGS = 3;
 
-  /** A forward request without a complete answer. */
+  /** A forward request whose response is not complete yet. */
   private static final class Forward {
     final long requestId;
     final int bytes;
     final List<PendingAppend> appends;
 
-    /** When the wait for its answer began: it was sent, or the request before it was answered. */
+    /**
+     * When the response timeout began: when this request was sent, or when the previous one was
+     * answered.
+     */
     long awaitedSinceNanos;
 
-    /** The parts of the answer so far, by the number of their first verdict. */
+    /** The parts of the response received so far, keyed by the number of their first verdict. */
     private @Nullable TreeMap<Integer, List<Verdict>> parts;
 
     Forward(long requestId, long sentNanos, int bytes, List<PendingAppend> appends) {
@@ -42,7 +45,7 @@ final class RemoteRoute extends Route {
       this.appends = appends;
     }
 
-    /** Adds a part of the answer; returns all verdicts, or null if more parts are to come. */
+    /** Adds a part of the response; returns all verdicts, or null if more parts are to come. */
     @Nullable List<Verdict> answerWith(ForwardResponse part) {
       if (part.verdicts().size() >= part.totalVerdicts()) {
         return part.verdicts();
@@ -60,24 +63,25 @@ final class RemoteRoute extends Route {
   private final NodeId leader;
   private final long appendTimeoutNanos;
 
-  /** Forward requests without an answer, oldest first. */
+  /** Forward requests without a response, oldest first. */
   private final ArrayDeque<Forward> unanswered = new ArrayDeque<>();
 
   private long unansweredBytes;
 
-  /** Number of this start of the node; raised if a leader has seen a higher one. */
+  /** The session number of this run of the node; raised if a leader has seen a higher one. */
   private long session;
 
   /**
-   * How often in a row the leader has asked for everything again. Until it accepts something, one
-   * append at a time is sent, at growing intervals: everything at once would only be refused again.
+   * How many consecutive times the leader has asked for a resend. Until it accepts a request,
+   * appends are sent one at a time with a growing backoff, because sending them all would only be
+   * rejected again.
    */
   private int refusals;
 
   /**
-   * How often in a row no answer came in time. Requests get lost, or queue on a slow link, which
-   * must not be filled with copies of them. So each wait is twice as long as the last, with one
-   * request under way, until answers come quickly again.
+   * How many consecutive responses have timed out. The requests may be lost, or queued on a slow
+   * link that must not be filled with copies. Each timeout is therefore twice the last, with only
+   * one request in flight, until responses arrive quickly again.
    */
   private int overdue;
 
@@ -131,7 +135,7 @@ final class RemoteRoute extends Route {
     } else if (response.status() == Status.SUPERSEDED && response.session() > session) {
       session = response.session() + 1;
       restart();
-    } // else it is outdated: its appends are sent again
+    } // Any other response is stale, and its appends are being resent.
   }
 
   private void onAnswer(Forward forward, ForwardResponse response, long nowNanos) {
@@ -160,7 +164,8 @@ final class RemoteRoute extends Route {
     unansweredBytes -= forward.bytes;
     Forward oldest = unanswered.peek();
     if (wasOldest && oldest != null) {
-      oldest.awaitedSinceNanos = nowNanos; // until now it was waiting its turn
+      // Its timeout starts now, because it was queued behind the answered request.
+      oldest.awaitedSinceNanos = nowNanos;
     }
   }
 
@@ -182,7 +187,7 @@ final class RemoteRoute extends Route {
       restart();
     }
     if (core.role().leader() == null) {
-      overdue = 0; // without a leader, a missing answer does not mean a slow link
+      overdue = 0; // Without a leader, a missing response does not indicate a slow link.
     }
   }
 
@@ -203,8 +208,8 @@ final class RemoteRoute extends Route {
   }
 
   /**
-   * How long to wait for an answer. This is at most a quarter of the append timeout, but an
-   * election timeout at least, so that lost requests are sent again before their appends expire.
+   * The response timeout. It is at least an election timeout, and otherwise at most a quarter of
+   * the append timeout, so that lost requests are resent before their appends expire.
    */
   private long answerTimeoutNanos() {
     long once = core.config().electionTimeoutNanos();

@@ -6,12 +6,12 @@ import io.raftlog.internal.support.Nanos;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Takes this node's appends to the leader, and applies its answers. Owned by the loop thread. */
+/** Sends this node's appends to the leader, and applies its responses. Owned by the loop thread. */
 abstract sealed class Route permits LocalRoute, RemoteRoute {
   final RaftCore core;
   final PendingAppends pending;
 
-  /** After a refused request nothing is sent until then. */
+  /** The end of the backoff after a rejected request. */
   private long pausedUntilNanos;
 
   private boolean paused;
@@ -21,7 +21,7 @@ abstract sealed class Route permits LocalRoute, RemoteRoute {
     this.pending = pending;
   }
 
-  /** Whether an earlier batch is under way. */
+  /** Whether an earlier batch is in flight. */
   abstract boolean isBusy();
 
   abstract boolean hasRoom();
@@ -46,12 +46,12 @@ abstract sealed class Route permits LocalRoute, RemoteRoute {
     return paused ? Nanos.earlier(nextNanos, pausedUntilNanos) : nextNanos;
   }
 
-  /** Has all appends without an outcome sent again. */
+  /** Marks all pending appends for resending. */
   void restart() {
     pending.rewind();
   }
 
-  /** Restarts after a pause, which is given in quarters of a heartbeat interval. */
+  /** Resends all pending appends after a backoff, given in quarters of a heartbeat interval. */
   final void pauseAndRestart(int quarters, long nowNanos) {
     restart();
     paused = true;

@@ -16,13 +16,13 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the pending calls of one subject in order, and finds out which of them are in the log.
- * Owned by the loop thread.
+ * Keeps the pending calls of one producer or subscription in order, and detects which of them are
+ * in the log. Owned by the loop thread.
  *
- * <p>A producer's records get into the log in the order of their sequences, whatever the order of
- * the calls. So only calls up to the last sequence in the log are looked up, however many wait.
- * This matters because calls are looked up after each run of an entry, and where several producers
- * append at the same time there are as many runs as calls.
+ * <p>A producer's records enter the log in sequence order, regardless of call order. Only the calls
+ * up to the log's last sequence therefore need a lookup, however many are waiting. This matters
+ * because lookups happen after each run of an entry, and concurrent producers cause as many runs as
+ * calls.
  */
 final class SubjectCalls implements Iterable<PendingAppend> {
   /** Initial capacity of the queues: most subjects have one call at a time. */
@@ -33,17 +33,18 @@ final class SubjectCalls implements Iterable<PendingAppend> {
   private final ArrayDeque<PendingAppend> calls = new ArrayDeque<>(FEW);
 
   /**
-   * Calls not found yet that came in the order of their sequences. Ended calls are removed later.
+   * Pending appends that arrived in sequence order and have not yet been seen in the log. Ended
+   * appends are removed lazily.
    */
   private final ArrayDeque<Records> missing = new ArrayDeque<>(FEW);
 
-  /** Calls not found yet that came out of that order. */
+  /** Pending appends that arrived out of sequence order and have not yet been seen in the log. */
   private final PriorityQueue<Records> missingOutOfOrder =
       new PriorityQueue<>(FEW, Comparator.comparingLong(Records::lastSequence));
 
   private final List<Control> missingControls = new ArrayList<>();
 
-  /** The registration in force when calls were last looked up. */
+  /** The producer's registration at the time of the last lookup. */
   private long registration;
 
   SubjectCalls(Subject subject, ReplicatedTables committed) {
@@ -95,9 +96,9 @@ final class SubjectCalls implements Iterable<PendingAppend> {
   }
 
   /**
-   * Looks up all calls that are in the log by now, and keeps their results. It cannot wait for the
-   * leader's answer. If the producer is evicted before that, the append would be sent and appended
-   * again; if it is registered anew, the append would count as fenced.
+   * Looks up all calls that are now in the log, and stores their results. This cannot wait for the
+   * leader's response. If the producer were evicted in the meantime, the append would be resent and
+   * duplicated; if it were registered again, the append would count as fenced.
    */
   void find() {
     missingControls.removeIf(this::isFound);
@@ -130,8 +131,8 @@ final class SubjectCalls implements Iterable<PendingAppend> {
   }
 
   /**
-   * Looks up the calls up to a sequence. One that is not found is of another registration, and is
-   * looked up again when the registration in force changes.
+   * Looks up the calls up to a sequence number. A call that is not found belongs to another
+   * registration, and is looked up again when the current registration changes.
    */
   private void findUpTo(long lastSequence, Queue<Records> records) {
     Records next = records.peek();

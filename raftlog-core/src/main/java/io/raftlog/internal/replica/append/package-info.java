@@ -1,5 +1,5 @@
 /**
- * The way of an append, from the caller to its outcome.
+ * The append path, from the caller to the outcome.
  *
  * <ol>
  *   <li>{@code AppendAccumulator} takes it on the caller's thread and encodes it into an {@code
@@ -9,7 +9,7 @@
  *   <li>At the leader {@code Admission} checks each producer's sequences and makes the entry; what
  *       other nodes sent comes through {@code ForwardedAppends}.
  *   <li>{@code PendingAppends} finds the outcome when this node applies the entry. {@code
- *       AppendFailures} makes the exceptions for every other end.
+ *       AppendFailures} creates the exceptions for appends that fail.
  * </ol>
  */
 @NullMarked

@@ -6,7 +6,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
-/** Reads stored entries for a job of the loop, one read at a time. Owned by the loop thread. */
+/**
+ * Reads stored entries for a background job, off the loop and one read at a time. Owned by the loop
+ * thread.
+ */
 public final class BackgroundRead {
   private final ReplicaParts parts;
   private final Executor reads;
@@ -16,7 +19,7 @@ public final class BackgroundRead {
   /**
    * Creates the reader.
    *
-   * @param repairs whether a damaged entry is fetched from the other members
+   * @param repairs whether a corrupt entry is fetched from the other members
    */
   public BackgroundRead(ReplicaParts parts, Executor reads, boolean repairs) {
     this.repairs = repairs;
@@ -25,7 +28,7 @@ public final class BackgroundRead {
   }
 
   /**
-   * Begins a read, unless one is under way. The job calls this in each round until it gets the
+   * Begins a read, unless one is in progress. The job calls this in each round until it gets the
    * entries.
    *
    * @param unreadable called on the loop instead, if the first entry cannot be read or repaired

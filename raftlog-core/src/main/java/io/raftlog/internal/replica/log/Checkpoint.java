@@ -26,17 +26,17 @@ import org.jspecify.annotations.Nullable;
  * the position table. A follower that lacks trimmed entries gets such a checkpoint as its snapshot.
  *
  * <p>Version 4 is written once the log has used a feature level above 12, so that builds of level
- * 12 refuse exactly these logs. The version is followed by u8 that level, and then by a checkpoint
+ * 12 reject exactly these logs. The version is followed by u8 that level, and then by a checkpoint
  * of version 2 or 3 without its CRC. Its position table is followed by the external stores.
  *
  * @param appliedIndex the last applied entry
  * @param endOffset the offset after its records
- * @param timestamp that of the last applied entry
- * @param logTimeNanos the highest log time so far; that of a later entry must not be lower
+ * @param timestamp the timestamp of the last applied entry
+ * @param logTimeNanos the highest log time so far; later entries must not have a lower one
  * @param membership the newest applied membership, null for none
  * @param tables shared with the applier, so encoding must begin before the next entry is applied
- * @param marks shared like the tables
- * @param timeSteps where timestamps go back
+ * @param marks the sparse index, which is also shared with the applier
+ * @param timeSteps the offsets at which timestamps decrease
  */
 public record Checkpoint(
     long appliedIndex,
@@ -53,7 +53,8 @@ public record Checkpoint(
   private static final int FIXED_BYTES = 4 + 1 + 8 * 5;
 
   /**
-   * Never used: no append is possible before the first membership entry, which has the settings.
+   * A placeholder that has no effect: no append is possible before the first membership entry,
+   * which carries the real settings.
    */
   private static final LogSettings UNKNOWN_SETTINGS = new LogSettings(1, Long.MAX_VALUE);
 
@@ -63,7 +64,7 @@ public record Checkpoint(
     return new Checkpoint(0, 0, 0, 0, null, tables, new SparseIndex(), TimeSteps.NONE);
   }
 
-  /** Encodes at once. */
+  /** Encodes the whole checkpoint in one step. */
   public ByteBuffer encode() {
     return encoder().finish();
   }
@@ -149,7 +150,10 @@ public record Checkpoint(
     }
   }
 
-  /** The level that the tables prove. Compressed entries and packed commits leave no trace. */
+  /**
+   * The lowest feature level that the tables' contents imply. Compressed entries and packed commits
+   * leave no trace in them.
+   */
   private static int provenLevel(ReplicatedTables tables) {
     PositionTable positions = tables.positions();
     if (positions.marks().count() > 0) {

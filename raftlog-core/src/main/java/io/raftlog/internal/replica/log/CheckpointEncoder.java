@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * otherwise stop the loop for hundreds of milliseconds. Owned by the loop thread.
  */
 public final class CheckpointEncoder {
-  /** A step has at least this share of the checkpoint interval: 128 KiB. */
+  /** Each step encodes at least 1/256 of the checkpoint interval: 128 KiB by default. */
   private static final int STEPS_PER_INTERVAL = 256;
 
   private final byte[] head;
@@ -33,7 +33,8 @@ public final class CheckpointEncoder {
   }
 
   /**
-   * Returns the checkpoint after the last step. Before that, returns null and wakes the loop again.
+   * Encodes the next part. Returns the finished checkpoint, or returns null and wakes the loop for
+   * another step.
    */
   public @Nullable ByteBuffer step(ReplicaParts replica) {
     // Steps grow with the load, so that a checkpoint is finished before the next one is due.
@@ -48,7 +49,7 @@ public final class CheckpointEncoder {
     return join(parts);
   }
 
-  /** Takes all remaining steps. */
+  /** Runs all remaining steps, and returns the checkpoint. */
   public ByteBuffer finish() {
     return join(Objects.requireNonNull(producers.step(Long.MAX_VALUE)));
   }

@@ -5,6 +5,6 @@ package io.raftlog.internal.replica.log;
  *
  * @param startOffset the first offset that is retained
  * @param endOffset the end of the committed and applied records, exclusive
- * @param timeSteps where timestamps go back
+ * @param timeSteps the offsets at which timestamps decrease
  */
 public record CommittedRange(long startOffset, long endOffset, TimeSteps timeSteps) {}

@@ -7,10 +7,12 @@ import io.raftlog.internal.replica.tables.PositionTable;
  *
  * @param answer DONE when the run or its effect is in the log; otherwise the reason why it never
  *     will be
- * @param inForce the registration or generation in force: the run's own if it is done, else the one
- *     to replace; 0 for none
- * @param next of a registration the producer's next sequence; of a subscription its position
- * @param lastOffset of a registration the offset of the producer's last record, -1 when it has none
+ * @param inForce the current registration or generation, or 0 for none. It is the run's own if the
+ *     run succeeded, and otherwise the one that a retry must replace
+ * @param next for a registration, the producer's next sequence; for a subscription, its committed
+ *     offset
+ * @param lastOffset for a registration, the offset of the producer's last record, or -1 if it has
+ *     none
  */
 public record ControlOutcome(
     PositionTable.Answer answer, long inForce, long next, long lastOffset) {

@@ -3,9 +3,12 @@ package io.raftlog.internal.replica.log;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The stored entries that are damaged and could not be repaired yet. Owned by the loop thread. */
+/** The stored entries that are corrupt and could not be repaired yet. Owned by the loop thread. */
 public final class DamagedEntries {
-  /** The most entries that are remembered. A forgotten one is found again by the next read. */
+  /**
+   * The maximum number of entries to remember. A forgotten entry is detected again by the next
+   * read.
+   */
   private static final int MAX_ENTRIES = 1024;
 
   /** By index: what is wrong and what to do, in words for an operator. */
@@ -27,12 +30,12 @@ public final class DamagedEntries {
     return problems.isEmpty();
   }
 
-  /** Describes an entry's damage; empty if none is known. */
+  /** Describes an entry's corruption; empty if none is known. */
   public Optional<String> problem(long index) {
     return Optional.ofNullable(problems.get(index));
   }
 
-  /** The first damaged entry after an index, or {@link Long#MAX_VALUE} if there is none. */
+  /** The first corrupt entry after an index, or {@link Long#MAX_VALUE} if there is none. */
   public long firstAfter(long index) {
     Long first = problems.higherKey(index);
     return first == null ? Long.MAX_VALUE : first;

@@ -22,7 +22,7 @@ public final class EntryTail {
   private final TailCache cache;
   private final Timestamps timestamps;
 
-  /** Log time advances by no more than this between two rounds of the loop. */
+  /** The maximum advance of log time between two rounds of the loop. */
   private final long mostNanosOfRound;
 
   /** The end offset of the last applied entry. */
@@ -31,7 +31,7 @@ public final class EntryTail {
   /** The highest log time of all entries seen, including those that were replaced. */
   private long lastLogTime;
 
-  /** While leading: log time is this much ahead of the steady clock. */
+  /** On a leader, the difference between log time and the monotonic clock. */
   private long logTimeMinusSteady;
 
   private long nowNanos;
@@ -56,15 +56,14 @@ public final class EntryTail {
 
   /**
    * Sets the time of this round. A long pause between rounds does not count as log time: if all
-   * processes stand still together, no producer can append, so none may expire because of the
-   * pause.
+   * processes are frozen together, no producer can append, so no producer should expire.
    */
   public void setNow(long now) {
     logTimeMinusSteady -= Math.max(0, now - nowNanos - mostNanosOfRound);
     nowNanos = now;
   }
 
-  /** Counts time as log time in which the node ran, but had no work for this replica. */
+  /** Counts a period as log time, because the node was running while this replica slept. */
   public void slept(long nanos) {
     nowNanos += nanos;
   }
@@ -115,7 +114,7 @@ public final class EntryTail {
   }
 
   /**
-   * Warns if a leader's clock is far ahead of this node's, by an entry that the leader has made.
+   * Warns if the timestamp of an entry that the leader created is far ahead of this node's clock.
    */
   public void compareClocks(NodeId leader, LogEntry entry) {
     timestamps.received(leader, entry.header().timestamp(), nowNanos);
@@ -132,7 +131,10 @@ public final class EntryTail {
     return seal(membership == null ? EntryKind.NO_OP : EntryKind.MEMBERSHIP, entry, index, term);
   }
 
-  /** Makes the first entry of a founded log. It has no time, so it is equal on all nodes. */
+  /**
+   * Creates the first entry for {@code RaftCore.found}. It has no timestamps, so it is identical on
+   * all nodes.
+   */
   public static LogEntry founding(Membership founders) {
     ByteBuffer entry = ByteBuffer.allocate(EntryLayout.HEADER_BYTES + founders.encodedBytes());
     founders.encode(entry.duplicate().position(EntryLayout.HEADER_BYTES));
@@ -147,7 +149,7 @@ public final class EntryTail {
     return seal(EntryKind.TRIM, entry, index, term);
   }
 
-  /** Makes an entry of the leader's own with one run, which has no records. */
+  /** Creates an entry with a single control run that the leader itself issues. */
   public LogEntry single(ControlRun run, long index, long term) {
     EntryDraft draft = new EntryDraft(0);
     draft.append(run);

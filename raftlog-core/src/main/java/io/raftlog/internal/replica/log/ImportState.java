@@ -8,11 +8,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.LongStream;
 
-/** Reads and makes the hard states that an export and an import need. */
+/** Reads and creates the hard states that exports and imports need. */
 public final class ImportState {
   private ImportState() {}
 
-  /** Takes the hard state's place from an import's first write until its last. */
+  /** The marker that is stored in place of the hard state while an import is in progress. */
   public static ByteBuffer incomplete() {
     return StandardCharsets.US_ASCII.encode("incomplete import");
   }
@@ -38,7 +38,7 @@ public final class ImportState {
     }
   }
 
-  /** Whether an import would overwrite nothing but an interrupted import. */
+  /** Whether the storage is unused, or holds only an interrupted import. */
   public static boolean isVacant(StoredState stored) {
     ByteBuffer hardState = stored.hardState();
     if (incomplete().equals(hardState)) {
@@ -49,14 +49,16 @@ public final class ImportState {
         && (hardState == null || !HardStateCodec.decode(hardState).hardState().isFormed());
   }
 
-  /** Whether the log is an import, whole or not, that has never been formed. */
+  /** Whether the log is a complete or interrupted import that has never been bootstrapped. */
   public static boolean isUnused(StoredState stored) {
     return incomplete().equals(stored.hardState())
         || (!hardState(stored).isFormed()
             && !hardState(stored).formation().equals(HardState.EMPTY.formation()));
   }
 
-  /** Whether the log is a whole import of this origin, and has never been formed. */
+  /**
+   * Whether the log is a complete import with the given origin that has never been bootstrapped.
+   */
   public static boolean isUnused(StoredState stored, long origin) {
     return LongStream.of(origin, HardState.markMayCompress(origin))
         .mapToObj(upper -> HardState.imported(0, upper).formation())

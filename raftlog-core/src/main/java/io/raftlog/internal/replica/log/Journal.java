@@ -32,11 +32,15 @@ public final class Journal implements StorageListener {
    */
   private record InFlight(long storageWriteId, long coreWriteId, long sinceNanos) {}
 
-  /** Bytes of entries that must come before the next checkpoint, for each byte of the last one. */
+  /**
+   * The bytes of entries between two checkpoints must be at least this multiple of the last
+   * checkpoint's size.
+   */
   private static final int ENTRIES_PER_CHECKPOINT = 2;
 
   /**
-   * The same from {@link #LARGE_BYTES} on, where writing a checkpoint delays the entries behind it.
+   * The multiple for checkpoints of {@link #LARGE_BYTES} or more, which delay the entries written
+   * after them.
    */
   private static final int ENTRIES_PER_LARGE_CHECKPOINT = 12;
 
@@ -117,7 +121,7 @@ public final class Journal implements StorageListener {
     return writingNanos;
   }
 
-  /** Sets the port to the log's observers; null if there are none. Any thread. */
+  /** Sets the probe that reports to the log's observers; null if there are none. Any thread. */
   public void observe(@Nullable Probe newProbe) {
     probe = newProbe;
   }
@@ -221,9 +225,9 @@ public final class Journal implements StorageListener {
   }
 
   /**
-   * Makes every later start refuse the storage, if the replica has stopped because the storage is
-   * an older copy. Otherwise a supervisor might restart the node at once, and it would vote until
-   * it hears from a leader. For this the stored commit index is set beyond the end of the log.
+   * If the replica stopped because its storage is an outdated copy, marks the storage so that every
+   * later start rejects it. Otherwise a supervisor might restart the node, which would then vote
+   * until it hears from a leader. The mark is a stored commit index beyond the end of the log.
    */
   public void stopped(LogStorage storage, HardState hardState, Throwable cause) {
     if (cause instanceof ForgottenEntriesException forgotten) {
@@ -259,7 +263,7 @@ public final class Journal implements StorageListener {
    * keep an old checkpoint for as long as the entries beside it.
    *
    * @param since bytes of entries applied since the last checkpoint
-   * @param interval least bytes of entries between two checkpoints
+   * @param interval the minimum bytes of entries between two checkpoints
    */
   public boolean isCheckpointDue(long since, long interval) {
     int ratio = areCheckpointsLarge() ? ENTRIES_PER_LARGE_CHECKPOINT : ENTRIES_PER_CHECKPOINT;

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * Applies committed entries to the tables, each once and in order, and notifies the appends that
  * wait for them. Owned by the loop thread; readers see {@link #view}.
  *
- * <p>The tables of a snapshot are newer than the retained entries that follow it. Those entries
- * only become readable as they arrive. The snapshot's tables replace the own ones when the log has
- * reached their index.
+ * <p>A snapshot's tables are newer than the retained entries that follow it. Those entries are not
+ * applied to the tables; they only become readable as they arrive. The snapshot's tables replace
+ * this replica's tables once the log reaches the snapshot's index.
  */
 public final class LogApplier {
   private final EntryTail tail;
@@ -82,7 +82,7 @@ public final class LogApplier {
     }
   }
 
-  /** Continues from a snapshot, of whose entries the storage has those up to a place. */
+  /** Continues from a snapshot. The storage has the log's entries up to {@code reached}. */
   public void restore(Checkpoint snapshot, Mark reached) {
     awaited = snapshot;
     marks = snapshot.marks();
@@ -90,7 +90,9 @@ public final class LogApplier {
     timeSteps = snapshot.timeSteps();
     appliedTimestamp = snapshot.timestamp();
     tables.setTrim(snapshot.tables().trim());
-    publish(); // first: a reader that misses an entry must find that it is trimmed
+    // Publish the new start offset first, so that a reader that misses an entry sees that it was
+    // trimmed.
+    publish();
     appliedIndex = reached.index();
     tail.restartAfter(reached, snapshot);
     publish();
@@ -191,12 +193,12 @@ public final class LogApplier {
         timeSteps);
   }
 
-  /** Any thread. */
+  /** The offset ranges that hold only internal records; any thread. */
   public MachineLink machine() {
     return machine;
   }
 
-  /** Any thread. */
+  /** The offset ranges that hold only internal records; any thread. */
   public HiddenRanges hidden() {
     return hidden;
   }
@@ -207,7 +209,8 @@ public final class LogApplier {
   }
 
   /**
-   * Sets a task that the loop thread runs whenever new producers have taken an eighth of the table.
+   * Sets a task that the loop thread runs each time the number of new producers reaches an eighth
+   * of the producer table's capacity.
    */
   public void onProducerTurnover(Runnable task) {
     onProducerTurnover = task;
@@ -217,7 +220,7 @@ public final class LogApplier {
     return marks;
   }
 
-  /** Where timestamps go back among the applied entries. */
+  /** The offsets at which the applied entries' timestamps decrease. */
   public TimeSteps timeSteps() {
     return timeSteps;
   }
@@ -231,7 +234,7 @@ public final class LogApplier {
     return appliedIndex;
   }
 
-  /** Inflated bytes of all entries applied since this replica was started. */
+  /** The uncompressed bytes of all entries applied since this replica started. */
   public long appliedBytes() {
     return appliedBytes;
   }

@@ -23,10 +23,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A checked entry in memory. Immutable, shared by the loop and by readers; its bytes never change.
+ * A validated entry in memory. Immutable, and shared by the loop and by readers.
  *
- * <p>A compressed entry is inflated when its records are first needed, and keeps the plain form for
- * all its readers.
+ * <p>A compressed entry is decompressed when its records are first needed, and keeps the
+ * uncompressed (plain) form for all its readers.
  */
 public final class LogEntry {
   private final EntryHeader header;
@@ -36,7 +36,9 @@ public final class LogEntry {
   /** Built on first use; threads that race build equal ones. */
   private volatile @Nullable RecordIndex records;
 
-  /** Held while the entry is inflated, so that this is done once. Null if this entry is plain. */
+  /**
+   * Held while the entry is decompressed, so that this is done once. Null if this entry is plain.
+   */
   private final @Nullable ReentrantLock inflating;
 
   /** The plain form of a compressed entry, once it is known. */
@@ -63,7 +65,7 @@ public final class LogEntry {
   }
 
   /**
-   * Reads and checks entries from an index on, which the storage must have. A damaged entry ends
+   * Reads and checks entries from an index on, which the storage must have. A corrupt entry ends
    * the list; only a read that begins there throws. Blocks.
    */
   public static List<LogEntry> read(LogStorage storage, long fromIndex, int maxBytes) {
@@ -84,7 +86,7 @@ public final class LogEntry {
     return entries;
   }
 
-  /** Whether a read has failed because of damaged bytes, and not because of the disk. */
+  /** Whether a read has failed because of corrupt bytes, and not because of the disk. */
   public static boolean isDamage(Throwable cause) {
     return cause instanceof MalformedEntryException
         || (cause instanceof StorageException failed && failed.isCorruption());
@@ -96,7 +98,10 @@ public final class LogEntry {
     return new LogEntry(header, body);
   }
 
-  /** This plain records entry, compressed; or itself if that takes more than {@code maxBytes}. */
+  /**
+   * Returns this records entry compressed, or unchanged if the result would exceed {@code
+   * maxBytes}.
+   */
   public LogEntry compressedTo(int maxBytes) {
     ByteBuffer compressed = CompressedEntry.tryCompress(header, bytes, maxBytes);
     if (compressed == null) {
@@ -111,15 +116,16 @@ public final class LogEntry {
     return inflating != null;
   }
 
-  /** Whether this entry is compressed, and has its plain form too or is getting it. */
+  /** Whether this entry is compressed, and its decompression has started or finished. */
   boolean isInflated() {
     return inflating != null && (inflating.isLocked() || plain != null);
   }
 
   /**
-   * The plain form of this entry. It is not kept, so a pass over many entries needs little memory.
+   * Returns the uncompressed form of this entry. The result is not cached, so a pass over many
+   * entries needs little memory.
    *
-   * @throws MalformedEntryException when the entry cannot be inflated
+   * @throws MalformedEntryException when the entry cannot be decompressed
    */
   public LogEntry inflated() {
     return isCompressed()
@@ -148,12 +154,15 @@ public final class LogEntry {
     return header.length();
   }
 
-  /** The bytes of the plain form, which limits count. */
+  /** The uncompressed size, which is the size that limits apply to. */
   public int inflatedLength() {
     return extent.bytes();
   }
 
-  /** The bytes that caches count: both forms, since a reader may inflate the entry at any time. */
+  /**
+   * The size that caches account for. It includes both forms, since a reader may decompress the
+   * entry at any time.
+   */
   public int heapBytes() {
     return isCompressed() ? length() + inflatedLength() : length();
   }
@@ -211,7 +220,10 @@ public final class LogEntry {
     return TrimState.decode(bytes.duplicate().position(EntryLayout.HEADER_BYTES));
   }
 
-  /** The runs. Those of a compressed entry have no records, only their checksums. */
+  /**
+   * Returns a cursor over the runs. In a compressed entry, the runs have only the records'
+   * checksums.
+   */
   public RunCursor runs() {
     return isCompressed() ? CompressedEntry.outline(bytes) : new RunCursor(bytes.duplicate());
   }
@@ -264,7 +276,10 @@ public final class LogEntry {
     return firstVisible(offset) != offset;
   }
 
-  /** The first record from an offset on that readers see, or the entry's end offset. */
+  /**
+   * The offset of the first record at or after {@code offset} that readers see, or the entry's end
+   * offset.
+   */
   public long firstVisible(long offset) {
     return header.firstOffset() + recordIndex().firstVisible((int) (offset - header.firstOffset()));
   }
@@ -283,7 +298,10 @@ public final class LogEntry {
     return index;
   }
 
-  /** Threads that race all get the same copy, which is the one that budgets count. */
+  /**
+   * Decompresses this entry once and caches the result, so that racing threads share the one copy
+   * that the memory budgets account for.
+   */
   private LogEntry keepInflated(ReentrantLock lock) {
     lock.lock();
     try {
@@ -299,9 +317,9 @@ public final class LogEntry {
   }
 
   /**
-   * Inflates the entry if it is compressed, so that reading its records cannot fail later.
+   * Decompresses the entry if it is compressed, so that reading its records cannot fail later.
    *
-   * @throws MalformedEntryException when the entry cannot be inflated
+   * @throws MalformedEntryException when the entry cannot be decompressed
    */
   public LogEntry prepareRecords() {
     if (isCompressed()) {
@@ -310,7 +328,10 @@ public final class LogEntry {
     return this;
   }
 
-  /** The same, but returns false if the entry cannot be inflated, or the heap has no room. */
+  /**
+   * Like {@link #prepareRecords}, but returns false if the entry cannot be decompressed or memory
+   * runs out.
+   */
   public boolean tryPrepareRecords() {
     try {
       prepareRecords();
@@ -331,7 +352,7 @@ public final class LogEntry {
 
   /**
    * Checks what the checksum does not prove: that the body has the structure that the header
-   * states. Of a compressed entry, only the outline is checked.
+   * states. For a compressed entry, only the uncompressed outline of its runs is checked.
    */
   public LogEntry checkBody() {
     if (isCompressed()) {

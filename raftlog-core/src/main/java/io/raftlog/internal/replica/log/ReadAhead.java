@@ -5,20 +5,20 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Keeps reads from a storage within a limit of inflated bytes, although the storage counts stored
- * ones. It expects entries to be compressed as well as the last ones were, so that few are read in
- * vain. Any thread.
+ * Limits storage reads by uncompressed size, although the storage counts compressed bytes. It
+ * assumes the compression ratio of the last read, so that few entries are read and then discarded.
+ * Any thread.
  */
 public final class ReadAhead {
-  /** Stored bytes for each inflated one, in the last read. */
+  /** The ratio of stored to uncompressed bytes in the last read. */
   private volatile double storedShare = 1;
 
-  /** How many bytes to ask of the storage. */
+  /** How many stored bytes to request for a limit in uncompressed bytes. */
   public int storedBytes(int maxInflatedBytes) {
     return (int) (maxInflatedBytes * storedShare);
   }
 
-  /** The first of the entries that were read, as many as fit, and at least one. */
+  /** Returns the leading entries that fit into the limit, but at least one. */
   public List<LogEntry> fitting(List<LogEntry> read, int maxInflatedBytes) {
     long stored = 0;
     long inflated = 0;
@@ -38,8 +38,8 @@ public final class ReadAhead {
   }
 
   /**
-   * Has another thread inflate entries from the last one backwards, until it meets the reader,
-   * which begins at the first. Inflating takes as long as all the rest of a read.
+   * Decompresses entries on another thread, from the last one backwards, until it meets the reader,
+   * which starts at the first. Decompression takes as long as all the rest of a read.
    */
   public static void inflateFromTheEnd(List<LogEntry> entries, Executor readers) {
     if (entries.stream().skip(1).noneMatch(LogEntry::isCompressed)) {
@@ -53,7 +53,7 @@ public final class ReadAhead {
             }
           });
     } catch (RejectedExecutionException e) {
-      // The reader inflates all of them.
+      // The reader decompresses all of them.
     }
   }
 }

@@ -59,7 +59,7 @@ final class RecordIndex {
     int records = 0;
     for (RunCursor run = entry.runs(); run.nextRun(); ) {
       if (run.count() == 0) {
-        continue; // it has the same first record as the run after it
+        continue; // An empty run would share its first record number with the next run.
       }
       if (runs == runFirst.length) {
         runFirst = Arrays.copyOf(runFirst, runs * 2);

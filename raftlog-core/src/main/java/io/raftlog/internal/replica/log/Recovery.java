@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param checkpoint the tables, to which {@code committed} must be applied
  * @param committed entries after the checkpoint that are known to be committed
  * @param uncommitted the entries after those
- * @param timeSteps where timestamps go back, at least up to the checkpoint
+ * @param timeSteps the offsets at which timestamps decrease, at least up to the checkpoint
  * @param usedLevel the feature level that the hard state lists as used
  * @param restoring null unless the storage has a snapshot whose index its log has not reached
  */
@@ -49,7 +49,8 @@ public record Recovery(
    * Reads the stored state. Blocks.
    *
    * @throws NodeStartException when the stored state cannot be read; when it contradicts itself, so
-   *     that none of it can be trusted; or when the log was formed by other members
+   *     that none of it can be trusted; or when the log has different members than the
+   *     configuration
    */
   public static Recovery from(ReplicaConfig config, LogStorage storage, ReplicaLogger log) {
     String logId = config.logId();
@@ -67,7 +68,7 @@ public record Recovery(
     }
   }
 
-  /** The failure of a start whose stored data is damaged, or cannot be read. */
+  /** The failure of a start whose stored data is corrupt, or cannot be read. */
   public static NodeStartException startFailure(String logId, RuntimeException cause) {
     if (cause instanceof UnknownLevelException) {
       return new NodeStartException(
@@ -120,7 +121,7 @@ public record Recovery(
         cause);
   }
 
-  /** Checks the configured members against the newest membership, which is in force. */
+  /** Checks the configured members against the newest membership. */
   private static void checkMembers(ReplicaConfig config, List<MembershipAt> memberships) {
     if (memberships.isEmpty()) {
       return;
@@ -195,7 +196,10 @@ public record Recovery(
         null);
   }
 
-  /** Where terms begin, from the base on. A storage that ignores trims has entries before it. */
+  /**
+   * The first index of each term, from the base on. A storage that ignores trims still has earlier
+   * entries.
+   */
   private static List<StoredState.TermStart> termsFromBase(SparseIndex marks, StoredState stored) {
     long base = marks.base().index();
     if (base == 0) {

@@ -17,7 +17,8 @@ public final class ReplicaLogger {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaLogger.class);
 
   /**
-   * Most lines about role changes in an interval: enough to follow what happens, without a flood.
+   * The maximum number of role changes logged per interval: enough to follow events, without
+   * flooding.
    */
   private static final int MOST_LINES = 20;
 
@@ -62,8 +63,8 @@ public final class ReplicaLogger {
   }
 
   /**
-   * Logs a new role, term or leader, unless the interval has had its lines. An election that is
-   * started again and again is logged once.
+   * Logs a new role, term or leader, unless this interval's limit is reached. Repeated identical
+   * election attempts are logged once.
    */
   public void roleChanged(Effects.RoleChange change, Standing standing, long nowNanos) {
     if (change.equals(lastChange)) {
@@ -81,8 +82,8 @@ public final class ReplicaLogger {
   }
 
   /**
-   * Logs the present role when the interval is over, if lines were withheld. Otherwise the last
-   * line would stay outdated.
+   * Logs the current role at the end of an interval in which lines were suppressed. Otherwise the
+   * last logged role would stay outdated.
    */
   public void tellWithheld(Standing standing, long nowNanos) {
     if (withheld > 0 && lastChange != null && isIntervalOver(nowNanos)) {
@@ -130,7 +131,7 @@ public final class ReplicaLogger {
     LOG.warn("node={} log={} {}", node, logId, problem);
   }
 
-  /** Something that an operator must act on. */
+  /** Logs a problem that an operator must act on. */
   public void error(String problem) {
     LOG.error("node={} log={} {}", node, logId, problem);
   }
@@ -213,7 +214,7 @@ public final class ReplicaLogger {
       }
       LOG.info("node={} log={} closed", node, logId);
     } catch (Throwable e) {
-      // The node logs that it is closed, too.
+      // The node also logs its own close, so this line is not essential.
     }
   }
 }

@@ -43,7 +43,7 @@ public final class ReplicatedTables {
     return producers.registration(producer);
   }
 
-  /** The positions of the durable subscriptions; any thread. */
+  /** The committed offsets of the durable subscriptions; any thread. */
   public PositionTable positions() {
     return positions;
   }
@@ -80,7 +80,7 @@ public final class ReplicatedTables {
     return copy;
   }
 
-  /** Takes over the producers and positions of a snapshot. */
+  /** Replaces the producer and committed-offset tables with those of a snapshot. */
   void replaceWith(ReplicatedTables snapshot) {
     producers = snapshot.producers;
     positions = snapshot.positions;
@@ -114,7 +114,9 @@ public final class ReplicatedTables {
     }
   }
 
-  /** The other subjects whose calls get their outcome from a run. */
+  /**
+   * The subscriptions, other than the run's own subject, whose pending calls the run may resolve.
+   */
   private List<SubscriptionId> fencedBy(ControlRun run) {
     if (run instanceof ControlRun.StoreBinding binding) {
       return positions.slicesOf(binding.subscription().group());

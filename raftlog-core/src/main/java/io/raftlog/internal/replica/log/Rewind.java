@@ -10,9 +10,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Derives a checkpoint for an earlier entry of a trimmed log, whose later entries are lost. The
- * tables of that time cannot be computed, so the result has no producers, and no position beyond
- * its end. Owned by one thread.
+ * Derives a checkpoint for an earlier entry of a trimmed log whose later entries are lost. The
+ * tables at that entry cannot be reconstructed, so the result has no producers, and its committed
+ * offsets are capped at its end offset. Owned by one thread.
  */
 public final class Rewind {
   private final Checkpoint later;
@@ -31,7 +31,7 @@ public final class Rewind {
     this.startOffset = last.endOffset();
   }
 
-  /** Takes the next entry. */
+  /** Adds the next entry. */
   public void add(LogEntry entry) {
     if (entry.checkBody().holdsRecords()) {
       for (RunCursor run = entry.runs(); run.nextRun(); ) {
@@ -53,7 +53,10 @@ public final class Rewind {
     return last;
   }
 
-  /** Whether a state machine would need trimmed commands, since its snapshots are all later. */
+  /**
+   * Whether a state machine could not be rebuilt, because it needs trimmed commands and all its
+   * usable snapshots come after {@link #last}.
+   */
   public boolean losesState() {
     return later.tables().positions().hasMachine()
         && commits.getOrDefault(SubscriptionId.SNAPSHOT, 0L) < startOffset;

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lets a log jump forward to the base of a snapshot, on any storage. The SPI has no gaps in indexes
- * and offsets. So the storage continues its own numbering, and this class translates. Threads as in
- * {@link LogStorage}.
+ * Lets a log jump forward to the base of a snapshot, on any storage. The SPI allows no gaps in
+ * indexes or offsets, so the storage continues its own numbering, and this class translates. The
+ * threading rules are those of {@link LogStorage}.
  *
  * <p>After a jump, the differences are stored before the hard state, as its format version 2: u32
  * CRC32C of what follows, u8 version, u64 difference of indexes, u64 difference of offsets, the
@@ -91,8 +91,8 @@ public final class ShiftedStorage implements LogStorage {
   }
 
   /**
-   * Renumbers the stored entries. The next write must remove them all, and have a hard state. Until
-   * it is durable, a read before the new base may find other entries than it asks for.
+   * Increases the shift. The next write must remove all stored entries, and include a hard state.
+   * Until that write is durable, a read before the new base may return the wrong entries.
    */
   public void jump(long indexes, long offsets) {
     Shift before = shift;

@@ -8,17 +8,17 @@ import java.util.OptionalLong;
 import java.util.function.ToLongFunction;
 
 /**
- * A sparse index of the applied entries, which finds where to trim without reading the disk. The
- * first mark is the base: the last entry that was trimmed on this node. Owned by one thread at a
- * time.
+ * A sparse index of the applied entries, used to find trim points without reading the disk. Each
+ * point of the index is a {@link Mark}. The first mark is the base: the last entry that was trimmed
+ * on this node. Owned by one thread at a time.
  *
  * <p>Marks are dense at the end of the log and thin out towards its beginning. Two neighbours are
  * one entry apart, or at most a sixteenth of their distance from the end, in bytes and in time. So
  * every retention is met within a sixteenth, with a number of marks that grows with the logarithm
  * of the log's size.
  *
- * <p>Encoded big-endian: u64 term of the base, u8 whether all is measured, u32 marks, four u64
- * each.
+ * <p>Encoded big-endian: u64 term of the base, u8 whether all entries are indexed, u32 marks, four
+ * u64 each.
  */
 public final class SparseIndex {
   /** The inverse of the relative precision. */
@@ -99,7 +99,9 @@ public final class SparseIndex {
     return marks.get(marks.size() - 1);
   }
 
-  /** The newest mark with a component of at most a value; the base if there is none. */
+  /**
+   * The newest mark whose {@code component} is at most {@code value}, or the base if there is none.
+   */
   public Mark floor(ToLongFunction<Mark> component, long value) {
     int at = 0;
     while (at + 1 < marks.size() && component.applyAsLong(marks.get(at + 1)) <= value) {
@@ -115,8 +117,8 @@ public final class SparseIndex {
   }
 
   /**
-   * The place before an applied entry after the base. Unless a mark is there, its bytes are
-   * estimated from the marks around it.
+   * Returns the mark just before an applied entry, which must come after the base. If the index has
+   * no mark there, the byte count is interpolated from its neighbours.
    */
   public Mark before(EntryHeader entry) {
     long index = entry.index() - 1;
@@ -139,7 +141,7 @@ public final class SparseIndex {
         && floor(Mark::index, low.index() + 1).equals(low);
   }
 
-  /** Makes a later place the base. */
+  /** Makes a later mark the base. */
   public void trimTo(Mark base, long term) {
     marks.removeIf(mark -> mark.index() <= base.index());
     marks.add(0, base);
@@ -148,12 +150,14 @@ public final class SparseIndex {
     publish();
   }
 
-  /** The last of the entries from index 1 on that have no marks; 0 if there are none. */
+  /** The index up to which the log's oldest entries have not been indexed; 0 if all are indexed. */
   public long unmeasuredIndex() {
     return isMeasured ? 0 : marks.get(1).index();
   }
 
-  /** Adds the marks of the entries up to {@link #unmeasuredIndex}; damaged ones may lack. */
+  /**
+   * Adds the marks of the entries up to {@link #unmeasuredIndex}. Corrupt entries may have no mark.
+   */
   public void prepend(SparseIndex measured) {
     long shift = marks.get(1).bytes() - measured.last().bytes();
     List<Mark> all = new ArrayList<>();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class TailCache {
   private static final int INITIAL_SLOTS = 256;
 
-  /** Least bytes that an entry counts for in the capacity: its objects need heap too. */
+  /** The minimum size that an entry counts for, to cover the overhead of its objects. */
   static final int MIN_ENTRY_BYTES = 1 << 10;
 
   private record Range(AtomicReferenceArray<@Nullable LogEntry> slots, long from, long to) {
@@ -41,7 +41,7 @@ public final class TailCache {
 
   private final AtomicLong bytes = new AtomicLong();
 
-  /** What the entries count for in the capacity. Loop thread only. */
+  /** The total size that the entries count for against the capacity. Loop thread only. */
   private long countedBytes;
 
   public TailCache(long capacityBytes, CacheBudget room, long nextIndex) {
@@ -107,7 +107,10 @@ public final class TailCache {
     evict(keepAfter, keepAfter);
   }
 
-  /** The same on a leader: entries after {@code replicatedIndex} stay without readers too. */
+  /**
+   * Like {@link #evict(long)}, for a leader: it keeps the entries after {@code replicatedIndex} for
+   * followers, even if no reader wants them.
+   */
   public void evict(long keepAfter, long replicatedIndex) {
     Range now = range;
     long from = now.from();
@@ -120,8 +123,8 @@ public final class TailCache {
       from++;
     }
     if (from != now.from()) {
-      // Before the slots are emptied: a reader that finds an empty slot looks up the new first
-      // index.
+      // Publish the range before clearing the slots, because a reader that finds an empty slot
+      // looks up the new first index.
       range = new Range(now.slots(), from, now.to());
       for (long i = now.from(); i < from; i++) {
         remove(now, i);
@@ -173,7 +176,7 @@ public final class TailCache {
         if (from > middle) {
           low = from; // it was evicted meanwhile
         } else {
-          high = middle - 1; // it was removed, so it was not committed
+          high = middle - 1; // it was truncated, so it was not committed
         }
         continue;
       }

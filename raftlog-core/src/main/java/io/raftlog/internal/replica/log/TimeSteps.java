@@ -5,15 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The places in the log where timestamps go back, because a clock was wrong. Between two of them
- * timestamps never decrease, so that a binary search by time works there. Immutable.
+ * The offsets at which timestamps decrease because a clock was wrong. Between two such steps,
+ * timestamps never decrease, so a binary search by time works. Immutable.
  *
  * @param offsets the first offset after each step, ascending
  */
 public record TimeSteps(List<Long> offsets) {
   public static final TimeSteps NONE = new TimeSteps(List.of());
 
-  /** Most steps that are kept, because they are stored with every write. The oldest go first. */
+  /**
+   * The maximum number of steps, limited because they are stored with every write. The oldest are
+   * dropped first.
+   */
   static final int MAX_STEPS = 32;
 
   public TimeSteps {

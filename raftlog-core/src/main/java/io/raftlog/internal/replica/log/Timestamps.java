@@ -6,21 +6,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Makes the timestamps of entries from the leader's wall clock. Owned by the loop thread.
+ * Creates the timestamps of entries from the leader's wall clock. Owned by the loop thread.
  *
- * <p>Timestamps do not go back when a clock is corrected a little, or when the next leader's clock
- * is a little behind the last one's. A large difference means that one of the clocks is wrong. Then
- * the present leader's clock counts, and timestamps may go back. Otherwise a single leader with a
- * clock in the future would determine the timestamps of all records until that time is reached.
+ * <p>Timestamps do not decrease after a small clock correction, or when a new leader's clock is
+ * slightly behind its predecessor's. A large difference means that one of the clocks is wrong. The
+ * current leader's clock is then used, and timestamps may decrease. Otherwise a single leader with
+ * a clock in the future would determine the timestamps of all records until that time is reached.
  */
 final class Timestamps {
   /**
-   * Largest clock difference that is taken for a small one: 10 s. Synchronised clocks differ by
-   * less, and a timestamp that is wrong by less does not disturb users.
+   * The largest clock difference that counts as small: 10 s. Synchronised clocks differ by less,
+   * and a timestamp that is wrong by less does not disturb users.
    */
   static final long MAX_DIFFERENCE_MILLIS = 10_000;
 
-  /** Start of 2024. A clock with an earlier time has not been set since the machine was started. */
+  /** Start of 2024. A clock with an earlier time has not been set since the host was started. */
   static final long EARLIEST_MILLIS = 1_704_067_200_000L;
 
   /** Time between two warnings: 10 minutes, because clocks differ until an operator acts. */
@@ -44,7 +44,7 @@ final class Timestamps {
     this.last = last;
   }
 
-  /** Notes the timestamp of an appended entry, made by this leader or another one. */
+  /** Records the timestamp of an appended entry, from this leader or another. */
   void appended(long timestamp) {
     last = timestamp;
   }

@@ -5,8 +5,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Divides the memory for caches among the logs of a node. Across all caches the oldest entry goes
- * first, so a busy log uses the memory that quiet logs do not need. Any thread.
+ * Divides the cache memory among the logs of a node. The oldest entry across all caches is evicted
+ * first, so a busy log can use the memory that quiet logs do not need. Any thread.
  *
  * <p>It counts all bytes that were ever added. An entry is stale when {@code capacityBytes} or more
  * were added after it. Each cache removes its own stale entries.
@@ -25,7 +25,7 @@ public final class CacheBudget {
    * Shares memory among a node's caches.
    *
    * @param capacityBytes bytes of the newest entries, which are not stale
-   * @param mostHeldBytes bytes of all entries in the caches at which they are overfull
+   * @param mostHeldBytes the total size of all cached entries at which the caches count as overfull
    */
   public CacheBudget(long capacityBytes, long mostHeldBytes) {
     this.capacityBytes = capacityBytes;

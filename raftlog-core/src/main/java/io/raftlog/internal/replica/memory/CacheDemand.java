@@ -3,10 +3,10 @@ package io.raftlog.internal.replica.memory;
 import io.raftlog.LogOptions;
 
 /**
- * Finds out whether readers use a log's newest entries in memory. Under load the garbage collector
- * copies a full cache at each young collection, and G1 answers that by growing the heap. So a cache
- * that has turned over twice keeps only its newest entries, until a reader misses one. Owned by the
- * loop thread, except {@link #missed}.
+ * Detects whether readers use a log's cached entries. Under load the garbage collector copies a
+ * full cache at each young collection, and G1 reacts by growing the heap. So after two
+ * <i>turns</i>, each of which replaces the cache's whole contents, a cache keeps only its newest
+ * entries until a reader has a cache miss. Owned by the loop thread, except {@link #missed}.
  */
 public final class CacheDemand {
   /** An entry is kept for readers until the node's logs have grown by this much after it. */
@@ -18,12 +18,17 @@ public final class CacheDemand {
   private final long turnBytes;
   private final CacheBudget room;
 
-  /** When the present turn began, as an age in {@link #room}, and its first record. */
+  /**
+   * When the current turn began, as an age in the {@link CacheBudget}, and the turn's first offset.
+   */
   private long turnAge;
 
   private long turnOffset;
 
-  /** The first record of the turn before. A full cache would not have older records either. */
+  /**
+   * The first offset of the previous turn. A miss before it is ignored, since a full cache would
+   * have missed too.
+   */
   private volatile long reachableOffset;
 
   /** The age until which the cache keeps all that fits. */
@@ -45,7 +50,7 @@ public final class CacheDemand {
     }
   }
 
-  /** Notes that a reader has not found a record. Any thread. */
+  /** Records a cache miss. Any thread. */
   public void missed(long offset) {
     if (offset >= reachableOffset) {
       wantedUntilAge = Math.max(wantedUntilAge, room.now() + TURNS_AFTER_MISS * turnBytes);

@@ -5,13 +5,13 @@ import java.util.Collection;
 
 /**
  * Divides the memory for appends, caches and readers among the logs of a node. One log with default
- * options may use all of it; several logs share it. What an option asks for beyond its default is
- * added.
+ * options may use all of it; several logs share it. If a log's option exceeds its default, the
+ * excess is added to the shared total.
  */
 public final class HeapShares {
   /**
-   * An eighth of the heap is for appends in flight. With three nodes, each heap may hold that four
-   * times.
+   * An eighth of the heap is for appends in flight. With three nodes, each heap may hold four times
+   * that amount.
    */
   private static final int IN_FLIGHT_PARTS = 8;
 
@@ -25,24 +25,24 @@ public final class HeapShares {
   private static final int READ_PARTS = 8;
 
   /**
-   * Least memory for each purpose: 16 MiB, the largest batch, and the lower limit of one log's
-   * defaults.
+   * The minimum memory for each purpose: 16 MiB, which is the largest batch and the lower limit of
+   * one log's defaults.
    */
   private static final long SMALLEST_SHARE_BYTES = 16L << 20;
 
-  /** Most bytes on their way to one follower: 16 MiB, more than any local network holds. */
+  /**
+   * The upper bound of the bytes in flight to one follower: 16 MiB, more than any local network
+   * holds.
+   */
   private static final long MAX_FOLLOWER_BYTES = 16L << 20;
 
   /**
-   * Least bytes on their way to one follower: 1 MiB, one message. Less would not keep a follower
-   * busy.
+   * The lower bound of the bytes in flight to one follower: 1 MiB, or one message. Less would not
+   * keep a follower busy.
    */
   private static final long MIN_FOLLOWER_BYTES = 1L << 20;
 
-  /**
-   * Most bytes that an option counts for: 1 TiB, more than any heap, and small enough to be added
-   * up.
-   */
+  /** Caps the value of an option at 1 TiB, which exceeds any heap but cannot overflow a sum. */
   private static final long MOST_ASKED_BYTES = 1L << 40;
 
   private final MemoryBudget budget;
@@ -55,7 +55,7 @@ public final class HeapShares {
   /**
    * The shares of a node.
    *
-   * @param heapBytes the largest heap that the JVM takes
+   * @param heapBytes the JVM's maximum heap size
    */
   public HeapShares(Collection<LogOptions> logs, long heapBytes) {
     this.heapBytes = heapBytes;
@@ -66,7 +66,7 @@ public final class HeapShares {
     logs.forEach(this::add);
   }
 
-  /** Counts one more log; one thread at a time. */
+  /** Adds a log to the shares; one thread at a time. */
   public void add(LogOptions options) {
     count(1, options);
   }
@@ -98,19 +98,20 @@ public final class HeapShares {
   }
 
   /**
-   * Most bytes of one log on their way to one follower, which holds them until they are durable.
+   * The maximum bytes of one log in flight to one follower, which holds them until they are
+   * durable.
    */
   public long maxFollowerBytes() {
     long share = heapBytes / IN_FLIGHT_PARTS / Math.max(1, logs);
     return Math.max(MIN_FOLLOWER_BYTES, Math.min(MAX_FOLLOWER_BYTES, share));
   }
 
-  /** Most bytes of appends in flight on all logs. */
+  /** The maximum bytes of appends in flight on all logs. */
   public long inFlightBytes() {
     return inFlightBytes;
   }
 
-  /** Most bytes that one producer may hold while its log has no room for them. */
+  /** The maximum bytes that one producer may buffer while its log is at the in-flight limit. */
   public long maxWaitingBytes(LogOptions options) {
     return Math.min(options.maxInFlightBytes(), inFlightBytesOfOne);
   }

@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Limits the bytes that one log has in flight. The log has a part of its own, so that no other log
- * can keep it from appending, and borrows from a part that all logs share. Any thread.
+ * Limits the bytes that one log has in flight. Each log has a guaranteed quota, so that no other
+ * log can keep it from appending, and borrows the rest from a pool that all logs share. Any thread.
  *
  * <p>It borrows and gives back in pieces of {@link #PIECE_BYTES}, so that appends of different logs
  * do not contend for a counter.
@@ -25,14 +25,17 @@ public final class InFlightShare {
    * A log's share.
    *
    * @param ownBytes bytes that only this log may use
-   * @param lendableBytes bytes that are left of the shared part; one counter for all logs
+   * @param lendableBytes the free bytes in the shared pool; one counter for all logs
    */
   InFlightShare(AtomicLong ownBytes, AtomicLong lendableBytes) {
     this.ownBytes = ownBytes;
     this.lendableBytes = lendableBytes;
   }
 
-  /** Whether the log may have this many bytes in flight; borrows if its own part is too small. */
+  /**
+   * Whether the log may have this many bytes in flight. Borrows from the pool if the log's quota is
+   * too small.
+   */
   public boolean admits(long inFlightBytes) {
     return inFlightBytes - ownBytes.get() <= borrowedBytes || borrow(inFlightBytes);
   }
@@ -60,8 +63,8 @@ public final class InFlightShare {
   }
 
   /**
-   * Gives back borrowed bytes that the appends in flight do not need; all of them when the log's
-   * own part is enough.
+   * Returns the borrowed bytes that the appends in flight do not need, or all of them if the log's
+   * quota is enough.
    */
   public void giveBack(AtomicLong inFlightBytes) {
     if (borrowedBytes == 0) {

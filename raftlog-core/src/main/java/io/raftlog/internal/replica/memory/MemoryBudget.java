@@ -7,7 +7,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * many logs these add up to more than the heap. Any thread.
  */
 public final class MemoryBudget {
-  /** A quarter of the bytes in flight is divided among the logs; the rest is shared, and lent. */
+  /**
+   * A quarter of the in-flight limit is divided into guaranteed quotas per log; the rest is a
+   * shared pool.
+   */
   private static final int OWN_PARTS = 4;
 
   /**
@@ -26,17 +29,20 @@ public final class MemoryBudget {
   /**
    * A node's budget.
    *
-   * @param inFlightBytes most bytes of appends called on this node and without an outcome
-   * @param cacheBytes most bytes of the newest entries in memory, and as much again of older ones
-   *     that were read from the storage
-   * @param readBytes most bytes held for readers
+   * @param inFlightBytes maximum bytes of appends called on this node and without an outcome
+   * @param cacheBytes the maximum bytes of cached new entries. Older entries read from storage get
+   *     a second budget of the same size
+   * @param readBytes maximum bytes held for readers
    */
   public MemoryBudget(int logs, long inFlightBytes, long cacheBytes, long readBytes) {
     this.reads = new ReadBudget(readBytes);
     resize(logs, inFlightBytes, cacheBytes);
   }
 
-  /** Changes the budget; one thread at a time. What is in use beyond it is not taken away. */
+  /**
+   * Changes the budget; one thread at a time. Memory already in use above the new limits is not
+   * reclaimed.
+   */
   public void resize(int logs, long inFlightBytes, long cacheBytes) {
     long own = inFlightBytes / OWN_PARTS / logs;
     long shared = inFlightBytes - own * logs;
@@ -48,8 +54,9 @@ public final class MemoryBudget {
   }
 
   /**
-   * Most bytes of the newest entries with those that must be kept. Each node's cache gets what all
-   * nodes have in flight, so this counts the appends of {@link #NODES} nodes. Does not overflow.
+   * The maximum bytes of cached new entries, including those that cannot be evicted yet. Each
+   * node's cache receives the in-flight appends of all nodes, so this allows for {@link #NODES}
+   * nodes. Does not overflow.
    */
   private static long saturated(long cacheBytes, long inFlightBytes) {
     long most = Long.MAX_VALUE / 2;
@@ -61,7 +68,7 @@ public final class MemoryBudget {
     return new MemoryBudget(1, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
   }
 
-  /** Makes the share of one log in the bytes in flight; to be called once for each log. */
+  /** Creates one log's share of the in-flight limit; to be called once for each log. */
   public InFlightShare inFlightShare() {
     return new InFlightShare(ownInFlightBytes, lendableInFlightBytes);
   }

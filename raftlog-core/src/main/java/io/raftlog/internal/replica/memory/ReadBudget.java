@@ -15,33 +15,39 @@ import org.jspecify.annotations.Nullable;
  * Limits the bytes that a node holds for its readers: results on their way to the caller, and
  * records that subscribers have not finished with. Any thread, under a lock.
  *
- * <p>A record is a view of its entry, and keeps the whole entry in memory. Such results may take
- * half of the budget. Beyond that, results are short. They go into one of four pools:
+ * <p>A record is a view of its entry, and keeps the whole entry in memory. Results made of such
+ * views may use half of the budget. Beyond that, readers get <i>short</i> results, with only a few
+ * records. Each result is counted in one of four pools:
  *
  * <ul>
  *   <li>The common pool is for all readers.
- *   <li>When that is full, the reserve is for prompt subscribers and for small results. So
- *       subscribers that block or are slow with large records do not stop these.
+ *   <li>When the common pool is full, the reserve serves small results and <i>prompt</i>
+ *       subscribers, which handled their last records quickly. Subscribers that block or are slow
+ *       with large records therefore cannot starve them.
  *   <li>Small results also have a pool of their own, because prompt subscribers can stall and fill
  *       the reserve with large records.
- *   <li>Callers of {@code read} have a pool beside the budget instead, so that no subscriber stops
- *       them.
+ *   <li>Callers of {@code read} fall back to a separate pool outside the budget, so that no
+ *       subscriber can starve them.
  * </ul>
  *
- * <p>A pool accepts results until it is full. The common pool and the reserve leave a sixteenth of
- * the budget each for their last result. A subscriber that finds no room waits for its turn.
+ * <p>A pool accepts results until it is full. The common pool and the reserve each leave a
+ * sixteenth of the budget as headroom for their last result. When no pool has capacity, subscribers
+ * wait in arrival order.
  */
 public final class ReadBudget {
   /** The approximate heap size of the objects of one record or one header, without its data. */
   public static final int OBJECT_BYTES = 128;
 
-  /** A result of copies gets this part of the free bytes, so that some are left for the next. */
+  /** A short result may use 1/64 of the free bytes, so that memory is left for other readers. */
   private static final int COPY_PARTS = 64;
 
-  /** A result is small if it takes this part of the budget at most: 8 KiB of 16 MiB. */
+  /** A result is small if it uses at most 1/2048 of the budget: 8 KiB of 16 MiB. */
   private static final int SMALL_PARTS = 2_048;
 
-  /** An entry that several results may refer to, and that counts once. Equal only to itself. */
+  /**
+   * An entry that several results may refer to, but that is counted only once. Equal only to
+   * itself.
+   */
   public record Shared(Object entry, long bytes) {}
 
   /** What a result keeps in memory. */
@@ -55,15 +61,16 @@ public final class ReadBudget {
     }
   }
 
-  /** What a lease holds. It has no result yet if the bytes were set aside for it after a wait. */
+  /**
+   * The memory that a lease holds: either for a result, or reserved for its next result after a
+   * wait.
+   */
   record Hold(Pool pool, Cost cost) {}
 
-  /** A lease that waits for its turn. */
+  /** A lease that is waiting for memory. */
   record Waiter(ReadLease lease, long bytes, Runnable resume) {}
 
-  /**
-   * Bytes with a limit, and those who wait for them in order. Has waiters only while it is full.
-   */
+  /** A byte limit with a queue of waiters. The queue is empty unless the pool is full. */
   static final class Pool {
     private final long fullBytes;
     private final Map<Object, Integer> holders = new HashMap<>();
@@ -78,7 +85,10 @@ public final class ReadBudget {
       return Math.max(0, fullBytes - heldBytes);
     }
 
-    /** Whether a result is taken. A full pool takes one whose entries it counts already. */
+    /**
+     * Whether the pool accepts a result. A full pool still accepts a result whose entries it
+     * already counts.
+     */
     private boolean takes(Cost cost) {
       return freeBytes() > 0 || (!cost.shared().isEmpty() && addedBytes(cost) == cost.ownBytes());
     }
@@ -129,8 +139,9 @@ public final class ReadBudget {
   }
 
   /**
-   * Counts a result of any length until the lease is released, if it fits into the first half. A
-   * subscriber that is not known to be prompt gets no more bytes than a short result has.
+   * Tries to reserve memory for a result of any size, from the first half of the budget, until the
+   * lease is released. A subscriber that is not known to be prompt is limited to the size of a
+   * short result.
    */
   public boolean tryHoldEntries(ReadLease lease, Cost cost) {
     return changing(
@@ -154,7 +165,7 @@ public final class ReadBudget {
     }
   }
 
-  /** The most bytes of a short result. Its first record may exceed that. */
+  /** The maximum bytes of a short result. Its first record may exceed that. */
   public long copyBytes(ReadLease lease) {
     lock.lock();
     try {
@@ -168,7 +179,8 @@ public final class ReadBudget {
   }
 
   /**
-   * Counts a short result until the lease is released, if there is room or the lease has waited.
+   * Tries to reserve memory for a short result until the lease is released. Succeeds if a pool has
+   * capacity, or if memory was reserved for the lease after a wait.
    */
   public boolean tryHold(ReadLease lease, Cost cost) {
     return changing(
@@ -210,9 +222,9 @@ public final class ReadBudget {
   }
 
   /**
-   * Lets a subscriber wait for room for one record.
+   * Queues a subscriber until there is memory for one record.
    *
-   * @param resume runs when the bytes are set aside or the lease is released; must not block
+   * @param resume runs when the bytes are reserved or the lease is released; must not block
    */
   public void await(ReadLease lease, long bytes, Runnable resume) {
     Waiter waiter = new Waiter(lease, bytes, resume);
@@ -253,7 +265,9 @@ public final class ReadBudget {
     }
   }
 
-  /** Makes a change under the lock, and then resumes the waiters for whom there is room. */
+  /**
+   * Makes a change under the lock, and then resumes the waiters for which memory has become free.
+   */
   private boolean changing(BooleanSupplier change) {
     List<Runnable> resumed = new ArrayList<>(0);
     lock.lock();
@@ -296,7 +310,7 @@ public final class ReadBudget {
     }
   }
 
-  /** How many subscribers wait for room. */
+  /** The number of subscribers that are waiting for memory. */
   public int waiting() {
     lock.lock();
     try {

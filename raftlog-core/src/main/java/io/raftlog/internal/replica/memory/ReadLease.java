@@ -5,13 +5,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The share of one read in a {@link ReadBudget}. Any thread. */
 public final class ReadLease {
-  /** Who reads, which decides what happens when the budget is tight. */
+  /** The kind of reader, which decides what happens when memory is scarce. */
   public enum Kind {
     /** A caller of {@code read}. It fails instead of waiting. */
     CALLER,
-    /** A subscriber that was quick with its last records. */
+    /** A subscriber that handled its last records quickly. */
     PROMPT,
-    /** Any other subscriber, also a new one. */
+    /** Any other subscriber, including a new one. */
     SLOW
   }
 
@@ -29,7 +29,7 @@ public final class ReadLease {
     this(kind, full -> {});
   }
 
-  /** A lease whose listener is told when the read begins to wait for room. */
+  /** A lease whose listener is told when the read begins to wait for memory. */
   public ReadLease(Kind kind, Consumer<ReadBudget> onWait) {
     this.kind = kind;
     this.onWait = onWait;
@@ -39,9 +39,13 @@ public final class ReadLease {
     return kind;
   }
 
-  /** Returns false if the lease is released already: its reader may end during the read. */
+  /**
+   * Attaches this lease to a budget. Returns false if the lease is already released, because its
+   * reader may end during the read.
+   */
   boolean joins(ReadBudget joined) {
-    budget = joined; // first, so that a release which is not seen here finds the budget
+    // Set first, so that a concurrent release that the check below misses still finds the budget.
+    budget = joined;
     return !isReleased;
   }
 
@@ -51,13 +55,16 @@ public final class ReadLease {
     return held == null ? 0 : held.cost().bytes();
   }
 
-  /** Whether the budget that has counted this read now gives other readers only short results. */
+  /**
+   * Whether this lease's budget is more than half used, so that other readers get only short
+   * results.
+   */
   public boolean isBudgetTight() {
     ReadBudget joined = budget;
     return joined != null && joined.heldBytes() > joined.capacityBytes() / 2;
   }
 
-  /** Gives back what the read holds, or will hold. Idempotent. */
+  /** Releases the memory that the read holds now or acquires later. Idempotent. */
   public void release() {
     isReleased = true;
     ReadBudget joined = budget;

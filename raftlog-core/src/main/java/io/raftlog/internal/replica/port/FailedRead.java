@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param index the entry that could not be read
  * @param retry called when the entry has been repaired, or is trimmed
- * @param giveUp called otherwise; must stop the replica if it cannot go on without the entry
+ * @param giveUp called if the repair failed; must stop the replica if it cannot continue without
+ *     the entry
  * @param useCopy called before {@code giveUp} with another member's entries from the index on, if
  *     they cannot be stored here; null if the reader has no use for them
  */

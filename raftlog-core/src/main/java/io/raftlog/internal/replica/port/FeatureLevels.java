@@ -12,15 +12,15 @@ import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * Knows which kinds of entries and messages the other members understand. A leader uses a feature
- * for the first time only when all members have its level. Changed by the loop thread; any thread
- * may ask.
+ * for the first time only when all members support its feature level. Changed by the loop thread;
+ * any thread may read.
  *
  * <p>Each message has its sender's level. Append requests have the lowest level of all members
  * instead, so that the next leader knows it even if a member is down by then. Each replica also
  * stores that level as a {@link ReachedLevel}, so that it survives a restart.
  */
 public final class FeatureLevels {
-  /** The level that every version has; assumed of a member that has not been heard. */
+  /** The level that every version supports; assumed for a member until it sends a message. */
   public static final int BASIC = 1;
 
   /** Trim entries, snapshots, and checkpoints of version 3. */
@@ -32,13 +32,13 @@ public final class FeatureLevels {
   /** The catalog, and memberships with a plan version. */
   public static final int MEMBERS = 4;
 
-  /** Rebuilds of a state, and request ids that expire each at its own time. */
+  /** Rebuilds of a state machine, and request ids with individual expiry times. */
   public static final int REBUILDS = 5;
 
-  /** A retention with a ceiling, in a log or in the catalog. */
+  /** A retention with a maximum size, in a log or in the catalog. */
   public static final int CEILINGS = 6;
 
-  /** The precedence of registered producers, and producer tables of version 2. */
+  /** Evicting unregistered producers before registered ones, and producer tables of version 2. */
   public static final int PRECEDENCE = 6;
 
   /** Seeks, and subscriptions with slices. */
@@ -68,7 +68,7 @@ public final class FeatureLevels {
   /** Each peer's level; 0 for a version that sends none. */
   private final Map<NodeId, Integer> levels = new ConcurrentSkipListMap<>();
 
-  /** The level that all peers must have, whether they were heard or not. */
+  /** The level that all peers are guaranteed to have, even if they have not reported one. */
   private volatile int floor;
 
   /** The lowest of {@link #levels}, and whether all are equal to it. */
@@ -129,7 +129,7 @@ public final class FeatureLevels {
     return reached;
   }
 
-  /** Notes the level in a message that is not of an earlier term. */
+  /** Records the feature level of a message from the current or a later term. */
   public void received(Envelope envelope) {
     int level = envelope.featureLevel();
     if ((areEqual && level == lowest) || !levels.containsKey(envelope.from())) {
@@ -153,14 +153,15 @@ public final class FeatureLevels {
     return Math.min(OWN, Math.max(Math.max(BASIC, floor), lowest));
   }
 
-  /** Adds the level to a message that leaves. */
+  /** Adds the feature level to an outgoing message. */
   public Envelope stamp(Envelope envelope) {
     return envelope.with(
         envelope.message(), envelope.message() instanceof AppendRequest ? common() : OWN);
   }
 
   /**
-   * The members that are not known to have a level. Below {@link #BASIC} are those that send none.
+   * The members that are not known to support a level. Members whose version reports no level count
+   * as below {@link #BASIC}.
    */
   public List<NodeId> below(int level) {
     return levels.entrySet().stream()

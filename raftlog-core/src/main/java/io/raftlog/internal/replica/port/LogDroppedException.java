@@ -4,7 +4,10 @@ package io.raftlog.internal.replica.port;
 public final class LogDroppedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /** Takes the reason that callers read after the log's name, such as "it was deleted". */
+  /**
+   * Creates the exception. Callers see {@code reason}, such as "it was deleted", after the log's
+   * name.
+   */
   public LogDroppedException(String reason) {
     super(reason, null, false, false);
   }

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
  *
  * @param always runs a task, even if the replica has stopped, so that it can fail its caller
  * @param isRunning whether the replica has not stopped; asked on the loop
- * @param stop stops the replica for good; called on the loop
+ * @param stop stops the replica permanently; called on the loop
  * @param repairs handles a failed read; called on the loop
  */
 public record LoopTasks(
@@ -39,7 +39,7 @@ public record LoopTasks(
     execute(() -> stop.accept(cause));
   }
 
-  /** Has a failed read repaired or given up. */
+  /** Passes a failed read to the loop, which repairs the entry or fails the read. */
   public void readFailed(FailedRead read) {
     execute(() -> repairs.accept(read));
   }

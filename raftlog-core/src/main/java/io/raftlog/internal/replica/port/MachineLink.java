@@ -7,10 +7,11 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** What a replica and its state machine, if it has one, know of each other. Any thread. */
+/** The state that a replica shares with its state machine, if it has one. Any thread. */
 public final class MachineLink {
   /**
-   * One machine's side of the link. A closed machine whose thread hangs must not use the next's.
+   * One state machine's side of the link. Each gets its own, so that a closed state machine whose
+   * thread still hangs cannot affect its successor.
    */
   public static final class Attachment {
     private final Runnable wakeUp;
@@ -22,7 +23,8 @@ public final class MachineLink {
     }
 
     /**
-     * Sets the first record that the machine still has to read, and whether calls wait for more.
+     * Sets the first offset that the state machine still has to read, and whether calls are waiting
+     * for new commits.
      */
     public void need(long offset, boolean commits) {
       neededOffset = offset;
@@ -52,7 +54,7 @@ public final class MachineLink {
     }
   }
 
-  /** Sets what wakes the machine. */
+  /** Attaches a state machine, with a task that wakes it. */
   public Attachment attach(Runnable wakeUp) {
     Attachment attachment = new Attachment(wakeUp);
     machine.set(attachment);
@@ -76,7 +78,8 @@ public final class MachineLink {
   }
 
   /**
-   * Wakes the machine, because the replica has applied entries: this many bytes since its start.
+   * Wakes the state machine after the replica has applied entries. {@code bytes} is the total since
+   * the replica started.
    */
   public void applied(long bytes) {
     appliedBytes = bytes;
@@ -87,7 +90,9 @@ public final class MachineLink {
     return appliedBytes;
   }
 
-  /** Follows the members' versions until all can keep a state machine's log. Loop thread. */
+  /**
+   * Tracks the members' feature levels until all of them support state machines. Loop thread only.
+   */
   public void watch(FeatureLevels levels) {
     if (!attached().equals(none) && !areMembersReady()) {
       olderMembers = levels.below(FeatureLevels.STATE_MACHINES);

@@ -3,8 +3,9 @@ package io.raftlog.internal.replica.port;
 import io.raftlog.spi.LogObserver;
 
 /**
- * A replica's port to its observers. A replica without observers has none. Nothing that a probe
- * returns affects a decision, so the replica stays deterministic. Any thread; never throws.
+ * Reports a replica's events to its observers. A replica without observers has no probe. Nothing
+ * that a probe returns affects a decision, so the replica stays deterministic. Any thread; never
+ * throws.
  */
 public interface Probe extends LogObserver {
   /** Whether to time the next append. */
@@ -16,9 +17,9 @@ public interface Probe extends LogObserver {
    */
   void timed(long waitingNanos, long diskNanos, long networkNanos, long callbackNanos);
 
-  /** The steady clock. */
+  /** The monotonic clock. */
   long nowNanos();
 
-  /** A running total of the time in which the replica had a write under way. Loop thread. */
+  /** A running total of the time in which the replica had a write in progress. Loop thread. */
   long writingNanos();
 }

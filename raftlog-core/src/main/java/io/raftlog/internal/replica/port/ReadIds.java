@@ -1,8 +1,9 @@
 package io.raftlog.internal.replica.port;
 
 /**
- * Numbers the confirmations that one replica asks its core or the leader for: for its own reads,
- * for those of other nodes, and for refused appends. Owned by the loop thread.
+ * Generates ids for the leader confirmations that a replica requests from its core or from the
+ * leader: for its own reads, for other nodes' reads, and before rejecting appends. Owned by the
+ * loop thread.
  */
 public final class ReadIds {
   private long last;

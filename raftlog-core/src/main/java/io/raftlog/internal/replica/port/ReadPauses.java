@@ -2,7 +2,7 @@ package io.raftlog.internal.replica.port;
 
 /** Lets a thread that reads from the storage measure time, and wait. */
 public interface ReadPauses {
-  /** Time stands still, so no read waits. */
+  /** A clock that never advances, so no read is throttled. */
   ReadPauses NONE =
       new ReadPauses() {
         @Override

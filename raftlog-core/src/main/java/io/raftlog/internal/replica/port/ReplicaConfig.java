@@ -9,20 +9,20 @@ import io.raftlog.internal.core.state.CoreConfig;
  *
  * @param logId the name that users see
  * @param storageId the name in the storage and on the wire
- * @param session number of this start of the node, higher than that of earlier starts and not
- *     negative; distinguishes its forward requests from theirs
+ * @param session identifies this run of the node, to distinguish its forward requests from those of
+ *     earlier runs; not negative, and higher after each start
  * @param appendTimeoutNanos how long an append may be without an outcome
- * @param maxBatchBytes most bytes of one entry
- * @param maxInFlightBytes most bytes of appends called on this node and without an outcome
- * @param maxInFlightAppends most appends called on this node and without an outcome
- * @param maxWaitingReads most reads called on this node and waiting
- * @param cacheBytes most bytes of durable entries kept in memory, newest first
+ * @param maxBatchBytes maximum bytes of one entry
+ * @param maxInFlightBytes maximum bytes of appends called on this node and without an outcome
+ * @param maxInFlightAppends maximum number of appends called on this node and without an outcome
+ * @param maxWaitingReads maximum number of reads called on this node and waiting
+ * @param cacheBytes maximum bytes of durable entries kept in memory, newest first
  * @param checkpointBytes bytes of applied entries between two checkpoints of the tables; more when
  *     the tables are large
- * @param retention what the log keeps while this replica leads, unless the log itself has a
- *     retention
+ * @param retention the retention that applies while this replica leads, unless one is stored in the
+ *     log
  * @param compression whether this replica compresses new entries while it leads
- * @param minCompressedBytes shorter entries stay plain
+ * @param minCompressedBytes shorter entries are not compressed
  */
 public record ReplicaConfig(
     String logId,
@@ -46,13 +46,13 @@ public record ReplicaConfig(
   public static final int MIN_COMPRESSED_BYTES = 4 << 10;
 
   /**
-   * Bytes of messages, and the same again of this node's appends, that one round of the loop takes
-   * before it sends heartbeats: 4 MiB. That is milliseconds of work, or tens of them on a slow
-   * machine.
+   * The bytes of received messages, and separately of local appends, that one loop round processes
+   * before it sends heartbeats: 4 MiB. That is milliseconds of work, or tens of milliseconds on a
+   * slow host.
    */
   public static final long MAX_ROUND_BYTES = 4 << 20;
 
-  /** Begins the storage ids of the logs that do not come from the node's builder. */
+  /** The prefix of the storage ids of logs that are not statically configured. */
   public static final String RESERVED_PREFIX = "_raftlog.";
 
   /** Whether this is a log of the application, rather than the catalog's. */

@@ -19,17 +19,17 @@ import java.util.random.RandomGenerator;
  * @param send hands a frame to the transport; never blocks
  * @param storage the log's storage, already opened
  * @param callbacks completes users' futures
- * @param blockingReads reads entries for users that are no longer in memory; rejects a read when
- *     its queue is full or no thread can be started
- * @param catchUpReads the same for followers; separate, because a follower that waits behind users'
- *     reads falls further behind
+ * @param blockingReads reads entries that are no longer in memory for the application; rejects a
+ *     read when its queue is full or no thread can be started
+ * @param catchUpReads like {@code blockingReads}, but for followers; separate, because a follower
+ *     that waits behind the application's reads falls further behind
  * @param wallMillis wall clock, milliseconds since 1970
  * @param random for election timeouts and the formation id
  * @param wakeUp makes the loop run a round soon; called from any thread
  * @param connections reports the state of the connections to the other members; called from any
  *     thread
  * @param memory limits the memory of all replicas of the node together
- * @param readPauses slows readers that catch up from the storage
+ * @param readPauses throttles readers that catch up from storage
  */
 public record ReplicaPorts(
     BiConsumer<NodeId, Frame> send,

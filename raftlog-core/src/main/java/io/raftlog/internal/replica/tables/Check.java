@@ -1,7 +1,7 @@
 package io.raftlog.internal.replica.tables;
 
 /**
- * The producer table's answer about an append or a registration.
+ * The result of checking an append or a registration against the producer table.
  *
  * @param sequence for a GAP, the producer's next sequence; for a REUSED, the first sequence that
  *     has another payload; for a registration that is in the log, the producer's next sequence;
@@ -12,15 +12,15 @@ package io.raftlog.internal.replica.tables;
  * @param timestamp for a DUPLICATE whose offset is remembered, the entry's timestamp; else 0
  */
 public record Check(Kind kind, long sequence, long offset, long timestamp) {
-  /** The answers. */
+  /** The possible results. */
   public enum Kind {
     /** The producer's next sequence: append it. */
     NEXT,
-    /** It is in the log. */
+    /** The append or registration is already in the log. */
     DUPLICATE,
-    /** Not the next sequence, or a list that has the next sequence but begins before it. */
+    /** The append skips a sequence, or only its first records are already in the log. */
     GAP,
-    /** Its sequence is in the log with another payload. */
+    /** The sequence is already in the log with a different payload. */
     REUSED,
     /**
      * The producer or its registration is not known, and this is not the first append of a new
@@ -28,8 +28,8 @@ public record Check(Kind kind, long sequence, long offset, long timestamp) {
      */
     UNKNOWN_PRODUCER,
     /**
-     * A newer registration of the producer is in force: the append or registration will never be in
-     * the log.
+     * The producer has a newer registration, so the append or registration will never be in the
+     * log.
      */
     FENCED
   }

@@ -6,26 +6,26 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Remembers which producers were forgotten last, and with which entry. Owned by the loop thread.
+ * Remembers the most recently evicted or expired producers, and the index of the entry that removed
+ * each. Owned by the loop thread.
  *
- * <p>It is needed for repeated appends. An append that looks like the producer's next one may have
- * been in the log before the producer was forgotten. A node that has not applied the log up to
- * there may send it again.
+ * <p>This protects retries from duplication. An append that looks like a producer's next one may
+ * have entered the log before the producer was removed, and a node that has not applied the log
+ * that far may resend it.
  */
 final class ForgottenProducers {
-  /** Most producers remembered by name: two megabytes, or six with the longest ids. */
+  /**
+   * The maximum number of producers remembered by id: two megabytes, or six with the longest ids.
+   */
   static final int MAX_PRODUCERS = 16_384;
 
-  /** In the order in which they were forgotten. */
+  /** The index of each producer's removal, in removal order. */
   private final Map<ProducerId, Long> indexes = new LinkedHashMap<>();
 
-  /**
-   * Producers that are not in {@link #indexes} may have been forgotten with this entry or an
-   * earlier one.
-   */
+  /** Producers that are not in {@link #indexes} may have been removed at this index or earlier. */
   private long othersIndex;
 
-  /** No producer was forgotten with a later entry. */
+  /** No producer was removed after this index. */
   private long newestIndex;
 
   ForgottenProducers(long othersIndex) {
@@ -44,7 +44,7 @@ final class ForgottenProducers {
     }
   }
 
-  /** Whether a producer may have been forgotten with an entry after {@code index}. */
+  /** Whether a producer may have been removed by an entry after {@code index}. */
   boolean mayHaveSince(ProducerId producer, long index) {
     if (newestIndex <= index) {
       return false;
@@ -53,7 +53,7 @@ final class ForgottenProducers {
     return (forgotten == null ? othersIndex : forgotten) > index;
   }
 
-  /** Whether any producer was forgotten with entry {@code index} or a later one. */
+  /** Whether any producer was removed by entry {@code index} or a later entry. */
   boolean hasFrom(long index) {
     return newestIndex >= index;
   }

@@ -12,9 +12,9 @@ import java.util.UUID;
 import java.util.function.BiPredicate;
 
 /**
- * What a {@link PositionTable} stores about a consumer group besides its slices. Each mark is an
- * internal subscription that holds back no trim, so checkpoints and clients carry it like any
- * other. Changed by the loop thread; any thread may read.
+ * The markers that a {@link PositionTable} stores about a consumer group besides its slices. Each
+ * mark is an internal subscription that does not block trimming, so checkpoints and clients carry
+ * it like any other. Changed by the loop thread; any thread may read.
  *
  * <ul>
  *   <li>{@code mark:GROUP:paused} exists while the group is paused.
@@ -75,13 +75,15 @@ public final class GroupMarks {
     return id.name().isInternal() && id.toString().startsWith(PREFIX);
   }
 
-  /** Returns how far a group's earlier slices had come, in no order. */
+  /**
+   * Returns the offsets that a group's slices had reached under earlier slice counts, in no order.
+   */
   public List<Progress> progressOf(SubscriptionId group) {
     String wanted = keyOf(group.toString());
     return List.copyOf(find((key, progress) -> key.equals(wanted)).values());
   }
 
-  /** Notes the offset that a slice had reached when its group's slice count changed. */
+  /** Records the offset that a slice had reached when its group's slice count changed. */
   public void addProgress(SubscriptionId slice, long offset) {
     table.merge(
         id(slice.group(), slice.sliceCount() + ":" + slice.sliceIndex()),

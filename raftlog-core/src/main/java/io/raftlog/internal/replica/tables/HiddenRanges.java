@@ -12,7 +12,10 @@ import java.util.function.Supplier;
  * internal too. Any thread, under a lock.
  */
 public final class HiddenRanges {
-  /** Most ranges; more than twice the durable subscriptions, each of which may keep one. */
+  /**
+   * The maximum number of ranges. Each durable subscription may pin one range, so this is more than
+   * twice the subscription limit.
+   */
   static final int MAX_RANGES = 4096;
 
   private final Supplier<PositionTable> positions;
@@ -21,7 +24,7 @@ public final class HiddenRanges {
   /** Each range's exclusive end, by its first offset. No two ranges touch. */
   private final TreeMap<Long, Long> ranges = new TreeMap<>();
 
-  /** The end of the last range. Spares the lock in a log without a state machine. */
+  /** The end of the last range. Avoids locking in a log without a state machine. */
   private volatile long lastEnd;
 
   public HiddenRanges(Supplier<PositionTable> positions) {
@@ -50,8 +53,9 @@ public final class HiddenRanges {
   }
 
   /**
-   * Keeps a range with a subscription's position. The position may have been moved through it, and
-   * the subscriber's next read may still begin at its first offset, which is trimmed by then.
+   * Drops the older half of the ranges, except those that contain a subscription's committed
+   * offset. That offset may have been advanced through the range, while the subscriber's next read
+   * still begins at the range's first offset, which may be trimmed by then.
    */
   private void forgetOlderHalf() {
     Iterator<Map.Entry<Long, Long>> oldest = ranges.entrySet().iterator();

@@ -18,24 +18,30 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the position and the owner of each durable subscription. Its contents depend only on the
- * entries that were applied to it, in order, so all replicas have the same table at the same index.
- * Changed by the loop thread only; any thread may read it.
+ * Keeps the committed offset (position) and the owner of each durable subscription. Its contents
+ * depend only on the entries that were applied to it, in order, so all replicas have the same table
+ * at the same index. Changed by the loop thread only; any thread may read it.
  *
- * <p>Unlike a producer, a subscription is never forgotten by itself: its reader may pause for a
- * month and then continue. So the number of subscriptions is bounded by refusing new ones.
+ * <p>Unlike a producer, a subscription never expires, because its reader may pause for a month and
+ * then continue. The table is therefore bounded by rejecting new subscriptions.
  */
 public final class PositionTable {
-  /** Most durable subscriptions of a log; each slice counts as one. */
+  /** The maximum number of durable subscriptions of a log; each slice counts as one. */
   public static final int MAX_SUBSCRIPTIONS = 1_000;
 
-  /** The number of marks from which a slice count changes only when no slice lags. */
+  /**
+   * Once the table has this many {@link GroupMarks}, a slice count can change only when no slice
+   * lags.
+   */
   private static final int MAX_MARKS = 2 * MAX_SUBSCRIPTIONS;
 
-  /** Set in the generation that a seek gives, which so differs from a claim's in the same entry. */
+  /**
+   * A bit that is set in the generation assigned by a seek, to distinguish it from the generation
+   * of a claim in the same entry.
+   */
   private static final long OF_SEEK = 1L << 62;
 
-  /** The table's answer about a run that would change it. */
+  /** The result of checking a control run against the table. */
   public enum Answer {
     /** The run can be applied. */
     NEXT,
@@ -49,7 +55,10 @@ public final class PositionTable {
 
   private final Map<SubscriptionId, Subscribed> subscriptions;
 
-  /** Count the applied runs, and those that changed more than a position. Local: not encoded. */
+  /**
+   * The number of applied runs, and of those that changed more than a committed offset. Not encoded
+   * in checkpoints.
+   */
   private final AtomicLong changes = new AtomicLong();
 
   private final AtomicLong ownerChanges = new AtomicLong();
@@ -103,7 +112,7 @@ public final class PositionTable {
         : subscriptions.keySet().stream().filter(id -> id.group().equals(group)).toList();
   }
 
-  /** The lowest position of each of the application's groups, sorted by name. */
+  /** The lowest committed offset of each of the application's groups, sorted by name. */
   public Map<String, Long> groupPositions() {
     Map<String, Long> lowest = new TreeMap<>();
     subscriptions.forEach(
@@ -116,7 +125,7 @@ public final class PositionTable {
     return lowest;
   }
 
-  /** The positions of each of the application's groups in slice order, sorted by name. */
+  /** The committed offsets of each of the application's groups in slice order, sorted by name. */
   public Map<String, List<Long>> slicePositions() {
     Map<String, List<Long>> groups = new TreeMap<>();
     all().entrySet().stream()
@@ -130,20 +139,20 @@ public final class PositionTable {
     return groups;
   }
 
-  /** Whether the log has ever had a seek. That proves what {@link #hasResults} does for results. */
+  /** Whether the log has ever had a seek, which proves that all members support seeks. */
   public boolean hasSeeks() {
     return subscriptions.containsKey(SubscriptionId.SEEKS);
   }
 
   /**
-   * Whether a commit has ever had results. That proves that all members understand them, even to a
-   * node that has not heard some of them since its start.
+   * Whether an offset commit has ever had result records. That proves that all members support
+   * them, even to a node that has not heard from every member since it started.
    */
   public boolean hasResults() {
     return subscriptions.containsKey(SubscriptionId.RESULTS);
   }
 
-  /** The lowest position of all subscriptions; {@code Long.MAX_VALUE} if there is none. */
+  /** The lowest committed offset of all subscriptions; {@code Long.MAX_VALUE} if there is none. */
   public long lowestPosition() {
     return subscriptions.values().stream()
         .mapToLong(Subscribed::position)
@@ -151,7 +160,7 @@ public final class PositionTable {
         .orElse(Long.MAX_VALUE);
   }
 
-  /** Whether a position is between two offsets, both inclusive. */
+  /** Whether any subscription's committed offset lies in a range, both ends inclusive. */
   public boolean hasPositionIn(long fromOffset, long toOffset) {
     return subscriptions.values().stream()
         .anyMatch(known -> known.position() >= fromOffset && known.position() <= toOffset);
@@ -242,7 +251,7 @@ public final class PositionTable {
   /**
    * Applies a run.
    *
-   * @throws IllegalStateException when {@link #check} does not answer NEXT
+   * @throws IllegalStateException when {@link #check} does not return NEXT
    */
   public void apply(ControlRun.OfSubscription run, long index) {
     Answer answer = check(run);
@@ -393,7 +402,7 @@ public final class PositionTable {
     old.forEach(subscriptions::remove);
   }
 
-  /** Lowers a position. Only for a table that no replica uses yet. */
+  /** Lowers a committed offset. Only for a table that no replica uses yet. */
   public void limit(SubscriptionId subscription, long position) {
     subscriptions.computeIfPresent(
         subscription, (id, known) -> known.withPosition(Math.min(known.position(), position)));
@@ -410,7 +419,7 @@ public final class PositionTable {
     subscriptions.remove(subscription);
   }
 
-  /** The position of a subscription, or -1 if there is none. */
+  /** The committed offset of a subscription, or -1 if there is none. */
   public long positionOf(SubscriptionId subscription) {
     Subscribed known = subscriptions.get(subscription);
     return known == null ? -1 : known.position();

@@ -2,7 +2,7 @@ package io.raftlog.internal.replica.tables;
 
 import io.raftlog.internal.format.entry.ProducerId;
 
-/** What is known of one producer, and its place in the order of last use. Owned by its table. */
+/** The state of one producer in a {@link ProducerTable}. Owned by its table. */
 final class ProducerState {
   final ProducerId id;
   long lastSequence = -1;
@@ -19,10 +19,13 @@ final class ProducerState {
   /** The newest runs, oldest first; empty only while it has no records. */
   final RememberedRuns runs = new RememberedRuns();
 
-  /** How many of the runs are in the table's queue for forgetting; the others are the oldest. */
+  /**
+   * How many of the newest runs are in the table's queue of runs to forget. Older runs have already
+   * passed through that queue.
+   */
   int orderedRuns;
 
-  /** Whether the table has forgotten this producer. */
+  /** Whether the producer has expired or been evicted. */
   boolean evicted;
 
   /** Its place in the {@link UseOrder}. */

@@ -28,19 +28,20 @@ import org.jspecify.annotations.Nullable;
  * second one, a copy to which it adds its own uncommitted entries, and checks appends against that.
  *
  * <p>The table is bounded. When a new producer would exceed {@link LogSettings#maxProducers}, the
- * one that has not appended for longest is forgotten. After {@link #givePrecedence} that is a plain
- * id, unless registered producers take more than half of the table. A producer is also forgotten
- * after {@link LogSettings#producerExpiryNanos} of log time without an append. Offsets and
- * checksums are remembered only for the log's last {@value #REMEMBERED_RECORDS} records and for
- * every producer's last one.
+ * producer that has been idle longest is evicted. After {@link #givePrecedence}, only unregistered
+ * (plain) ids are evicted, unless registered producers fill more than half of the table. A producer
+ * also expires after {@link LogSettings#producerExpiryNanos} of log time without an append. This
+ * class calls both kinds of removal <i>forgetting</i>. Offsets and checksums are kept only for the
+ * log's last {@value #REMEMBERED_RECORDS} records, and for each producer's last record.
  *
  * <p>The table also remembers which producers it forgot last, but only those forgotten since it was
  * created or read from a checkpoint ({@link #mayHaveForgottenSince}).
  */
 public final class ProducerTable {
   /**
-   * How many of the log's last records are remembered. A duplicate of one of them is answered with
-   * its offset, and its payload is compared. That covers what can be in flight; 5 MiB at most.
+   * How many of the log's last records are remembered. A duplicate of one of them gets the
+   * original's offset as its result, and its payload is compared. That covers what can be in
+   * flight; 5 MiB at most.
    */
   public static final int REMEMBERED_RECORDS = 65_536;
 
@@ -51,7 +52,10 @@ public final class ProducerTable {
   /** The index of the entry that is being applied or created. */
   private long entryIndex;
 
-  /** New producers since the last turnover. Local: it is not encoded, and decides nothing here. */
+  /**
+   * The producers added since {@link #takeTurnover} last returned true. Not encoded, and without
+   * effect on the table.
+   */
   private long newProducers;
 
   private boolean hasPrecedence;
@@ -91,9 +95,9 @@ public final class ProducerTable {
   }
 
   /**
-   * Forgets the producers that have been idle for too long at an entry's log time. Must be called
+   * Expires the producers that have been idle for too long at an entry's log time. Must be called
    * for every entry before its runs are applied, and by the leader before it checks appends for a
-   * new entry. Only entries move log time on, so an idle log forgets no producer.
+   * new entry. Only entries advance log time, so no producer expires in an idle log.
    *
    * @param logTime the entry's log time, in nanoseconds; never decreases along the log
    */
@@ -120,8 +124,9 @@ public final class ProducerTable {
       return first ? Check.NEXT : Check.UNKNOWN_PRODUCER;
     }
     if (registration != 0 && registration != state.registration) {
-      // The later of two registrations has the higher index. If the one in force is lower, the
-      // append's registration was forgotten with its producer, or is not applied to this table yet.
+      // The later of two registrations has the higher index. If the table's registration is lower,
+      // the append's registration was either evicted with its producer, or is not applied to this
+      // table yet.
       return registration < state.registration ? Check.FENCED : Check.UNKNOWN_PRODUCER;
     }
     long last = state.lastSequence;
@@ -153,12 +158,14 @@ public final class ProducerTable {
   }
 
   /**
-   * Checks a registration. It may replace the one that it names. It may also come into force when
-   * there is none, since the one that it names may have been forgotten. Changes nothing.
+   * Checks a registration, without changing the table. It is accepted if it replaces the current
+   * registration, or if there is none, since the registration that it replaces may have been
+   * evicted.
    *
    * @param replaces the registration that it replaces, 0 for none
-   * @return NEXT if it may come into force; DUPLICATE if it is in force, with the last record's
-   *     offset and the producer's next sequence; FENCED if another one is in force
+   * @return NEXT if it can be applied; DUPLICATE if it is the current registration, with the last
+   *     record's offset and the producer's next sequence; FENCED if the producer has a different
+   *     registration
    */
   public Check checkRegistration(ProducerId producer, long replaces, long nonce) {
     ProducerState state = producers.get(producer);
@@ -175,7 +182,7 @@ public final class ProducerTable {
     return inForce == null || inForce.registration == 0 || inForce.registration == replaces;
   }
 
-  /** The index of the entry with the producer's registration in force, or 0 if there is none. */
+  /** The index of the entry with the producer's current registration, or 0 if there is none. */
   public long registration(ProducerId producer) {
     ProducerState state = producers.get(producer);
     return state == null ? 0 : state.registration;
@@ -185,7 +192,7 @@ public final class ProducerTable {
    * Applies a registration.
    *
    * @param replaces the registration that it replaces, 0 for none
-   * @throws IllegalStateException when another registration is in force
+   * @throws IllegalStateException when the producer's current registration is not {@code replaces}
    */
   public void register(ProducerId producer, long replaces, long nonce, long index) {
     ProducerState known = producers.get(producer);
@@ -251,20 +258,19 @@ public final class ProducerTable {
   }
 
   /**
-   * Whether a producer may have been forgotten with an entry after {@code index}. Then an append
-   * from a node that has applied the log only up to {@code index} may be a repeated one that this
-   * table no longer recognises. The producer may be known again since.
+   * Whether a producer may have been evicted or expired by an entry after {@code index}. If so, an
+   * append from a node that has applied the log only up to {@code index} may be a retry that this
+   * table no longer recognises. The producer may have been added again since.
    *
-   * <p>For leaders only: the answer depends also on when this replica was started.
+   * <p>For leaders only, because the result also depends on when this replica was started.
    *
-   * @return false if it was not; true if it was, or if too many other producers were forgotten
-   *     since
+   * @return true if it was removed, or if too many other producers were removed since to tell
    */
   public boolean mayHaveForgottenSince(ProducerId producer, long index) {
     return forgotten.mayHaveSince(producer, index);
   }
 
-  /** Whether any producer was forgotten with entry {@code index} or a later one. */
+  /** Whether any producer was evicted or expired by entry {@code index} or a later entry. */
   public boolean hasForgottenFrom(long index) {
     return forgotten.hasFrom(index);
   }
@@ -335,7 +341,7 @@ public final class ProducerTable {
     }
   }
 
-  /** Adds a producer. If the table is full, forgets another one. */
+  /** Adds a producer, and evicts another if the table is full. */
   private ProducerState added(ProducerId producer) {
     while (producers.size() >= settings.maxProducers()) {
       boolean sparesRegistered = hasPrecedence && registered <= settings.maxProducers() / 2;
@@ -350,7 +356,7 @@ public final class ProducerTable {
     return state;
   }
 
-  /** From now on plain ids are forgotten first when the table is full. */
+  /** From now on, evicts unregistered producers first when the table is full. */
   public void givePrecedence() {
     hasPrecedence = true;
   }
@@ -360,8 +366,8 @@ public final class ProducerTable {
   }
 
   /**
-   * Whether the runs of a draft may evict a registered producer for want of {@link
-   * #givePrecedence}. Changes nothing.
+   * Whether the runs of a draft could evict a registered producer unless {@link #givePrecedence} is
+   * called first. Changes nothing.
    */
   public boolean needsPrecedence(ByteBuffer draft) {
     int free = settings.maxProducers() - producers.size();
@@ -376,11 +382,15 @@ public final class ProducerTable {
         unknown.add(run.producer());
       }
     }
-    // Each run takes one producer at most from the front of the order: it uses or evicts it.
+    // Each run removes at most one producer from the front of the LRU order, by using or evicting
+    // it.
     return unknown.size() > free && order.hasRegisteredAmong(runs);
   }
 
-  /** Whether new producers have taken an eighth of the table since this last returned true. */
+  /**
+   * Whether the producers added since this last returned true amount to an eighth of the table's
+   * capacity.
+   */
   public boolean takeTurnover() {
     boolean isDue = 8 * newProducers >= settings.maxProducers();
     if (isDue) {
@@ -403,7 +413,7 @@ public final class ProducerTable {
     }
   }
 
-  /** Begins to encode the table as it is now. The caller must take the encoder to its end. */
+  /** Begins to encode the table's current state. The caller must run the encoder to completion. */
   public ProducerTableEncoder encoder() {
     ProducerTableEncoder encoder =
         new ProducerTableEncoder(

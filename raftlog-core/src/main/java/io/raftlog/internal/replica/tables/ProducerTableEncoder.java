@@ -30,7 +30,9 @@ public final class ProducerTableEncoder {
     preserved.computeIfAbsent(state, ProducerTableCodec::encode);
   }
 
-  /** Encodes about this many bytes more. Returns all parts after the last step, and null before. */
+  /**
+   * Encodes about {@code bytes} more. Returns all parts after the last step, and null before that.
+   */
   public @Nullable List<byte[]> step(long bytes) {
     ByteArrayOutputStream part = new ByteArrayOutputStream();
     while (nextSlot < slots.size() && part.size() <= bytes) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class RememberedRuns implements Iterable<RememberedRun> {
   private static final int LEAST_CAPACITY = 4;
 
-  /** A ring of which less than an eighth is used is made smaller. */
+  /** The ring shrinks when less than an eighth of it is used. */
   private static final int USED_AT_LEAST = 8;
 
   /** A ring; its length is a power of two. */

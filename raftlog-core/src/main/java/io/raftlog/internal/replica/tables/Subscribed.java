@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *     that no claim has
  * @param nonce the random number that identifies that claim
  * @param position the offset of the first record that is not processed
- * @param confirmed the offset that the group's external store has confirmed, at most the position;
- *     {@link ControlRun#UNTRACKED} if the log does not track that offset
+ * @param confirmed the offset that the group's external store has confirmed, at most the committed
+ *     offset; {@link ControlRun#UNTRACKED} if the log does not track that offset
  * @param storeId the id of the group's external store, which is the same in all of its slices
  */
 public record Subscribed(

@@ -6,8 +6,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders producers by their last use. It is an array with holes, because a checkpoint must copy the
- * order at once, and a linked list costs one cache miss after the other. Owned by its table.
+ * Keeps producers in LRU order. It is an array with holes rather than a linked list, because a
+ * checkpoint must copy the order in one step, and walking a list causes a cache miss per element.
+ * Owned by its table.
  */
 final class UseOrder {
   private static final int SPARE_SLOTS = 16;
@@ -17,7 +18,9 @@ final class UseOrder {
   /** All slots before this one are holes. */
   private int first;
 
-  /** No plain id is before this slot. A registered producer never becomes a plain id. */
+  /**
+   * No unregistered producer is before this slot. A registered producer never becomes unregistered.
+   */
   private int firstPlain;
 
   private int count;

@@ -41,7 +41,7 @@ final class CheckpointReceiver {
     this.pending = pending;
   }
 
-  /** Handles a request of the present term. */
+  /** Handles a request of the current term. */
   void onRequest(NodeId from, SnapshotRequest request, ByteBuffer part) {
     boolean isOutdated = request.term() == term && request.snapshotId() < snapshotId;
     if (isOutdated
@@ -74,7 +74,7 @@ final class CheckpointReceiver {
       return;
     }
     if (core.nextIndex() == core.baseIndex() + 1 && isDiskExhausted()) {
-      return; // the checkpoint would take room, and there is no entry to delete
+      return; // Installing the checkpoint would use disk space without freeing any.
     }
     ByteBuffer whole = bytes.duplicate().flip();
     Checkpoint checkpoint;

@@ -17,13 +17,14 @@ import org.jspecify.annotations.Nullable;
  * The retained entries follow by normal replication. Owned by the loop thread.
  *
  * <p>When a response is late, an empty request asks how much has arrived. So a transfer resumes
- * where it broke off, and a slow link is not filled with copies.
+ * where it was interrupted, and a slow link is not filled with copies.
  */
 final class CheckpointSender {
   private static final int FIRST_PART_BYTES = 256 << 10;
 
   /**
-   * Parts double this often while they are answered quickly, or the log could outrun a transfer.
+   * The part size doubles up to this many times while responses are quick. Otherwise the log could
+   * grow faster than the transfer.
    */
   private static final int MAX_DOUBLINGS = 3;
 
@@ -64,7 +65,8 @@ final class CheckpointSender {
   }
 
   void work(long nowNanos) {
-    // An imported log has no membership for a checkpoint until its formation is committed.
+    // An imported log has no membership to put in a checkpoint until its bootstrap entry is
+    // committed.
     if (core.baseIndex() == 0 || parts.applier().membership() == null) {
       return;
     }

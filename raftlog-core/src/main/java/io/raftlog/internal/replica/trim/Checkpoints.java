@@ -11,19 +11,20 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes checkpoints, so that a start replays few entries. The same write deletes the entries
- * before the log's start offset, so no entry goes before the tables that replace it are durable.
- * Owned by the loop thread.
+ * Writes checkpoints, so that a restart replays few entries. The same write deletes the entries
+ * before the log's start offset, so no entry is deleted before the tables that replace it are
+ * durable. Owned by the loop thread.
  */
 final class Checkpoints {
   /**
-   * The most trimmed bytes that a leader keeps for a follower, in checkpoint intervals: 256 MiB.
+   * The maximum trimmed data that a leader keeps for a lagging follower, in checkpoint intervals:
+   * 256 MiB by default.
    */
   private static final int HELD_INTERVALS = 8;
 
   /**
-   * After this many election timeouts, entries are deleted even if they are smaller than a
-   * checkpoint.
+   * After this many election timeouts, trimmed entries are deleted even if that frees less space
+   * than the checkpoint uses.
    */
   private static final int PATIENCE_TIMEOUTS = 120;
 
@@ -33,7 +34,9 @@ final class Checkpoints {
   /** A log that is never quiet is treated as quiet after this many election timeouts: 30 s. */
   private static final int BUSY_TIMEOUTS = 60;
 
-  /** No entry stays without a checkpoint for more election timeouts: an hour by default. */
+  /**
+   * Every entry is covered by a checkpoint within this many election timeouts: an hour by default.
+   */
   private static final int UNCOVERED_TIMEOUTS = 7200;
 
   private final ReplicaParts parts;
@@ -92,16 +95,18 @@ final class Checkpoints {
   }
 
   /**
-   * A start needs every entry after the checkpoint intact, while an earlier one can be repaired. So
-   * a log that becomes quiet, or stays busy, gets a checkpoint too, unless that is large beside the
-   * entries or would take the disk's reserve.
+   * Whether a checkpoint is due because of time rather than bytes. A restart needs every entry
+   * after the checkpoint to be intact, whereas earlier entries can be repaired. So a log also gets
+   * a checkpoint when it becomes quiet or stays busy, unless the checkpoint is large compared with
+   * the new entries, or would use the disk's reserve.
    */
   private boolean isCoverDue(long applied, long nowNanos) {
     long timeout = core.config().electionTimeoutNanos();
     boolean isOverdue = (nowNanos - uncoveredNanos) / UNCOVERED_TIMEOUTS >= timeout;
     boolean isBusy =
         (nowNanos - uncoveredNanos) / BUSY_TIMEOUTS >= timeout
-            && !parts.journal().areCheckpointsLarge(); // members take turns for those
+            // Large checkpoints are staggered across the members; see isOwnTurn.
+            && !parts.journal().areCheckpointsLarge();
     return applied > 0
         && (isOverdue || isBusy || (nowNanos - grownNanos) / QUIET_TIMEOUTS >= timeout)
         && parts.journal().isCheckpointDue(isOverdue ? Long.MAX_VALUE : applied, 0)
@@ -133,7 +138,10 @@ final class Checkpoints {
         && (!parts.journal().areCheckpointsLarge() || isOwnTurn());
   }
 
-  /** Members take turns of one checkpoint interval, so that a large checkpoint delays no quorum. */
+  /**
+   * Whether this member may write a large checkpoint now. Members take turns, one checkpoint
+   * interval each, so that such a write never delays a whole quorum.
+   */
   private boolean isOwnTurn() {
     NodeId self = core.config().self();
     long rank = core.peers().stream().filter(peer -> peer.compareTo(self) < 0).count();
@@ -186,11 +194,12 @@ final class Checkpoints {
   }
 
   /**
-   * Up to where entries may be deleted. A leader keeps what an answering follower still lacks, up
-   * to a bound. Otherwise a follower that begins at the base would be behind it again after each
-   * trim. A follower whose disk has no room is not waited for: a snapshot frees its disk. Nor is
-   * one that lacks a damaged entry. This node's state machine is waited for like a follower, since
-   * its callers need the answers.
+   * Returns the point up to which entries may be deleted. A leader keeps the entries that a
+   * reachable follower still needs, up to a limit. Otherwise a follower that starts at the base
+   * would fall behind it again after each trim. The leader does not wait for a follower with a full
+   * disk, because a snapshot frees that disk, nor for a follower that needs a corrupt entry.
+   * Entries are kept for this node's state machine as for a follower, since its callers need the
+   * results.
    */
   private Mark nextBase(long nowNanos) {
     SparseIndex marks = applier.marks();

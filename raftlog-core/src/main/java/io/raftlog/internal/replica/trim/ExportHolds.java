@@ -47,8 +47,8 @@ public final class ExportHolds {
   }
 
   /**
-   * Has a damaged entry fetched from another member; any thread. The future says whether to read
-   * the entry again. A stopped replica never completes it.
+   * Fetches a corrupt entry from another member; any thread. The future's result says whether to
+   * retry the read. A stopped replica never completes it.
    */
   public CompletableFuture<Boolean> repair(long index, Throwable damage) {
     CompletableFuture<Boolean> result = new CompletableFuture<>();

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * still to be read. One thread reads and closes; the loop thread calls {@link #deletableIndex}.
  */
 public final class HeldLog implements AutoCloseable {
-  /** A reader that stalls for this long holds nothing back, so that it cannot fill the disk. */
+  /** The hold of a reader that stalls for this long ends, so that it cannot fill the disk. */
   static final long MAX_STALL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private final LogStorage storage;
@@ -58,7 +58,7 @@ public final class HeldLog implements AutoCloseable {
         .toList();
   }
 
-  /** Notes that the reader is busy with another log, and has not stalled. */
+  /** Records that the reader is busy with another log, and has not stalled. */
   public void renew() {
     isRenewed = true;
   }

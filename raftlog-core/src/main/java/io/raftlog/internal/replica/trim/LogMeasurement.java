@@ -10,12 +10,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads the old entries of a log once, when it gets its first trim entry, to make their {@link
- * SparseIndex}. The checkpoints before that entry have the format of older versions, without marks.
- * Owned by the loop thread; the storage is read on the catch-up executor, in steps, so that
- * followers get their turns.
+ * Builds the {@link SparseIndex} of a log's old entries by reading them once, when the log gets its
+ * first trim entry. Earlier checkpoints use the format of older versions, which has no index. Owned
+ * by the loop thread. The storage is read on the catch-up executor, in steps, so that reads for
+ * followers are not blocked.
  *
- * <p>A damaged entry gets no mark, and is not repaired here: the trim may be meant to remove it.
+ * <p>A corrupt entry gets no mark, and is not repaired here: the trim may be meant to remove it.
  */
 final class LogMeasurement {
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);

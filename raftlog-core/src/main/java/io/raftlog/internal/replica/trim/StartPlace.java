@@ -10,10 +10,10 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the place before the entry with the log's first record. The nearest mark may be many
- * entries earlier. Those would stay, and an empty follower would need them, although the trim may
- * have been meant to remove a damaged one. Owned by the loop thread; the storage is read on the
- * catch-up executor.
+ * Finds the exact point before the entry with the log's first retained record. The nearest mark of
+ * the sparse index may be many entries earlier. Deleting only up to that mark would keep those
+ * entries, and an empty follower would need them, although the trim may have been meant to remove a
+ * corrupt one. Owned by the loop thread; the storage is read on the catch-up executor.
  */
 final class StartPlace {
   private final ReplicaParts parts;
@@ -30,13 +30,16 @@ final class StartPlace {
     this.reads = reads;
   }
 
-  /** The latest known place that no retained record precedes. */
+  /** The latest known point that comes before all retained records. */
   Mark mark() {
     Mark floor = parts.applier().marks().floor(Mark::endOffset, startOffset());
     return found != null && found.index() > floor.index() ? found : floor;
   }
 
-  /** A deletion waits for the result. What it would leave is too little for another checkpoint. */
+  /**
+   * Whether a lookup is in progress. Deletion waits for it, because the entries left behind
+   * otherwise would be too few to trigger another checkpoint.
+   */
   boolean isReading() {
     return isReading;
   }
@@ -75,7 +78,7 @@ final class StartPlace {
           LogEntry.read(parts.storage(), parts.storage().indexOf(offset), 0).get(0).header();
       parts.loop().execute(() -> onFound(header));
     } catch (Throwable e) {
-      // The entry may be damaged, or trimmed by now. The nearest mark has to do.
+      // The entry may be corrupt, or trimmed by now. The nearest mark is used instead.
       parts.loop().execute(() -> isReading = false);
     }
   }

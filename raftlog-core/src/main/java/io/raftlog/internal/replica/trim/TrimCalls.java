@@ -19,12 +19,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the trims and changes of retention that were called on this node, and asks the leader for
- * one at a time until the committed log has it. Owned by the loop thread; any thread may call the
- * public methods.
+ * Queues the trims and retention changes that were called on this node, and sends them to the
+ * leader one at a time, retrying each until it is committed. Owned by the loop thread; any thread
+ * may call the public methods.
  */
 public final class TrimCalls {
-  /** Most calls that wait. */
+  /** The maximum number of waiting calls. */
   static final int MAX_CALLS = 10_000;
 
   private record Call(
@@ -46,7 +46,7 @@ public final class TrimCalls {
   private final Queue<Call> calls = new LinkedBlockingQueue<>(MAX_CALLS);
   private volatile @Nullable RaftLogException closed;
 
-  /** Whether a leader was asked for the first call, and when last. */
+  /** Whether the first call was sent to a leader, and when it was last sent. */
   private boolean isAsked;
 
   private long askedNanos;
@@ -69,8 +69,8 @@ public final class TrimCalls {
   }
 
   /**
-   * Sets the retention. This node must have caught up, or it might take an earlier change for this
-   * one.
+   * Sets the retention. This node must have caught up, or it might mistake an earlier change for
+   * this one.
    */
   public CompletableFuture<Long> changeRetention(Retention retention, long nowNanos) {
     return add(0, retention, nowNanos);
@@ -160,7 +160,7 @@ public final class TrimCalls {
     return "log %s: %s; it is safe to retry".formatted(parts.config().logId(), why);
   }
 
-  /** Refuses all calls from now on, and fails those that wait. */
+  /** Rejects all calls from now on, and fails those that wait. */
   void close(RaftLogException cause) {
     closed = cause;
     for (Call call = calls.poll(); call != null; call = calls.poll()) {

@@ -37,7 +37,10 @@ final class TrimProposer {
     this.checkedNanos = nowNanos - core.config().electionTimeoutNanos();
   }
 
-  /** Applies the retention, once in an election timeout or a checkpoint interval. */
+  /**
+   * Applies the retention once per election timeout, or sooner after a checkpoint interval of new
+   * bytes.
+   */
   void applyRetention(@Nullable Admission admission, long nowNanos) {
     long appliedBytes = parts.applier().appliedBytes();
     boolean isDue =
@@ -84,7 +87,8 @@ final class TrimProposer {
   }
 
   /**
-   * The first record that a retention keeps, given the lowest position of a durable subscription.
+   * The first offset that a retention keeps, given the lowest committed offset of all durable
+   * subscriptions.
    */
   static long startOffset(Retention retention, SparseIndex marks, long logTime, long position) {
     Mark byAge = marks.floor(Mark::logTimeNanos, logTime - retention.age().toNanos());
@@ -113,7 +117,10 @@ final class TrimProposer {
         && marks.floor(Mark::logTimeNanos, logTime - ageNanos).endOffset() < last.endOffset();
   }
 
-  /** Acts on a request, or drops it: its sender repeats it. A delayed copy has no effect. */
+  /**
+   * Applies a trim request, or drops it, in which case its sender retries. A delayed duplicate has
+   * no effect.
+   */
   void onRequest(TrimState wanted, Admission admission, long nowNanos) {
     TrimState state = admission.tables().trim();
     if (!core.hasCapacity(0) || !mayTrim(state, nowNanos) || !tooOldFor(wanted, state).isEmpty()) {
@@ -130,7 +137,7 @@ final class TrimProposer {
     }
   }
 
-  /** The members that a request waits for, because it would store the log's first ceiling. */
+  /** The members that are too old for a request, if it would set the log's first maximum size. */
   List<NodeId> tooOldFor(TrimState wanted, TrimState state) {
     return wanted.hasCeiling() && !state.hasCeiling()
         ? parts.levels().below(FeatureLevels.CEILINGS)

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a replica's checkpoints, trims and snapshots. Owned by the loop thread. */
 public final class Trimming {
-  /** How often a sleeping leader applies an age limit within that age. */
+  /** How many times a sleeping leader checks an age limit during the retention period. */
   private static final int CHECKS_PER_AGE = 256;
 
   private final ReplicaParts parts;
@@ -56,7 +56,7 @@ public final class Trimming {
     return !calls.isEmpty();
   }
 
-  /** Handles a message of the present term. The admission is null unless this replica leads. */
+  /** Handles a message of the current term. The admission is null unless this replica leads. */
   public void receive(
       Envelope envelope, ByteBuffer body, @Nullable Admission admission, long nowNanos) {
     if (envelope.message() instanceof TrimRequest request && admission != null) {
@@ -114,7 +114,7 @@ public final class Trimming {
     checkpoints.writeLast(nowNanos);
   }
 
-  /** Refuses all calls from now on, and fails those that wait. */
+  /** Rejects all calls from now on, and fails those that wait. */
   public void close(RaftLogException cause) {
     calls.close(cause);
   }

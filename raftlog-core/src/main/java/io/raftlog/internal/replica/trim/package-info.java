@@ -1,12 +1,13 @@
 /**
- * A log that begins later than 0. {@code Trimming} is the entry point.
+ * Trimming, retention and checkpoints. {@code Trimming} is the entry point.
  *
  * <ul>
  *   <li>Where the log begins: {@code TrimProposer} decides on the leader, by the retention or for
  *       {@code TrimCalls}.
  *   <li>The disk: {@code Checkpoints} deletes entries; {@code LogMeasurement} finds their sizes and
  *       ages.
- *   <li>A follower behind the beginning: {@code CheckpointSender} and {@code CheckpointReceiver}.
+ *   <li>Followers that need trimmed entries: {@code CheckpointSender} and {@code
+ *       CheckpointReceiver}.
  * </ul>
  */
 @NullMarked
