@@ -11,24 +11,25 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
- * Lets callers wait while their calls are refused because too much is in flight. They wait in line:
- * none is overtaken by a later one, and only the first tries again. Any thread.
+ * Blocks callers while their calls are rejected because too much is in flight. They wait in a FIFO
+ * queue, and only the first one retries. Any thread.
  */
 public final class CapacityWaiters {
   /**
-   * Interval at which a call is tried again without a wake-up: there may be room although no call
-   * has ended.
+   * The interval at which a call is retried without a wake-up, since capacity can become free
+   * without any call completing.
    */
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /** The first thread of each line, until it is woken. All lines of a room share it. */
+  /**
+   * The first thread of each queue, until it is woken. Shared by all queues that wait for the same
+   * capacity.
+   */
   private final Set<Thread> first;
 
   private final ReentrantLock line = new ReentrantLock(true);
 
-  /**
-   * Makes a room with one line. Without calls of {@link #freed}, callers try again after a pause.
-   */
+  /** Creates a single queue. Unless {@link #freed} is called, callers retry periodically. */
   public CapacityWaiters() {
     this(ConcurrentHashMap.newKeySet());
   }
@@ -37,14 +38,12 @@ public final class CapacityWaiters {
     this.first = first;
   }
 
-  /** Another line for the same room. */
+  /** Creates another queue that waits for the same capacity. */
   public CapacityWaiters anotherLine() {
     return new CapacityWaiters(first);
   }
 
-  /**
-   * Wakes the first of each line, because a call has got its outcome and is in flight no longer.
-   */
+  /** Wakes the first thread of each queue, because a call has completed and freed capacity. */
   void freed() {
     if (first.isEmpty()) {
       return;
@@ -52,7 +51,7 @@ public final class CapacityWaiters {
     try {
       first.forEach(this::wake);
     } catch (OutOfMemoryError e) {
-      // The caller must go on, to complete a future. Waiting threads try again by themselves.
+      // The caller must continue, to complete a future. Waiting threads try again by themselves.
     }
   }
 
@@ -63,12 +62,13 @@ public final class CapacityWaiters {
   }
 
   /**
-   * Makes a call, again and again while it is refused.
+   * Makes a call, and retries it for as long as it is rejected.
    *
-   * @param call fails at once with a {@link io.raftlog.BackpressureException} when it is refused
-   * @return the result of the call that was not refused
+   * @param call fails immediately with a {@link io.raftlog.BackpressureException} when it is
+   *     rejected
+   * @return the result of the call that was not rejected
    * @throws InterruptedException when the thread is interrupted while it waits; every call was
-   *     refused
+   *     rejected
    */
   public <T> CompletableFuture<T> await(Supplier<CompletableFuture<T>> call)
       throws InterruptedException {
@@ -83,7 +83,9 @@ public final class CapacityWaiters {
     Thread thread = Thread.currentThread();
     try {
       while (true) {
-        first.add(thread); // before the call: if room is made after it was refused, this is woken
+        // Register before the call, so that capacity freed right after a rejection wakes this
+        // thread.
+        first.add(thread);
         CompletableFuture<T> called = call.get();
         if (!Futures.isRefused(called)) {
           return called;

@@ -60,7 +60,10 @@ record GatedAppends(LogBackend log, AppendGate gate) {
                 return log.tryAppend(producer, registration, sequence, copy, caller);
               }
 
-              /** A producer retries after an error such as a rejected token. */
+              /**
+               * Wraps other errors, such as a rejected token, in an exception that makes the
+               * producer retry.
+               */
               @Override
               public void fail(Throwable cause) {
                 caller.failed(

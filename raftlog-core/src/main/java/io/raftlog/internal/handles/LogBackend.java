@@ -19,7 +19,9 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link NodeLog} needs of a member's replica, or of a client's connection. Any thread. */
+/**
+ * What {@link NodeLog} needs from a member's replica, or from a client's connection. Any thread.
+ */
 public interface LogBackend extends LogPort, AppendGate.Limits {
   /**
    * What a log accepts: the maximum bytes of one record and of one list, and a check of the
@@ -82,7 +84,10 @@ public interface LogBackend extends LogPort, AppendGate.Limits {
   CompletableFuture<AppendResult> append(
       ProducerId producer, long firstSequence, RecordBodies records);
 
-  /** Returns why the records are refused; null if the caller will get an outcome. */
+  /**
+   * Appends records. Returns why they are rejected, or null if {@code caller} will receive an
+   * outcome.
+   */
   @Nullable RaftLogException tryAppend(
       ProducerId producer,
       long registration,
@@ -90,13 +95,16 @@ public interface LogBackend extends LogPort, AppendGate.Limits {
       RecordBodies records,
       AppendCaller caller);
 
-  /** Why a commit with results is refused now, whatever its size; null if it is not. */
+  /**
+   * Returns why an offset commit with result records is rejected now, regardless of its size, or
+   * null.
+   */
   @Nullable BackpressureException refusalOfResults();
 
-  /** Sets a task to run each time an append has got its outcome, so that others may fit. */
+  /** Sets a task to run whenever an append completes and so frees capacity. */
   void onRelease(Runnable task);
 
-  /** Sets a task to run when there may be more internal records. */
+  /** Sets a task to run when new internal records may have been committed. */
   void onInternalRecords(Runnable task);
 
   StatusListeners statusListeners();
@@ -104,10 +112,16 @@ public interface LogBackend extends LogPort, AppendGate.Limits {
   /** How long the log remembers an idle producer. */
   long producerExpiryNanos();
 
-  /** Sets a task to run when new producers have taken an eighth of the table. */
+  /**
+   * Sets a task to run each time the number of new producers reaches an eighth of the producer
+   * table's capacity.
+   */
   void onProducerTurnover(Runnable task);
 
-  /** Gives a task, on any thread, a test of whether a producer's registration may be in force. */
+  /**
+   * Calls {@code task}, possibly on another thread, with a predicate that tells whether a
+   * producer's registration may still be valid.
+   */
   void withRegistrations(Consumer<BiPredicate<ProducerId, Long>> task);
 
   /** See {@link io.raftlog.RaftLog#trimBefore}. */

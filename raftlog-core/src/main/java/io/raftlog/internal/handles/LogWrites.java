@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class LogWrites implements ProducerLog {
   private static final Logger LOG = LoggerFactory.getLogger(LogWrites.class);
 
-  /** The pause before a producer retries appends that were rejected for lack of capacity. */
+  /** The backoff before a producer retries appends that were rejected for lack of capacity. */
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final NodeId node;
@@ -151,7 +151,7 @@ final class LogWrites implements ProducerLog {
         : unflushed.track(records.count(), () -> appends.append(producer, firstSequence, records));
   }
 
-  /** Runs all pending retries without waiting for their pause. */
+  /** Runs all pending retries without waiting for their backoff. */
   void sendAllNow() {
     retries.keySet().forEach(this::sendNow);
   }

@@ -192,7 +192,10 @@ public final class NodeLog implements RaftLog {
     return read(offset, readOptions, null);
   }
 
-  /** Reads for a subscriber, whose records count in the node's budget, or else for a caller. */
+  /**
+   * Reads for a subscriber, whose records count against the node's memory budget, or for a direct
+   * caller if {@code lease} is null.
+   */
   CompletableFuture<ReadResult> read(
       long offset, ReadOptions readOptions, @Nullable ReadLease lease) {
     Objects.requireNonNull(readOptions, "read options must not be null");
@@ -326,9 +329,13 @@ public final class NodeLog implements RaftLog {
     return positions;
   }
 
-  /** How many offsets are committed from the first record on that a subscriber has yet to get. */
+  /**
+   * The number of committed offsets from {@code position} on, not counting leading internal
+   * records.
+   */
   long lag(long position) {
-    long endOffset = endOffset(); // first: internal records may follow meanwhile
+    // Read the end first, since more internal records may be committed meanwhile.
+    long endOffset = endOffset();
     return Math.max(0, endOffset - log.afterInternal(position));
   }
 
@@ -349,14 +356,12 @@ public final class NodeLog implements RaftLog {
     return offsets;
   }
 
-  /** A new group of the node's subscriptions, which can be closed without the others. */
+  /** Creates a child set of the node's subscriptions, which can be closed without the others. */
   Subscriptions someSubscriptions() {
     return subscriptions.some();
   }
 
-  /**
-   * Makes a publisher of this log's records, which adds its subscriptions to a group of the node's.
-   */
+  /** Creates a publisher of this log's records, which registers its subscriptions in {@code to}. */
   Flow.Publisher<LogRecord> publisher(
       String what, RecordSource source, SubscribeOptions subscribeOptions, Subscriptions to) {
     return new LogPublisher("node=" + node + " log=" + id + what, source, subscribeOptions, to);

@@ -15,9 +15,9 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a log from forgetting the producers that are open on this node. It checks them four times
- * in each expiry, and whenever new producers have taken an eighth of the table. A producer that was
- * idle between two checks renews its registration. Any thread.
+ * Keeps the producers that are open on this node from expiring or being evicted. It checks them
+ * four times per expiry period, and each time the number of new producers reaches an eighth of the
+ * producer table. A producer that was idle between two checks renews its registration. Any thread.
  */
 final class OpenProducers {
   private static final int CHECKS_PER_EXPIRY = 4;
@@ -29,7 +29,7 @@ final class OpenProducers {
   /** Weak, so that a handle which the application drops without closing it expires. */
   private final Set<ProducerHandle> handles = Collections.newSetFromMap(new WeakHashMap<>());
 
-  /** Ends the checks; null before the first producer. */
+  /** Cancels the periodic checks; null before the first producer is added. */
   private @Nullable Runnable endChecks;
 
   OpenProducers(LogBackend log, TaskTimer timer) {
@@ -64,7 +64,10 @@ final class OpenProducers {
     }
   }
 
-  /** A renewal would bring back a producer that is forgotten, as a new one. */
+  /**
+   * Renews the idle producers whose registration is still valid. Renewing an expired or evicted
+   * producer would recreate it as a new one.
+   */
   private void renew(BiPredicate<ProducerId, Long> isInForce) {
     List<ProducerHandle> inForce;
     lock.lock();
@@ -91,7 +94,7 @@ final class OpenProducers {
     all.forEach(handle -> handle.release(true));
   }
 
-  /** Ends the checks for good. */
+  /** Ends the checks permanently. */
   void close() {
     lock.lock();
     try {

@@ -11,11 +11,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
 /**
- * Moves the positions of the subscriptions that were claimed on this node past internal records. No
- * subscriber gets those records, so none would commit them. Any thread.
+ * Advances the committed offsets of the subscriptions claimed on this node past internal records.
+ * Subscribers never receive those records, so they would never commit them. Any thread.
  *
- * <p>The move is an ordinary commit of the owner, also of a closed one. Another node must not make
- * it: a commit with results that finds its position reached counts as appended.
+ * <p>The move is an ordinary commit by the subscription's owner, even if that owner is closed.
+ * Another node must not make it, because a commit with results counts as appended if it finds its
+ * offset already committed.
  */
 final class PositionMover {
   private static final ReadOptions ONE_RECORD = ReadOptions.DEFAULT.withMaxRecords(1);
@@ -23,7 +24,7 @@ final class PositionMover {
   private static final class Owner {
     final SubscriptionHandle handle;
 
-    /** The position that was last read, to learn whether its record is internal. */
+    /** The offset that was last read to find out whether its record is internal. */
     volatile long readOffset = -1;
 
     Owner(SubscriptionHandle handle) {
@@ -38,9 +39,9 @@ final class PositionMover {
   private final Map<SubscriptionId, Owner> owners = new ConcurrentHashMap<>();
 
   /**
-   * Follows a log that has been recovered.
+   * Creates the mover for a log that has been recovered.
    *
-   * @param later runs a task after a pause, once for all calls with the same key meanwhile
+   * @param later runs a task after a delay, merging all calls with the same key in the meantime
    */
   PositionMover(LogBackend log, BiConsumer<Object, Runnable> later) {
     this.log = log;
@@ -48,7 +49,10 @@ final class PositionMover {
     log.onInternalRecords(this::moveSoon);
   }
 
-  /** Learns of internal records at the recovered positions, so that they do not count as lag. */
+  /**
+   * Reads the records at the recovered committed offsets, so that internal records there do not
+   * count as lag.
+   */
   void readPositions() {
     if (!log.positions().hasMachine()) {
       return;
@@ -61,7 +65,9 @@ final class PositionMover {
     }
   }
 
-  /** A read leaves the internal records that it has passed in the backend's memory. */
+  /**
+   * Reads one record, which makes the backend remember the internal records that the read skips.
+   */
   private CompletableFuture<ReadResult> read(long offset) {
     return log.read(offset, ONE_RECORD, null);
   }
@@ -72,7 +78,10 @@ final class PositionMover {
     moveSoon();
   }
 
-  /** To be called when a position or the log's end may have come to internal records. */
+  /**
+   * Schedules a check. Called when a committed offset or the log's end may have reached internal
+   * records.
+   */
   void moveSoon() {
     if (!owners.isEmpty() && log.positions().hasMachine() && log.status().isAlive()) {
       later.accept(this, () -> owners.forEach(this::move));

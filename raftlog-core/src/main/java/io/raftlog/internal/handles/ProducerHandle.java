@@ -32,21 +32,21 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements a registered producer. It numbers the appends, and sends those again, in order, that
- * have no outcome within the append timeout; until then the replica takes care of them. Guarded by
- * its lock, except futures, which complete outside of it.
+ * Implements a registered producer. It assigns sequence numbers to the appends. The replica retries
+ * an append until the append timeout; after that, this class resends it, in order. Guarded by its
+ * lock, except futures, which complete outside of it.
  *
- * <p>An idle handle renews its registration, so that the log does not forget the producer:
+ * <p>An idle handle renews its registration, so that the producer does not expire:
  *
  * <ol>
  *   <li>{@link OpenProducers} calls {@link #renewIfIdle}.
- *   <li>The handle appends a registration that replaces its own, and repeats that until it has an
- *       outcome. New appends wait meanwhile: the renewal would fence them.
+ *   <li>The handle appends a registration that replaces its own, and retries until it has an
+ *       outcome. New appends wait meanwhile, because the renewal would fence them.
  *   <li>The waiting appends are sent under the new registration.
  * </ol>
  */
 final class ProducerHandle implements Producer {
-  /** Most appends of one producer without an outcome. */
+  /** The maximum number of pending appends per producer. */
   static final int MAX_WINDOW = 16_384;
 
   private final ProducerLog log;
@@ -59,8 +59,8 @@ final class ProducerHandle implements Producer {
   private final ArrayDeque<Unsettled> window = new ArrayDeque<>();
 
   /**
-   * How many of them wait to be sent, plus one for a renewal. While there are any, new appends
-   * queue up behind them.
+   * How many appends in the window are waiting to be sent, plus one during a renewal. While this is
+   * not 0, new appends queue behind them.
    */
   private int waiting;
 
@@ -72,7 +72,10 @@ final class ProducerHandle implements Producer {
   /** The next sequence at the last call of {@link #renewIfIdle}; -1 before the first. */
   private long checkedSequence = -1;
 
-  /** Set by {@link #close}, which takes effect after a renewal that appends wait for. */
+  /**
+   * Set by {@link #close}. If appends are waiting for a renewal, the close takes effect after the
+   * renewal.
+   */
   private volatile @Nullable RaftLogException closed;
 
   /** Whether the registration that marks this producer as closed has been sent. */
@@ -85,7 +88,7 @@ final class ProducerHandle implements Producer {
   private long lastSequence;
   private long lastOffset;
 
-  /** Why it can append no more; null while it can. */
+  /** Why this producer can no longer append, or null while it can. */
   private volatile @Nullable RuntimeException ended;
 
   /** One append without an outcome. */
@@ -96,13 +99,13 @@ final class ProducerHandle implements Producer {
     final CompletableFuture<AppendResult> future = new CompletableFuture<>();
     boolean underWay;
 
-    /** Null while it is under way: then the log's batch has the only copy of the records. */
+    /** The append's records; null while it is in flight, when the log's batch has the only copy. */
     @Nullable Supplier<RecordBodies> records;
 
     /** The last sequence that was known to be in the log when this append was sent. */
     long provenWhenSent;
 
-    /** Whether an earlier attempt may have got it into the log. */
+    /** Whether an earlier attempt may have reached the log. */
     boolean doubtful;
 
     Unsettled(long sequence, int count, long bytes) {
@@ -142,14 +145,16 @@ final class ProducerHandle implements Producer {
     this.room = log.room().anotherLine();
   }
 
-  /** Registers a producer, and replaces the registration in force. */
+  /** Registers a producer, replacing its current registration. */
   static CompletableFuture<ProducerHandle> register(ProducerLog log, ProducerId producer) {
     return Futures.unwrapped(
         Registrations.takeOver(log, producer)
             .thenApply(outcome -> new ProducerHandle(log, producer, outcome)));
   }
 
-  /** Whether this handle may append, by a test of its producer and registration. */
+  /**
+   * Whether this handle may still append, given a predicate that tests its producer's registration.
+   */
   boolean isInForce(BiPredicate<ProducerId, Long> registrations) {
     return ended == null && registrations.test(producer, registration);
   }
@@ -184,7 +189,10 @@ final class ProducerHandle implements Producer {
     var unused = sent.whenComplete((outcome, thrown) -> onRenewal(run, outcome, thrown));
   }
 
-  /** If the renewal was fenced or the log has stopped, the next append fails for that reason. */
+  /**
+   * Handles the outcome of a renewal. If the renewal was fenced or the log has stopped, the next
+   * append fails for that reason.
+   */
   private void onRenewal(
       ControlRun.Registration run, @Nullable ControlOutcome outcome, @Nullable Throwable thrown) {
     RaftLogException cause;
@@ -195,7 +203,8 @@ final class ProducerHandle implements Producer {
       cause = closed;
       if (outcome != null && outcome.isDone()) {
         registration = outcome.inForce();
-        if (outcome.next() <= lastSequence) { // the producer was forgotten before the renewal
+        // The producer expired or was evicted before the renewal.
+        if (outcome.next() <= lastSequence) {
           cause = new UnknownProducerException(id(), lastSequence + 1);
           maySend = false;
         }
@@ -302,7 +311,9 @@ final class ProducerHandle implements Producer {
             .formatted(producer, window.size(), windowBytes));
   }
 
-  /** Hands an append to the log. Returns the refusal, if the log has no room or has stopped. */
+  /**
+   * Hands an append to the log. Returns the rejection, if the log has no capacity or has stopped.
+   */
   private @Nullable RaftLogException send(Unsettled append, RecordBodies records) {
     RaftLogException refusal =
         log.tryAppend(producer, registration, append.sequence, records, append);
@@ -314,7 +325,10 @@ final class ProducerHandle implements Producer {
     return refusal;
   }
 
-  /** Sends a waiting append, unless room or memory is lacking. Returns the log's refusal. */
+  /**
+   * Sends a waiting append, unless the log has no capacity or memory runs out. Returns the log's
+   * rejection, or null.
+   */
   private @Nullable RaftLogException sendIfThereIsMemory(Unsettled append) {
     try {
       return send(append, Objects.requireNonNull(append.records).get());
@@ -323,7 +337,10 @@ final class ProducerHandle implements Producer {
     }
   }
 
-  /** Not on this caller's thread, which would also run the callbacks of other appends. */
+  /**
+   * Fails an append on the callback thread. The caller's thread must not do it, since it would also
+   * run the callbacks of other appends.
+   */
   private void failLater(Unsettled append, RaftLogException refusal) {
     log.complete(() -> onFailure(append, refusal, null));
   }
@@ -345,14 +362,15 @@ final class ProducerHandle implements Producer {
     log.room().freed();
     try {
       if (othersWait) {
-        sendWaiting(); // a callback of this append may wait for those
+        sendWaiting(); // Send first, since this append's callback may wait for the queued appends.
       }
       if (closed != null) {
         release(false);
       }
     } finally {
-      // Only this handle has used the sequence, so a duplicate is its own earlier attempt.
-      // Callers may rely on an appended record having an offset.
+      // Only this handle has used the sequence, so a duplicate is its own earlier attempt: report
+      // it as appended. A result without an offset stays a duplicate, since callers may rely on an
+      // appended record having an offset.
       append.future.complete(
           result.outcome() == AppendResult.Outcome.APPENDED
                   || result.offset() == AppendResult.OFFSET_UNKNOWN
@@ -380,7 +398,8 @@ final class ProducerHandle implements Producer {
         again = true;
       } else {
         told =
-            thrown instanceof SequenceReusedException // the log has something else in its place
+            // the log has a different record at this sequence
+            thrown instanceof SequenceReusedException
                 ? thrown
                 : verdict(append, repeatable && ended != null ? ended : thrown);
         remove(append, told);
@@ -402,17 +421,17 @@ final class ProducerHandle implements Producer {
   }
 
   /**
-   * Whether other appends were on their way before this one when it was sent. Then a gap is normal,
-   * and the append is sent again. The present state and the sequence that the leader expected do
-   * not matter: the refusal may be older than what is known here by now.
+   * Whether earlier appends were still in flight when this append was sent. A sequence gap is then
+   * normal, and the append is resent. The current state and the leader's expected sequence are
+   * ignored, because the rejection may be older than what this producer now knows.
    */
   private static boolean wasBehindAnother(Unsettled append) {
     return append.sequence > append.provenWhenSent + 1;
   }
 
   /**
-   * Sends the appends that are not under way, in order. If one is refused for want of room or
-   * memory, it and those behind it are sent later.
+   * Sends the appends that are not in flight, in order. If one is rejected for lack of capacity or
+   * memory, it and all later appends are retried after a backoff.
    */
   void sendWaiting() {
     Map<Unsettled, RaftLogException> refusals = new LinkedHashMap<>();
@@ -441,8 +460,8 @@ final class ProducerHandle implements Producer {
   }
 
   /**
-   * Ends this producer: fails the appends that are not under way. Those under way get their own
-   * outcome.
+   * Ends this producer, and fails the appends that are not in flight. Appends in flight get their
+   * own outcome.
    */
   private void end(RuntimeException cause) {
     List<Unsettled> given = new ArrayList<>();
@@ -472,8 +491,8 @@ final class ProducerHandle implements Producer {
   }
 
   /**
-   * The failure of an append that will not be sent again. It says so if an earlier attempt may have
-   * got the append into the log, whatever happened to later attempts.
+   * The failure for an append that will not be resent. It reports an unknown outcome if any earlier
+   * attempt may have reached the log.
    */
   private Throwable verdict(Unsettled append, Throwable cause) {
     return append.doubtful
@@ -531,7 +550,8 @@ final class ProducerHandle implements Producer {
     try {
       closed = cause;
       if (renewal != null && !window.isEmpty()) {
-        return; // without the renewal, these appends would have been handed to the log
+        // Close after the renewal, since only the renewal has kept these appends from being sent.
+        return;
       }
     } finally {
       lock.unlock();

@@ -29,7 +29,7 @@ interface ProducerLog {
   /** Throws if records exceed a limit, so that they can never be appended. */
   void checkLimits(ProducerId producer, long firstSequence, RecordBodies records);
 
-  /** Tells the observers of an append that the producer itself has refused. */
+  /** Tells the observers of an append that the producer itself has rejected. */
   default void refused(RaftLogException cause) {}
 
   /** Returns a random number above 0, which identifies a registration or a claim. */
@@ -50,7 +50,7 @@ interface ProducerLog {
 
   long maxInFlightBytes();
 
-  /** Most bytes that a producer may hold while the log has no room for them. */
+  /** The maximum bytes that a producer may buffer while the log is at its in-flight limit. */
   long maxWaitingBytes();
 
   /** Where callers wait while too much is in flight. */
@@ -59,9 +59,12 @@ interface ProducerLog {
   /** Runs a task that completes futures, on the thread for callbacks. */
   void complete(Runnable task);
 
-  /** The same for several that do not wait for each other. */
+  /** Like {@link #complete}, for several tasks that are independent of each other. */
   void completeAll(List<Runnable> tasks);
 
-  /** Runs a sender's task after a pause, or when the node closes; one task for each sender. */
+  /**
+   * Runs a sender's task after a backoff, or when the node closes. At most one task per sender is
+   * scheduled.
+   */
   void sendLater(Object sender, Runnable send);
 }

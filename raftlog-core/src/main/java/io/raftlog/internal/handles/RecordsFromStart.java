@@ -13,7 +13,8 @@ record RecordsFromStart(NodeLog log, StartAt start) implements RecordSource {
   public CompletableFuture<Long> firstOffset() {
     CompletableFuture<Long> offset = log.offsets().of(start);
     if (start.kind() == StartAt.Kind.LATEST) {
-      log.gate().holdUntil(offset); // a client has to ask its member for the end
+      // Hold back later appends, because a client must first ask its member for the end offset.
+      log.gate().holdUntil(offset);
     }
     return offset;
   }

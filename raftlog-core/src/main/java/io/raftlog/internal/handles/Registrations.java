@@ -21,7 +21,7 @@ final class Registrations {
   }
 
   /**
-   * Replaces whichever registration is in force. Retries when another registration wins, in which
+   * Replaces the producer's current registration. Retries when another registration wins, in which
    * case the other writer has made progress.
    */
   static CompletableFuture<ControlOutcome> takeOver(ProducerLog log, ProducerId producer) {

@@ -135,7 +135,10 @@ public final class ReplicaBackend implements LogBackend {
                 .formatted(logId(), what, older)));
   }
 
-  /** Whether the log proves that all members understand a seek, even those that are down. */
+  /**
+   * Whether the log already contains a seek of this kind, which proves that all members support it,
+   * even those that are down.
+   */
   private boolean isInUse(ControlRun.Seek seek) {
     return FeatureLevels.of(seek) == FeatureLevels.SEEKS
         ? positions().hasSeeks()
@@ -218,7 +221,7 @@ public final class ReplicaBackend implements LogBackend {
     return replica.statusListeners();
   }
 
-  /** The settings in force are those of the log's first leader, not this node's options. */
+  /** The log's settings. They come from its first leader, not from this node's options. */
   public LogSettings settings() {
     Membership membership = replica.members().committed();
     return membership == null ? replica.config().core().settings() : membership.settings();

@@ -21,7 +21,9 @@ import org.slf4j.LoggerFactory;
  * listener is called outside of it.
  */
 final class StatusFeed implements Feed {
-  /** Most changes that wait for a slow listener. A further change replaces the newest. */
+  /**
+   * The maximum number of changes queued for a slow listener. A further change replaces the newest.
+   */
   static final int MAX_WAITING = 1024;
 
   private static final Logger LOG = LoggerFactory.getLogger(StatusFeed.class);
@@ -33,7 +35,7 @@ final class StatusFeed implements Feed {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** The first is being delivered. */
+  /** The queued statuses. The first is being delivered. */
   private final ArrayDeque<LogStatus> waiting = new ArrayDeque<>();
 
   private @Nullable LogStatus newest;
@@ -55,12 +57,15 @@ final class StatusFeed implements Feed {
     return ended;
   }
 
-  /** Sets the source of the failure of a dropped log; before the first {@link #refresh}. */
+  /**
+   * Sets the supplier of the exception for a dropped log. Must be called before the first {@link
+   * #refresh}.
+   */
   void whenDropped(Supplier<@Nullable RaftLogException> failure) {
     dropped = failure;
   }
 
-  /** Queues the present status, if it is the first or has changed. */
+  /** Queues the current status, if it is the first or has changed. */
   void refresh() {
     LogStatus status;
     boolean wasIdle;

@@ -36,16 +36,19 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements a claimed subscription. At most one commit is under way; all calls that come meanwhile
- * become the next one, or several if their results exceed a batch. Guarded by its lock, except
- * futures, which complete outside of it.
+ * Implements a claimed subscription. At most one commit is in flight. Calls that arrive meanwhile
+ * are merged into the next commit, or into several if their results exceed a batch. Guarded by its
+ * lock, except futures, which complete outside of it.
  *
- * <p>A commit with results is repeated unchanged until it has an outcome, and no later commit is
- * sent before it has succeeded. So a position that has reached it under this generation proves that
- * its records are in the log, and the leader leaves out every further copy.
+ * <p>A commit with results is retried unchanged until it has an outcome, and no later commit is
+ * sent until it has succeeded. So if the committed offset has reached the commit's offset in this
+ * generation, its records must be in the log, and the leader drops every further copy.
  */
 final class SubscriptionHandle implements Subscription, RecordSource {
-  /** Most calls that wait behind the commit under way: each has a future. */
+  /**
+   * The maximum number of calls waiting behind the commit in flight, limited because each holds a
+   * future.
+   */
   static final int MAX_CALLS = 65_536;
 
   /** Calls of {@link #commit} that are sent as one commit. */
@@ -55,7 +58,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     long bytes;
     long position;
 
-    /** Whether an attempt may have got it into the log. */
+    /** Whether an attempt may have reached the log. */
     volatile boolean doubtful;
   }
 
@@ -65,7 +68,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   private final SubscribeOptions options;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** The subscriptions of its publishers, which end with it. */
+  /** The {@code Flow} subscriptions to {@link #records}, which end when this handle ends. */
   private final Subscriptions subscribers;
 
   private @Nullable Wave underWay;
@@ -76,12 +79,15 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   /** The highest offset of an accepted call. */
   private long acceptedOffset;
 
-  /** The offsets of refused calls with results. No commit may pass one until it is repeated. */
+  /**
+   * The offsets of rejected commits with results. No commit may pass such an offset until that
+   * commit is retried.
+   */
   private final TreeSet<Long> refusedOffsets = new TreeSet<>();
 
   private volatile long position;
 
-  /** Why it is over; null while it is not. */
+  /** Why this handle has ended, or null while it is open. */
   private volatile @Nullable RaftLogException ended;
 
   private SubscriptionHandle(
@@ -96,8 +102,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   }
 
   /**
-   * Claims a subscription, and replaces its present owner. This node must have caught up with the
-   * log.
+   * Claims a subscription, replacing its current owner. This node must have caught up with the log.
    */
   static CompletableFuture<Subscription> claim(
       NodeLog log, SubscriptionId id, RecordSource start, SubscribeOptions options) {
@@ -111,8 +116,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   }
 
   /**
-   * Tries again when another claim or a removal has come first. That may happen each time, but then
-   * the other client has made progress.
+   * Attempts a claim, and retries if another claim or a removal wins. That may happen repeatedly,
+   * but each time another client has made progress.
    */
   private static CompletableFuture<Subscription> claim(
       NodeLog log,
@@ -202,7 +207,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     }
   }
 
-  /** Takes a call; the results of a plain commit are null. */
+  /** Queues a commit. {@code results} is null for a plain commit. */
   private CompletableFuture<Void> submit(long nextOffset, @Nullable List<Message> results) {
     CompletableFuture<Void> told;
     RaftLogException over;
@@ -242,7 +247,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
                 "subscription \"%s\": results for offset %s come after a commit of %s; this call has appended nothing"
                     .formatted(id, nextOffset, acceptedOffset)));
       }
-      refusedOffsets.add(nextOffset); // until it is queued: whatever throws below refuses it too
+      // Counts as rejected until it is queued, in case the code below throws.
+      refusedOffsets.add(nextOffset);
       records = RecordBodies.ofMessages(results);
       log.writes.checkLimits(id.name(), 0, records);
     }
@@ -301,8 +307,9 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   }
 
   /**
-   * Commits an offset up to which only internal records follow the committed position, also after
-   * {@link #close}. The owner's own commits go first, and so do results that it has to repeat.
+   * Advances the committed offset over internal records, even after {@link #close}. Does nothing
+   * while one of the owner's commits is in flight, or a rejected commit with results awaits its
+   * retry.
    */
   void passInternal(long nextOffset) {
     Wave wave;
@@ -319,7 +326,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     send(wave);
   }
 
-  /** Makes the first waiting wave the one under way, which the caller must send. */
+  /** Marks the first waiting commit batch as in flight and returns it. The caller must send it. */
   private @Nullable Wave nextWave() {
     underWay = waiting.poll();
     if (underWay != null) {
@@ -330,7 +337,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   }
 
   private void send(Wave wave) {
-    // The outcome is not handled on this caller's thread, even if the commit is refused at once:
+    // The outcome is not handled on this caller's thread, even if the commit is rejected
+    // immediately:
     // that would also send and complete the commits of other callers.
     CompletableFuture<ControlOutcome> sent;
     try {
@@ -359,7 +367,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     }
   }
 
-  /** Repeats a commit with results, unless this node or this owner has stopped. */
+  /** Retries a commit with results, unless this node has stopped or this handle has ended. */
   private void resultsFailed(Wave wave, Throwable cause) {
     if (cause instanceof RaftLogException known && known.fate() == RaftLogException.Fate.UNKNOWN) {
       wave.doubtful = true;
@@ -373,7 +381,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
               "subscription \"%s\" is closed because the member rejected its results: %s"
                   .formatted(id, cause.getMessage())));
     }
-    // A wave that is refused for a full disk never reaches the tables that would fence it.
+    // Check for fencing here, because a commit that is rejected for a full disk never reaches the
+    // tables that would fence it.
     RaftLogException over = over();
     if (over != null) {
       finish(wave, over);
@@ -400,7 +409,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
       lock.unlock();
     }
     if (following != null) {
-      send(following); // first: a callback of this wave may wait for the next
+      send(following); // Send first, since a callback of this commit may wait for the next commit.
     }
     log.writes.room().freed();
     tell(wave, failure != null && wave.doubtful ? unknown(failure) : failure);
@@ -475,7 +484,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
             "subscription \"%s\" was closed by its owner".formatted(id)));
   }
 
-  // ---- where its publishers get their records
+  // ---- RecordSource, for the publishers of this subscription
 
   @Override
   public CompletableFuture<Long> firstOffset() {

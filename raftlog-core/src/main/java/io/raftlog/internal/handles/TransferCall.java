@@ -18,7 +18,9 @@ import java.util.function.ObjLongConsumer;
 public final class TransferCall {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** One timeout for the target to catch up, the others for its election. */
+  /**
+   * The election timeouts to wait: one for the target to catch up, and the rest for its election.
+   */
   private static final int ELECTION_TIMEOUTS = 4;
 
   private final Replica replica;
@@ -28,7 +30,7 @@ public final class TransferCall {
   private final Executor callbacks;
   private final CompletableFuture<NodeId> result = new CompletableFuture<>();
 
-  /** The timer runs a task after a delay in nanoseconds. */
+  /** Creates the call. {@code timer} runs a task after a delay in nanoseconds. */
   public TransferCall(
       Replica replica, List<String> ids, ObjLongConsumer<Runnable> timer, Executor callbacks) {
     this.replica = replica;

@@ -1,6 +1,7 @@
 /**
- * What an application holds of a log. Start with {@code NodeLog}, which implements {@link
- * io.raftlog.RaftLog}, and makes each {@code ProducerHandle} and {@code SubscriptionHandle}.
+ * The objects through which an application uses a log. Start with {@code NodeLog}, which implements
+ * {@link io.raftlog.RaftLog}, and creates each {@code ProducerHandle} and {@code
+ * SubscriptionHandle}.
  */
 @NullMarked
 package io.raftlog.internal.handles;

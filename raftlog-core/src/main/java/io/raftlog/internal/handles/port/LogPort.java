@@ -18,15 +18,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * A log as its readers and consumers use it. Any thread; no method blocks.
  *
- * <p>The methods without a future answer from what this instance knows. When a future completes,
- * they know at least what it reports.
+ * <p>Synchronous methods return local state, which is at least as recent as the result of any
+ * completed future.
  */
 public interface LogPort {
   String logId();
 
   LogStatus status();
 
-  /** Whether this instance is a client, and so outlives a restore of the cluster. */
+  /**
+   * Whether this instance is a client. Unlike a member, a client may keep running while the cluster
+   * is restored from a backup.
+   */
   default boolean isRemote() {
     return false;
   }
@@ -47,7 +50,10 @@ public interface LogPort {
   /** The end of the committed records, exclusive. */
   long endOffset();
 
-  /** The end of the internal records from an offset on, as far as it is known without a read. */
+  /**
+   * Returns the first offset at or after {@code offset} that is not known to be an internal record.
+   * Performs no read.
+   */
   long afterInternal(long offset);
 
   /** The end offset of the replica that serves this instance, at the time of the call. */
@@ -56,7 +62,8 @@ public interface LogPort {
   /**
    * Reads; see {@link io.raftlog.RaftLog#read}. Cancelling the future ends the wait.
    *
-   * @param lease counts the records in this instance's budget; null if they are the caller's
+   * @param lease counts the records against this instance's memory budget; null for a direct
+   *     caller, who owns them
    */
   default CompletableFuture<ReadResult> read(
       long offset, ReadOptions options, @Nullable ReadLease lease) {
@@ -76,19 +83,22 @@ public interface LogPort {
   /** See {@link io.raftlog.RaftLog#offsetAt}. */
   CompletableFuture<Long> offsetAt(long epochMillis);
 
-  /** Appends a control run; it does not get into the log if another one has come first. */
+  /** Appends a control run. It does not enter the log if a conflicting run gets there first. */
   CompletableFuture<ControlOutcome> append(ControlRun run);
 
   long appendTimeoutNanos();
 
-  /** The port to the log's observers; null if there are none. */
+  /** The probe that reports to the log's observers; null if there are none. */
   @Nullable Probe probe();
 
-  /** Returns null unless this instance leads the log, and a majority has confirmed that. */
+  /**
+   * Returns the times that bound leases, or null unless a majority has confirmed this instance as
+   * the log's leader.
+   */
   default @Nullable Tenure tenure() {
     return null;
   }
 
-  /** The nodes that must hear of this instance's consumers on the log. */
+  /** The nodes to which this instance must report its consumers of the log. */
   List<NodeId> peers();
 }

@@ -1,6 +1,6 @@
 /**
- * What handles and consumers need of a log. Start with {@code LogPort}. A member implements it with
- * its replica, and a client with its connection.
+ * What handles and consumers need from a log. Start with {@code LogPort}. A member implements it
+ * with its replica, and a client with its connection.
  */
 @NullMarked
 package io.raftlog.internal.handles.port;

@@ -2,11 +2,11 @@ package io.raftlog.internal.handles.subscription;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Runs the calls of subscribers. Any thread. */
+/** The threads that call subscribers. Any thread. */
 public interface DeliveryThreads {
   /**
    * Runs a task that may block or take long, on a thread of its own. After the node was closed
-   * there are no threads any more, and it runs at once, on the calling thread.
+   * there are no threads any more, and it runs immediately, on the calling thread.
    *
    * @param task never throws
    */
@@ -19,7 +19,7 @@ public interface DeliveryThreads {
    */
   void executeLater(Runnable task, long delayNanos);
 
-  /** Whether tasks wait for a thread, so that one that has run for long should let others run. */
+  /** Whether tasks are waiting for a thread, in which case a long-running task should yield. */
   boolean areShort();
 
   /**
@@ -54,7 +54,7 @@ public interface DeliveryThreads {
     var unused = Thread.interrupted();
   }
 
-  /** The steady clock. */
+  /** The monotonic clock. */
   default long nowNanos() {
     return System.nanoTime();
   }

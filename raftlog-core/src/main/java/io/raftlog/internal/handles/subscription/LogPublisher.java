@@ -6,10 +6,10 @@ import java.util.Objects;
 import java.util.concurrent.Flow;
 
 /**
- * Publishes a log's records. Cold: every subscriber gets a subscription of its own, from the start
- * to the tail and on. Any thread.
+ * Publishes a log's records. It is a cold publisher: each subscriber gets its own subscription,
+ * which reads from the start offset and then follows the end of the log. Any thread.
  *
- * @param name what its log lines begin with: node and log, as {@code key=value}
+ * @param name the prefix of its log lines: node and log, as {@code key=value}
  * @param subscriptions the group to which its subscriptions are added
  */
 public record LogPublisher(

@@ -28,23 +28,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers a log's records to one subscriber: reads a batch when the subscriber has taken the last
- * one and wants more. Any thread may call. One thread at a time has the turn. It owns the fields
- * below "turn" and signals the subscriber, so that signals are serial.
+ * Delivers a log's records to one subscriber, reading the next batch when the subscriber has
+ * received the last one and has more demand. Any thread may call it, but only one thread at a time
+ * runs the delivery loop, which is called having the <i>turn</i>. That thread owns the fields below
+ * the "turn" marker and signals the subscriber, so signals are serial.
  *
- * <p>While there is nothing to do there is no turn and no thread, only a read that waits for the
- * log to grow.
+ * <p>An idle subscription holds no thread, only a read that waits for the log to grow.
  */
 final class LogSubscription implements Flow.Subscription {
   private static final Logger LOG = LoggerFactory.getLogger(LogSubscription.class);
 
-  /** How long a read waits for the log to grow; then there is another. */
+  /** How long one read waits for new records before it is reissued. */
   private static final Duration LONG_POLL = Duration.ofHours(1);
 
   /** The delay before a failed read is retried. */
   private static final Backoff BACKOFF = Backoff.ofMillis(50, 1_600);
 
-  /** A subscriber that takes less time for a batch may use the reserve of the node's budget. */
+  /**
+   * A subscriber that handles a batch within this time counts as prompt, and may use the reserve of
+   * the node's read budget.
+   */
   private static final long PROMPT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final long UNKNOWN = -1;
@@ -73,15 +76,12 @@ final class LogSubscription implements Flow.Subscription {
   private final AtomicLong demand = new AtomicLong();
   private final AtomicReference<@Nullable Ending> ending = new AtomicReference<>();
 
-  /**
-   * Number of reasons for a turn that were not handled yet. The thread that adds the first one
-   * starts the turn.
-   */
+  /** The number of unhandled wake-ups. The thread that adds the first one starts the turn. */
   private final AtomicInteger reasons = new AtomicInteger();
 
   // ---- turn
 
-  /** Null when it is over. */
+  /** Null after the subscription has ended. */
   private Flow.@Nullable Subscriber<? super LogRecord> subscriber;
 
   /** Records that were read; those before index {@link #delivered} were delivered. */
@@ -90,7 +90,7 @@ final class LogSubscription implements Flow.Subscription {
   /** Counts the buffer, or the read for the next one, in the node's budget. */
   private ReadLease lease = new ReadLease(ReadLease.Kind.SLOW);
 
-  /** How the subscriber did with its last batch. */
+  /** Whether the subscriber was prompt or slow with its last batch. */
   private ReadLease.Kind kind = ReadLease.Kind.SLOW;
 
   /** When the buffer was filled. */
@@ -108,7 +108,7 @@ final class LogSubscription implements Flow.Subscription {
    */
   private boolean linearizable;
 
-  /** How often in a row there was a temporary failure. */
+  /** The number of consecutive temporary failures. */
   private int failures;
 
   private final RateLimit warnings = RateLimit.forWarnings();
@@ -130,8 +130,8 @@ final class LogSubscription implements Flow.Subscription {
   }
 
   /**
-   * Starts the subscription. It has the first turn itself, so that nothing is signalled before
-   * onSubscribe has returned (§1.3).
+   * Starts the subscription. This method takes the first turn itself, so that nothing is signalled
+   * before onSubscribe has returned (Reactive Streams §1.3).
    */
   void begin() {
     reasons.set(1);
@@ -208,7 +208,7 @@ final class LogSubscription implements Flow.Subscription {
     }
   }
 
-  /** Handles the awaited result, if it has come. */
+  /** Handles the awaited result, if it has arrived. */
   private void take() {
     Awaited<?> come = awaited;
     if (come == null || !come.future().isDone()) {
@@ -270,7 +270,7 @@ final class LogSubscription implements Flow.Subscription {
     }
   }
 
-  /** Any thread. */
+  /** Schedules a warning that subscribers are waiting for memory. Any thread. */
   private void waitsForMemory(ReadBudget budget) {
     Runnable warn =
         () ->
@@ -308,9 +308,8 @@ final class LogSubscription implements Flow.Subscription {
     if (cause instanceof OffsetTrimmedException trimmed) {
       skip(trimmed);
     } else if (cause instanceof OffsetOutOfRangeException && !linearizable) {
-      // The subscriber may have read this far on another node, or on this one before a restart.
-      // Then it is right to ask for the next record. So the offset is beyond the end only when a
-      // leader confirms it.
+      // The offset may be valid: the subscriber may have read this far on another node, or on this
+      // node before a restart. So report it as out of range only after a linearizable read.
       linearizable = true;
     } else if (Failure.of(cause).retry() == Failure.Retry.LATER) {
       pause(cause);

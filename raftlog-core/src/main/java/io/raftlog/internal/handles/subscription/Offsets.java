@@ -21,7 +21,7 @@ public final class Offsets {
     this.log = log;
   }
 
-  /** The offset of a start, as far as this node knows the log. */
+  /** Resolves a {@link StartAt} to an offset, using this node's view of the log. */
   public CompletableFuture<Long> of(StartAt start) {
     return switch (start.kind()) {
       case EARLIEST -> log.currentEnd().thenApply(end -> log.startOffset());
@@ -66,12 +66,13 @@ public final class Offsets {
   }
 
   /**
-   * Completes when this node has applied everything that was committed on any node at the call.
-   * Before a client takes over the id of a producer or subscription, it waits for that. Otherwise
-   * this could happen:
+   * Completes when this node has applied everything that was committed on any node before the call.
+   * A caller waits for this before it takes over a producer id or a subscription. Otherwise this
+   * could happen:
    *
    * <ol>
-   *   <li>A node that was down for long registers a producer; the leader fences the present owner.
+   *   <li>A node that was down for a long time registers a producer; the leader fences the current
+   *       owner.
    *   <li>The outcome comes from the node's own replica, which needs hours to catch up.
    *   <li>Until then no client can use the id.
    * </ol>

@@ -36,7 +36,7 @@ public final class PooledDeliveries implements DeliveryThreads {
   /** Tasks beyond the bound, in order. Changed under the lock. */
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
-  /** How many threads run tasks, or are being started for one. Guarded by the lock. */
+  /** The number of threads that are running tasks or being started. Guarded by the lock. */
   private int running;
 
   public PooledDeliveries(NodeId node, int maxRunning, NodeTimer timer) {
@@ -44,8 +44,8 @@ public final class PooledDeliveries implements DeliveryThreads {
   }
 
   /**
-   * Makes a pool without threads. Its queue is a SynchronousQueue, since a timed poll of a
-   * LinkedTransferQueue may spin for ever on JDK 17 (JDK-8301341).
+   * Creates a pool that starts threads on demand. Its queue is a SynchronousQueue, since a timed
+   * poll of a LinkedTransferQueue may spin forever on JDK 17 (JDK-8301341).
    */
   public PooledDeliveries(NodeId node, int maxRunning, NodeTimer timer, ThreadFactory threads) {
     this.node = node;

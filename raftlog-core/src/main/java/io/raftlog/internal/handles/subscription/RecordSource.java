@@ -27,10 +27,10 @@ public interface RecordSource {
   CompletableFuture<ReadResult> read(long offset, ReadOptions options, ReadLease lease);
 
   /**
-   * Why no more records may be delivered, not even those that have been read. Called before each
-   * record.
+   * Returns why delivery must stop, even for records that have already been read. Called before
+   * each record.
    *
-   * @return null when there is no reason
+   * @return null if delivery may continue
    */
   default @Nullable RaftLogException over() {
     return null;

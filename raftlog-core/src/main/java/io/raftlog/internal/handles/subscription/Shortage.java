@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * Warns when subscribers still wait for memory or threads a second after one began to, at most once
- * a minute. Any thread.
+ * Warns, at most once a minute, if subscribers are still waiting for memory or threads a second
+ * after the first began to wait. Any thread.
  */
 public final class Shortage {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -20,7 +20,7 @@ public final class Shortage {
     this.threads = threads;
   }
 
-  /** Notes that a subscriber begins to wait. */
+  /** Records that a subscriber begins to wait. */
   public void begins(BooleanSupplier lasts, Runnable warn) {
     if (!isWatched.getAndSet(true)) {
       threads.executeLater(() -> check(lasts, warn), PATIENCE_NANOS);

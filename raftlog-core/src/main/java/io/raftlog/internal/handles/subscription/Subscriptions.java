@@ -6,15 +6,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps track of subscriptions that have not ended, so that they can be ended together: all of a
- * node's when it is closed, or a group of them before that. Any thread.
+ * Tracks live subscriptions so that they can be ended together: all of a node's subscriptions when
+ * it closes, or a child set earlier. Any thread.
  */
 public final class Subscriptions {
   private final DeliveryThreads threads;
   private final AtomicLong numbers;
   private final Shortage ofMemory;
 
-  /** The node's subscriptions, which include this group; null if these are the node's. */
+  /** The parent set, which holds all of the node's subscriptions; null if this is that set. */
   private final @Nullable Subscriptions all;
 
   /** By number, which also is the order in which they end. */
@@ -22,7 +22,7 @@ public final class Subscriptions {
 
   private volatile @Nullable RaftLogException closed;
 
-  /** Makes the subscriptions of a node. */
+  /** Creates the set of all subscriptions of a node. */
   public Subscriptions(DeliveryThreads threads) {
     this(threads, new AtomicLong(), null);
   }
@@ -34,7 +34,7 @@ public final class Subscriptions {
     this.ofMemory = all == null ? new Shortage(threads) : all.ofMemory;
   }
 
-  /** Makes a group of these that can be closed without the others, and is closed with them. */
+  /** Creates a child set, which can be closed on its own, and is also closed with this set. */
   public Subscriptions some() {
     return new Subscriptions(threads, numbers, this);
   }
@@ -43,7 +43,7 @@ public final class Subscriptions {
     return threads;
   }
 
-  /** One for the whole node. */
+  /** The warning about a memory shortage, shared by the whole node. */
   Shortage ofMemory() {
     return ofMemory;
   }
@@ -59,7 +59,7 @@ public final class Subscriptions {
     }
     RaftLogException cause = closed;
     if (cause != null) {
-      // Closing may have gone through the map before this was in it.
+      // A concurrent close may have iterated over the map before this subscription was added.
       subscription.fail(cause);
     }
   }
@@ -72,8 +72,8 @@ public final class Subscriptions {
   }
 
   /**
-   * Ends every subscription, and every later one at once. Does not wait for subscribers: one that
-   * is busy gets the failure when it returns.
+   * Ends all current and future subscriptions. Does not wait for subscribers: a busy subscriber
+   * gets the failure when it returns.
    */
   public void close(RaftLogException cause) {
     closed = cause;

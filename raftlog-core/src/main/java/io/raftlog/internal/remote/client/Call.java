@@ -24,7 +24,7 @@ final class Call {
     READ
   }
 
-  /** Puts the call into a request. */
+  /** Writes the call's fields into a request. */
   interface Filler {
     void fill(Request.Builder request, long passedNanos);
   }
@@ -34,35 +34,42 @@ final class Call {
   final Filler filler;
   final long calledNanos;
 
-  /** Completes on the thread for callbacks, with a reply that is no fault. */
+  /** Completes on the callback thread with a successful reply, or with a failure. */
   final CompletableFuture<Reply> reply = new CompletableFuture<>();
 
   Faults.About about = Faults.About.NOTHING;
 
-  /** How long it waits for a member to take it; 0 for the log's append timeout. */
+  /** The call's timeout; 0 for the log's append timeout. */
   long patienceNanos;
 
-  /** Whether it is a running producer's or subscriber's, and so outlasts a refused token. */
+  /**
+   * Whether the call belongs to a running producer or subscriber, and so keeps waiting when the
+   * token is rejected.
+   */
   boolean isOfHandle;
 
-  /** Whether it waits for the log to grow, so that a long silence is normal. */
+  /** Whether the call waits for new records, so that a long silence is normal. */
   boolean isLongPoll;
 
-  /** Whether its reply needs the member's state machine to apply it. */
+  /** Whether the reply must wait for the member's state machine to apply the call. */
   boolean isCommand;
 
   /**
-   * Whether it only marks a producer as closed, so that the application loses nothing without it.
+   * Whether the call only marks a producer as closed, so that the application loses nothing if it
+   * fails.
    */
   boolean isCloseMark;
 
-  /** Whether it opens, renews or closes a producer. */
+  /** Whether the call opens, renews or closes a producer. */
   boolean isRegistration;
 
   long id;
   boolean isSent;
 
-  /** Whether a member that is lost may have got it into the log. Final when the reply completes. */
+  /**
+   * Whether the call may have reached the log through a member whose connection was lost. Does not
+   * change after {@link #reply} completes.
+   */
   boolean isDoubtful;
 
   /** The member's failure, while the call stays in the outbox to be retried on another member. */
@@ -71,10 +78,13 @@ final class Call {
   /** Whether the caller has been told that the call timed out, although the member still has it. */
   boolean isExpired;
 
-  /** How often it has made the client leave a member. */
+  /** How many failovers the call has caused. */
   int moves;
 
-  /** How often in a row a member has put it off, why, and until when. */
+  /**
+   * How many consecutive times a member has throttled the call. The next two fields hold the reason
+   * and the end of the backoff.
+   */
   int delays;
 
   String delay = "";
@@ -92,7 +102,7 @@ final class Call {
     return kind == Kind.APPEND || kind == Kind.APPEND_ONCE;
   }
 
-  /** Counts a request that will get no reply. */
+  /** Records that the call's request will get no reply. */
   void lost() {
     isSent &= heldFault == null || heldFault.getMayHaveEffect();
     isDoubtful |= isSent && kind != Kind.READ;
@@ -101,10 +111,14 @@ final class Call {
     delay = "";
   }
 
-  /** The failure for the caller: never one that says "not appended" while that is in doubt. */
+  /**
+   * Returns the exception for the caller, which never says "not appended" while the outcome is in
+   * doubt.
+   */
   RuntimeException verdict(RuntimeException cause) {
     if (!isDoubtful
-        || cause instanceof SequenceReusedException // the log has something else in its place
+        // the log has a different record at this sequence
+        || cause instanceof SequenceReusedException
         || cause instanceof CommandSkippedException
         || cause instanceof AppendOutcomeUnknownException) {
       return cause;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The client's end of the bulk traffic on one connection. Guarded by the link's lock.
  *
  * <p>A log queues at most one append here, and keeps the others in its {@link Outbox}. The logs
- * therefore take turns on a slow link, and an append that has not left can still fail with a
+ * therefore take turns on a slow link, and an append that has not been sent can still fail with a
  * definite outcome.
  */
 final class ClientBulk {

@@ -24,7 +24,7 @@ final class Connection implements ClientChannel.Receiver {
   final ClientChannel channel;
   final ClientBulk bulk;
 
-  /** Null until the member has answered the greeting. */
+  /** Null until the member has accepted the {@code Hello}. */
   @Nullable NodeId member;
 
   long pingedNanos;
@@ -34,7 +34,10 @@ final class Connection implements ClientChannel.Receiver {
 
   volatile boolean isAsked;
 
-  /** Set without allocating memory. The connection is then unused until a tick replaces it. */
+  /**
+   * Whether a frame was lost because memory ran out. Setting it needs no allocation. The connection
+   * then stays unused until the next tick replaces it.
+   */
   volatile boolean hasLostFrame;
 
   private final MemberLink link;
@@ -42,7 +45,7 @@ final class Connection implements ClientChannel.Receiver {
   /** When a large frame, or part of a frame, last arrived. */
   private volatile long downloadedNanos;
 
-  /** Connects to the dialer's next member, and sends the greeting. */
+  /** Connects to the dialer's next member, and sends the {@code Hello}. */
   Connection(MemberLink link, MemberLink.Config config, long number, @Nullable Move move) {
     String token = config.token().get().replace("\uFEFF", "").strip();
     if (token.getBytes(StandardCharsets.UTF_8).length > MAX_TOKEN_BYTES) {

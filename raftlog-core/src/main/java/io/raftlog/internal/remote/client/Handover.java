@@ -5,9 +5,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leaves a member that still responds, without making the outcome of a write unknown. The client
- * holds back new calls, waits for the responses to the writes that it has sent, and only then
- * disconnects. Guarded by the link's lock.
+ * Disconnects from a member that still responds, without making the outcome of a write unknown. The
+ * client holds back new calls, waits for the responses to the writes that it has sent, and only
+ * then disconnects. Guarded by the link's lock.
  */
 final class Handover {
   private enum Cause {

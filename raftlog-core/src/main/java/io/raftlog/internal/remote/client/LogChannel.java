@@ -17,22 +17,26 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Attaches to one log on each member that the client comes to, and gives each call its outcome.
- * Guarded by the link's lock.
+ * The client's state for one log. It attaches to the log on each member that the client connects
+ * to, and completes the log's calls. Guarded by the link's lock.
  */
 final class LogChannel implements Outbox.Sender {
-  /** Most reads, commits and other calls beside appends that have no reply. */
+  /** The maximum number of pending calls other than appends, such as reads and commits. */
   static final int MAX_OTHER_CALLS = 65_536;
 
-  /** A call makes the client try so many other members, when one cannot serve it. */
+  /** The maximum number of failovers that one call may cause. */
   private static final int MAX_MOVES = 2;
 
   /**
-   * A member is left when it cannot serve the log for four election timeouts, and at least this.
+   * The client fails over when a member cannot serve the log for four election timeouts, but waits
+   * at least this long.
    */
   private static final long MIN_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /** The same for a state machine, which may be behind on all members. */
+  /**
+   * The minimum wait before failing over because of a stalled state machine. It is longer, since
+   * the state machine may be behind on all members.
+   */
   private static final long MACHINE_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final long ATTACH_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -60,18 +64,19 @@ final class LogChannel implements Outbox.Sender {
 
   private long nextAttachNanos;
 
-  /** When the present member could last serve the log, or was reached. */
+  /** When the current member last served the log, or when the client connected to it. */
   private long servedNanos;
 
   /**
-   * Whether the log does not exist or is forbidden. Only a call or a new list of logs asks again.
+   * Whether the log does not exist or is forbidden. Attach is then retried only for a new call, or
+   * when the member lists the log.
    */
   private boolean isAbsent;
 
   /** Whether a call may have a {@link Call#heldFault}. */
   private boolean holdsFaults;
 
-  /** Why the last Attach has failed. */
+  /** Why the last Attach failed. */
   private String problem = "";
 
   LogChannel(MemberLink link, int number, String logId, Runnable onDeleted) {
@@ -83,7 +88,7 @@ final class LogChannel implements Outbox.Sender {
     this.servedNanos = nextAttachNanos;
   }
 
-  /** Takes a call. Returns why it is refused; null if its reply will complete. */
+  /** Queues a call. Returns why it is rejected, or null if its reply will complete. */
   @Nullable RuntimeException add(Call call) {
     RuntimeException refusal =
         mirror.ended != null || call.isOfHandle ? mirror.ended : link.refusal();
@@ -118,7 +123,10 @@ final class LogChannel implements Outbox.Sender {
     return mirror.isAttached && !link.handover.isActive();
   }
 
-  /** The member would close the connection. A smaller excess is for the member to refuse. */
+  /**
+   * Whether a call is so large that the member would close the connection. Calls that exceed a
+   * limit by less are left for the member to reject.
+   */
   private boolean isTooLarge(Call call) {
     return call.bytes > mirror.state.getMaxBatchBytes();
   }
@@ -149,7 +157,7 @@ final class LogChannel implements Outbox.Sender {
     }
   }
 
-  /** Called when a member is reached. */
+  /** Called when the client has connected to a member. */
   void connected(long nowNanos) {
     servedNanos = nowNanos;
     nextAttachNanos = nowNanos;
@@ -172,7 +180,8 @@ final class LogChannel implements Outbox.Sender {
         && nowNanos - nextAttachNanos >= 0
         && !(isAbsent && outbox.isEmpty())) {
       if (!link.logs.tryBeginAttach()) {
-        servedNanos = nowNanos; // the member is not to blame for this wait
+        // This wait is not the member's fault, so it must not trigger a failover.
+        servedNanos = nowNanos;
         return;
       }
       attachId = link.nextId();
@@ -266,7 +275,7 @@ final class LogChannel implements Outbox.Sender {
     call.heldFault = fault;
     holdsFaults = true;
     if (isOfMachine) {
-      return; // the search ends with a move, or calls stay()
+      return; // The search ends by moving to another member, or by calling stay().
     }
     if (call.isInOrder()) {
       link.leave(fault.getMessage()); // the appends behind this call must be retried with it
@@ -337,14 +346,17 @@ final class LogChannel implements Outbox.Sender {
     link.complete(onDeleted);
   }
 
-  /** Fails all calls, now and from now on. */
+  /** Fails all pending and future calls. */
   void end(RaftLogException cause) {
     mirror.ended = cause;
     detached(String.valueOf(cause.getMessage()));
     outbox.removeUnsent(call -> true).forEach(call -> fail(call, cause));
   }
 
-  /** Fails the calls of an application whose token the members refuse. */
+  /**
+   * Fails the unsent calls because the members reject the token. Calls of running producers and
+   * subscribers keep waiting.
+   */
   void refuse(RuntimeException cause) {
     outbox.removeUnsent(call -> !call.isOfHandle).forEach(call -> fail(call, cause));
   }
@@ -358,7 +370,7 @@ final class LogChannel implements Outbox.Sender {
   }
 
   /**
-   * Fails the calls that have timed out. Returns whether to leave this member.
+   * Fails the calls that have timed out. Returns whether to fail over.
    *
    * @param wasPaused whether this process has just been paused, so that responses may be unread
    */
@@ -415,7 +427,10 @@ final class LogChannel implements Outbox.Sender {
         && !(call.kind == Call.Kind.READ && link.isTransferring(nowNanos));
   }
 
-  /** An append stays in the outbox, because the reply to it may throttle the appends behind it. */
+  /**
+   * Fails a sent call that has timed out. An append stays in the outbox, because the reply to it
+   * may throttle the appends behind it.
+   */
   private void expire(Call call) {
     Fault fault = call.heldFault;
     String who =

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What a client knows of one log. Changed under the link's lock; any thread may read. */
 final class LogMirror {
-  /** Holds until a member has said better: the largest sizes, and the default times. */
+  /** The state until a member reports one: the largest sizes, and the default timeouts. */
   private static final State UNKNOWN =
       State.newBuilder()
           .setMaxPayloadBytes(16 << 20)
@@ -48,10 +48,10 @@ final class LogMirror {
   volatile long endOffset;
   volatile boolean isAttached;
 
-  /** Runs when internal records may have come; never blocks. */
+  /** Runs when new internal records may have been committed; must not block. */
   volatile Runnable onInternalRecords = () -> {};
 
-  /** Why the log takes no more calls; null while it does. */
+  /** Why the log accepts no more calls, or null while it does. */
   volatile @Nullable RaftLogException ended;
 
   private LogStatus published = status();
@@ -64,7 +64,7 @@ final class LogMirror {
   /**
    * Applies a member's view.
    *
-   * @param isWhole whether it begins an attachment, and has all subscriptions
+   * @param isWhole whether this is the first view after an Attach, which lists all subscriptions
    */
   void apply(View view, boolean isWhole) {
     boolean hasGrown = view.getEndOffset() > endOffset;
@@ -83,7 +83,10 @@ final class LogMirror {
     }
   }
 
-  /** Removals come last, so that a group never seems to be gone while its slices change. */
+  /**
+   * Applies the changed subscriptions. Removals come last, so that a group never seems to be
+   * missing while its slices change.
+   */
   private void applyPositions(View view, boolean isWhole) {
     Set<SubscriptionId> gone = new HashSet<>(isWhole ? positions.all().keySet() : Set.of());
     for (Position position : view.getPositionsList()) {
@@ -100,7 +103,7 @@ final class LogMirror {
     gone.forEach(positions::drop);
   }
 
-  /** Applies a commit of this client, whose reply does not repeat the position. */
+  /** Applies an offset commit of this client, since the reply does not repeat the offset. */
   void committed(ControlRun.Position commit) {
     Subscribed known = positions.get(commit.subscription());
     if (known != null
@@ -117,7 +120,10 @@ final class LogMirror {
     listeners.published(before, published);
   }
 
-  /** The role is never that of the member: each client of a leader would take itself for one. */
+  /**
+   * The log's status. It never shows the member's role, or every client of the leader would appear
+   * to be the leader.
+   */
   LogStatus status() {
     RaftLogException over = ended;
     State known = state;

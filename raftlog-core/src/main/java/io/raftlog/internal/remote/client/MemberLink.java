@@ -35,17 +35,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a client connected to one member at a time. Any thread; one lock guards the state of the
- * link and of its logs, and no code of the application but its source of tokens runs under it.
+ * Keeps a client connected to one member at a time. Any thread. One lock guards the state of the
+ * link and of its logs, and the only application code that runs under it is the token supplier.
  *
- * <p>The client leaves a member that closes the connection, does not answer a ping, or cannot serve
- * one of its logs. All calls without a reply then go to the next member, in order. A {@link
- * Handover} leaves a member that still responds, and a {@link MemberSearch} finds a better one.
+ * <p>The client fails over when its member closes the connection, does not respond to a ping, or
+ * cannot serve one of its logs. All pending calls are then resent to the next member, in order. A
+ * {@link Handover} disconnects from a member that still responds, and a {@link MemberSearch} finds
+ * a better member.
  */
 public final class MemberLink {
   private static final Logger LOG = LoggerFactory.getLogger(MemberLink.class);
 
-  /** Stands for whichever member serves the client, in the reports of its consumers. */
+  /** A placeholder id for the client's current member, used in consumer heartbeats. */
   static final NodeId MEMBER = new NodeId("member");
 
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -53,7 +54,7 @@ public final class MemberLink {
   /** A connected client that expects nothing wakes less often. */
   private static final long IDLE_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** The time between two pings while a reply or a grant is expected, and otherwise. */
+  /** The ping interval while a reply or a slice assignment is expected. */
   private static final long BUSY_PING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final long IDLE_PING_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -62,7 +63,8 @@ public final class MemberLink {
   private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
   /**
-   * The time for connecting and greeting. It grows with the failures, for slow links and cold JVMs.
+   * The base timeout for connecting and the handshake. It grows after repeated failures, for slow
+   * links and cold JVMs.
    */
   private static final long GREETING_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -70,7 +72,10 @@ public final class MemberLink {
   private static final Backoff RECONNECT_BACKOFF =
       new Backoff(TimeUnit.MILLISECONDS.toNanos(10), LONGEST_PAUSE_NANOS);
 
-  /** Calls fail after so many refusals in a row. A single member may have outdated rules. */
+  /**
+   * Calls fail after this many consecutive rejected connections. One is not enough, since a single
+   * member may have an outdated ACL.
+   */
   private static final int MAX_REFUSALS = 5;
 
   /** The settings of a link. */
@@ -84,7 +89,7 @@ public final class MemberLink {
   final Handover handover = new Handover(this);
   final MemberSearch search;
 
-  /** The bytes of all appends without an outcome, and their limit. */
+  /** The bytes of all pending appends, limited by {@link #maxInFlightBytes}. */
   final AtomicLong inFlightBytes = new AtomicLong();
 
   final long maxInFlightBytes;
@@ -177,7 +182,7 @@ public final class MemberLink {
     }
   }
 
-  /** Opens a connection to the dialer's next member, and sends the greeting. */
+  /** Opens a connection to the dialer's next member, and sends the {@code Hello}. */
   Connection dial(@Nullable Move move) {
     return new Connection(this, config, ++attachments, move);
   }
@@ -272,7 +277,7 @@ public final class MemberLink {
     }
   }
 
-  /** Ends the present connection, and plans the next one. */
+  /** Closes the current connection, and schedules a reconnect. */
   void leave(String why) {
     long now = nowNanos();
     Connection last = connection;
@@ -381,7 +386,9 @@ public final class MemberLink {
     }
   }
 
-  /** Sends the client's consumers to its member, now and to each later one. */
+  /**
+   * Sends the heartbeat of the client's consumers to its member, and again after each reconnect.
+   */
   public void report(ByteBuffer encoded) {
     ByteString bytes = ByteString.copyFrom(encoded);
     locked(
@@ -408,8 +415,9 @@ public final class MemberLink {
   }
 
   /**
-   * A state machine usually stops on all members, so it must not take clients out of service while
-   * their other logs work.
+   * Returns the first problem of an open log. A stalled state machine counts only if no other log
+   * works, because it usually stalls on all members, and must not take healthy clients out of
+   * service.
    */
   private Optional<String> problemOfLogs() {
     Optional<String> stalled = Optional.empty();
@@ -428,7 +436,7 @@ public final class MemberLink {
     return hasWorkingLog ? Optional.empty() : stalled;
   }
 
-  /** Whether a change of a log may still get its outcome from the present member. */
+  /** Whether a write may still get its outcome from the current member. */
   public boolean awaitsWrites() {
     return ask(() -> isOpen() && logs.active().stream().anyMatch(LogChannel::hasWrites));
   }
@@ -462,7 +470,7 @@ public final class MemberLink {
     return connection != null && connection.member != null;
   }
 
-  /** Only while the link {@link #isOpen}. */
+  /** Must be called only while the link {@link #isOpen}. */
   ClientBulk bulk() {
     return Objects.requireNonNull(connection).bulk;
   }
@@ -471,7 +479,7 @@ public final class MemberLink {
     return ++lastId;
   }
 
-  /** Why the members refuse this client; null if they do not. */
+  /** Why the members reject this client; null if they do not. */
   @Nullable RuntimeException refusal() {
     return refusal;
   }
@@ -490,7 +498,7 @@ public final class MemberLink {
     }
   }
 
-  /** Counts a move to another member for the sake of one call, unless there were too many. */
+  /** Counts a failover caused by a single call. Returns false if there were too many recently. */
   boolean mayMove() {
     return moves.tryAcquire(nowNanos());
   }
@@ -506,7 +514,7 @@ public final class MemberLink {
     callbacks.execute(task);
   }
 
-  /** Runs a task under the lock after a pause. */
+  /** Runs a task under the lock after a delay. */
   void later(Runnable task, long delayNanos) {
     timer.execute(() -> locked(task), delayNanos);
   }

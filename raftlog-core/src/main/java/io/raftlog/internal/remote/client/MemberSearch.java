@@ -39,7 +39,7 @@ final class MemberSearch {
   /** Separate from the link's limit, so that a stopped state machine cannot block failovers. */
   private final MoveLimit machineSearches = new MoveLimit();
 
-  /** What the running search asks for; null between searches. */
+  /** The conditions of the running search; null between searches. */
   private Move.@Nullable Builder wanted;
 
   private @Nullable Connection candidate;

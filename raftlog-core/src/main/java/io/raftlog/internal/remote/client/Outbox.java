@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The calls of one log that have no reply yet. Guarded by the link's lock.
  *
- * <p>Appends leave in order, as far as a window allows. When the member puts one off, it also drops
- * those behind it. They all wait again, and the window is halved. Each reply widens it.
+ * <p>Appends are sent in order, limited by a window. When the member throttles an append, it also
+ * drops the appends behind it. They are all queued again, and the window is halved. Each reply
+ * widens it.
  */
 final class Outbox {
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -31,14 +32,17 @@ final class Outbox {
   /** Limits the retries of a large burst to 5,000 per second. */
   private static final long PAUSE_PER_CALL_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
-  /** What an append takes of the window at least, so that small ones are bounded in number. */
+  /**
+   * The minimum size that an append counts for in the window, which bounds the number of small
+   * appends.
+   */
   private static final int SMALLEST_BYTES = 256;
 
   /** Sends a request. */
   interface Sender {
     void send(Call call, boolean resumes);
 
-    /** Whether the connection takes another append now. */
+    /** Whether the connection accepts another append now. */
     boolean hasTurn();
   }
 
@@ -49,7 +53,7 @@ final class Outbox {
   private long sentBytes;
   private boolean resumes;
 
-  /** Takes a call, and sends it if there is a sender and nothing is in its way. */
+  /** Adds a call, and sends it if there is a sender and no earlier call blocks it. */
   void add(Call call, @Nullable Sender sender) {
     if (call.isInOrder()) {
       unsentInOrder.add(call);
@@ -69,8 +73,8 @@ final class Outbox {
   }
 
   /**
-   * Sends all that is due. Reads go first: one that finds the log's end was called before an
-   * append.
+   * Sends all calls that are due. Reads go first, so that a read of the log's end does not see an
+   * append that was called after it.
    */
   void sendDue(Sender sender, long nowNanos) {
     for (Call call : others.values()) {
@@ -108,7 +112,7 @@ final class Outbox {
     return call == null ? others.get(id) : call;
   }
 
-  /** Forgets a call that is sent, or is not one of those in order. Returns whether it was there. */
+  /** Removes a sent append, or any call that is not an append. Returns whether it was present. */
   boolean remove(Call call) {
     if (sentInOrder.remove(call.id) == null) {
       return others.remove(call.id) != null;
@@ -118,7 +122,7 @@ final class Outbox {
     return true;
   }
 
-  /** Takes a call back that the member has put off, and returns its pause. */
+  /** Requeues a call that the member has throttled, and returns its backoff in nanoseconds. */
   long putOff(Call call, Later later, long nowNanos) {
     long firstNanos = TimeUnit.MILLISECONDS.toNanos(Math.max(1, later.getPauseMillis()));
     long pauseNanos = new Backoff(firstNanos, LONGEST_PAUSE_NANOS).delayNanos(call.delays++);
@@ -153,7 +157,10 @@ final class Outbox {
     return taken;
   }
 
-  /** Takes all calls back, because their member is lost. Returns those that cannot be repeated. */
+  /**
+   * Requeues all calls, because the connection is lost. Removes and returns the calls that cannot
+   * be retried.
+   */
   List<Call> lost() {
     takeBackFrom(0).forEach(Call::lost);
     others.values().forEach(Call::lost);
@@ -162,7 +169,7 @@ final class Outbox {
     return removeUnsent(call -> call.kind == Call.Kind.APPEND_ONCE && call.isDoubtful);
   }
 
-  /** Removes and returns some of the calls that no member has at present. */
+  /** Removes and returns the unsent calls that match a predicate. */
   List<Call> removeUnsent(Predicate<Call> which) {
     List<Call> removed = new ArrayList<>();
     Predicate<Call> remove = call -> !call.isSent && which.test(call) && removed.add(call);
@@ -171,7 +178,7 @@ final class Outbox {
     return removed;
   }
 
-  /** Returns the calls that the member has. */
+  /** Returns the calls that were sent to the member and await a reply. */
   Stream<Call> allSent() {
     return Stream.concat(
         sentInOrder.values().stream(), others.values().stream().filter(call -> call.isSent));

@@ -26,7 +26,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the calls for a client's appends and commands on one log, and limits them. Any thread. */
+/**
+ * Creates the calls for a client's appends and commands on one log, and enforces the in-flight
+ * limits. Any thread.
+ */
 final class RemoteAppends {
   private final MemberLink link;
   private final LogChannel log;
@@ -40,7 +43,7 @@ final class RemoteAppends {
     this.log = log;
   }
 
-  /** Returns why the records are refused; null if a listener will get the outcome. */
+  /** Returns why the records are rejected; null if a listener will get the outcome. */
   @Nullable RuntimeException tryAppend(
       ProducerId producer,
       long registration,
@@ -72,7 +75,10 @@ final class RemoteAppends {
                 cause, () -> RecordBodies.decode(ByteBuffer.wrap(encoded), 0, encoded.length)));
   }
 
-  /** A duplicate of a call in doubt is that call's own first attempt. */
+  /**
+   * Converts a reply. If the call was retried after an unknown outcome, a duplicate is its own
+   * first attempt, and is reported as appended.
+   */
   private static AppendResult result(Call call, Appended appended) {
     boolean isDuplicate =
         appended.getDuplicate()
@@ -86,7 +92,8 @@ final class RemoteAppends {
   CompletableFuture<Answer> submit(@Nullable String requestId, byte[] command) {
     Submit.Builder builder = Submit.newBuilder().setCommand(ByteString.copyFrom(command));
     if (requestId != null) {
-      // A request id has the rules of a name. Protobuf would replace half of a surrogate pair.
+      // Validate the request id like a name, because Protobuf would silently replace an unpaired
+      // surrogate.
       builder.setRequestId(ProducerId.of(requestId).toString());
     }
     Submit submit = builder.build();
@@ -114,7 +121,8 @@ final class RemoteAppends {
 
   private @Nullable RuntimeException tryAdd(
       Call call, Consumer<Reply> onSuccess, Consumer<Throwable> onFailure) {
-    // Before the call is added: its outcome must not be handled on the caller's thread.
+    // Register this before adding the call, so that the outcome is not handled on the caller's
+    // thread.
     var unused =
         call.reply.whenComplete(
             (reply, thrown) -> {

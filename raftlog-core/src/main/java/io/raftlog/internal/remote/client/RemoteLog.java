@@ -41,7 +41,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A log and its state machine as a client reaches them, through its member. Any thread. */
+/** A client's view of a log and its state machine, accessed through a member. Any thread. */
 public final class RemoteLog implements LogBackend, Commands {
   private final MemberLink link;
   private final LogChannel log;
@@ -57,7 +57,7 @@ public final class RemoteLog implements LogBackend, Commands {
     this.reads = new RemoteReads(link, log);
   }
 
-  /** Why the log takes no more calls; empty while it does. */
+  /** Why the log accepts no more calls; empty while it does. */
   public Optional<RaftLogException> ended() {
     return Optional.ofNullable(mirror.ended);
   }
@@ -80,7 +80,7 @@ public final class RemoteLog implements LogBackend, Commands {
     return link.unflushed;
   }
 
-  // ---- changes
+  // ---- writes
 
   @Override
   public CompletableFuture<AppendResult> append(
@@ -121,7 +121,10 @@ public final class RemoteLog implements LogBackend, Commands {
     return refusal == null ? null : forHandle(refusal);
   }
 
-  /** A member that refuses the size or content of a producer's append ends that producer. */
+  /**
+   * Converts a failure for a producer. A member's rejection of an append's size or content closes
+   * the producer.
+   */
   private static RaftLogException forHandle(Throwable cause) {
     if (cause instanceof RaftLogException known) {
       return known;
@@ -147,7 +150,10 @@ public final class RemoteLog implements LogBackend, Commands {
     return write(call, reply -> outcome(run, call, Controls.decodeOutcome(reply.getControlled())));
   }
 
-  /** A registration or a claim that has lost is tried again, whatever became of a first attempt. */
+  /**
+   * Applies a control run's outcome, or throws if an earlier attempt may have succeeded. A fenced
+   * registration or claim is exempt, because its caller retries it anyway.
+   */
   private ControlOutcome outcome(ControlRun run, Call call, ControlOutcome outcome) {
     if (outcome.isDone() && run instanceof ControlRun.Position commit) {
       link.locked(() -> mirror.committed(commit));
@@ -239,7 +245,7 @@ public final class RemoteLog implements LogBackend, Commands {
     return reads.ask(name, arguments, options);
   }
 
-  // ---- what the client knows
+  // ---- local state
 
   @Override
   public String logId() {
@@ -349,7 +355,7 @@ public final class RemoteLog implements LogBackend, Commands {
 
   @Override
   public void onProducerTurnover(Runnable task) {
-    // A client does not see the table of producers, so it renews by time alone.
+    // A client does not see the producer table, so it renews only periodically.
   }
 
   @Override

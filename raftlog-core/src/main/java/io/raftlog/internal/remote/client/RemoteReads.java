@@ -27,22 +27,28 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes the calls for a client's reads and queries on one log. Any thread. */
+/** Creates the calls for a client's reads and queries on one log. Any thread. */
 final class RemoteReads {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteReads.class);
 
-  /** A subscriber whose reads have grown may ask for this many times the usual bytes. */
+  /**
+   * A fast subscriber, whose batch size has grown, may request this multiple of the usual bytes.
+   */
   private static final int FAST_SHARES = 3;
 
   private final MemberLink link;
   private final LogChannel log;
 
   /**
-   * Becomes 0 after an entry could not be decoded, so that the member finds and reports the damage.
+   * Becomes 0 after an entry could not be decoded, so that the member finds and reports the
+   * corruption.
    */
   private volatile int entryLevel = FeatureLevels.OWN;
 
-  /** How much the objects of headers enlarged the last result. Reads shrink by this factor. */
+  /**
+   * The factor by which header objects increased the heap size of the last result. Reads shrink by
+   * this factor.
+   */
   private volatile double headerFactor = 1;
 
   RemoteReads(MemberLink link, LogChannel log) {
@@ -57,7 +63,10 @@ final class RemoteReads {
     return result;
   }
 
-  /** Records for which the budget has no room are dropped, and read again when it has. */
+  /**
+   * Reads into {@code result}. Records that do not fit into the read budget are dropped, and read
+   * again once memory is free.
+   */
   private void read(
       long offset,
       ReadOptions options,
@@ -134,7 +143,7 @@ final class RemoteReads {
     }
   }
 
-  /** A subscriber's budget also counts the objects of its records. */
+  /** Limits a subscriber's record count, because its budget also counts the records' objects. */
   private int maxRecords(ReadOptions options, @Nullable ReadLease lease) {
     int fitting =
         Math.max(ConsumeOptions.MAX_BATCH, maxBytes(options, lease) / ReadBudget.OBJECT_BYTES);
@@ -179,7 +188,8 @@ final class RemoteReads {
   }
 
   /**
-   * The next member has the log up to the end that this client has seen, but its machine may lag.
+   * Runs a query that must see everything this client has seen. After a failover the new member's
+   * log is that far, but its state machine may lag.
    */
   CompletableFuture<byte[]> ask(String name, byte[] arguments, ReadOptions options) {
     Ask ask = Ask.newBuilder().setName(name).setArguments(ByteString.copyFrom(arguments)).build();
@@ -214,7 +224,7 @@ final class RemoteReads {
     return call;
   }
 
-  /** A result that the caller completes withdraws the call. */
+  /** Sends a call, and cancels it if the caller completes {@code result} first. */
   private void call(Call call, CompletableFuture<?> result, Consumer<Reply> then) {
     var unused =
         call.reply

@@ -25,20 +25,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One log on one connection: passes its requests on, and keeps the client's view of the log up to
- * date with each reply. Owned by the endpoint's thread.
+ * One log on one client connection. It dispatches the log's requests, and updates the client's view
+ * of the log with each reply. Owned by the endpoint's thread.
  */
 final class Attachment {
-  /** What the view of a reply has beside the offsets. */
+  /** What a reply's view includes besides the start and end offsets. */
   enum Detail {
     NONE,
-    /** The subscriptions, if one has another owner. */
+    /** The subscriptions, if any owner has changed. */
     OWNERS,
     /** The state and the subscriptions, if they have changed. */
     ALL
   }
 
-  /** The first pause of a request that has found no room. */
+  /** The initial backoff for a request that is throttled for lack of capacity. */
   static final int PAUSE_MILLIS = 10;
 
   final Session session;
@@ -103,8 +103,8 @@ final class Attachment {
   }
 
   /**
-   * Counts a call in a share until it has ended, and then passes on its result or sends its
-   * failure.
+   * Counts a call against a budget share until it completes, and then passes on its result or sends
+   * its failure.
    */
   <T> void await(
       long id, CompletableFuture<T> call, Budget.Share share, long amount, Consumer<T> then) {
@@ -148,7 +148,7 @@ final class Attachment {
     reply(id, Reply.newBuilder().setLater(later), Detail.NONE);
   }
 
-  /** Asks for a repetition because the clients have used up a budget. */
+  /** Throttles a request, because the clients have used up a budget. */
   void laterForRoom(long id, String what) {
     later(
         id,
@@ -193,7 +193,10 @@ final class Attachment {
     session.send(reply.setLog(number).setView(view));
   }
 
-  /** Returns null if the attachment has ended. It ends here if the replica has stopped. */
+  /**
+   * Builds the view for a reply, or returns null if the attachment has ended. Ends the attachment
+   * if the replica has stopped.
+   */
   private View.@Nullable Builder view(Detail detail) {
     if (isEnded) {
       return null;
@@ -220,7 +223,7 @@ final class Attachment {
             || (detail == Detail.OWNERS && !sentPositions.hasOwnersOf(log.backend.positions())))) {
       addPositions(view, log.positions());
     }
-    // Last, so that the end is never before a position.
+    // Read the end offset last, so that it is never below a committed offset in this view.
     return view.setStartOffset(log.backend.startOffset()).setEndOffset(log.backend.endOffset());
   }
 

@@ -3,23 +3,23 @@ package io.raftlog.internal.remote.server;
 import java.util.function.LongSupplier;
 
 /**
- * An amount that the clients share. Any client may take from the first third. Beyond that, each
- * client gets an equal part of two thirds, so a flood leaves room for a new client. Owned by the
- * endpoint's thread.
+ * A limited resource that the clients share. Any client may use the first third. Beyond that, each
+ * client is limited to an equal share of two thirds, so a flood leaves capacity for a new client.
+ * Owned by the endpoint's thread.
  */
 final class Budget {
-  /** What one client has taken. */
+  /** One client's use of the budget. */
   final class Share {
     private long own;
 
-    /** Whether it may take more, of any size. */
+    /** Whether the client may take more, regardless of the amount. */
     boolean hasRoom() {
       long most = capacity.getAsLong();
       return used <= most / 3
           || (used < most && own <= most / 3 * 2 / (users + (own == 0 ? 1 : 0)));
     }
 
-    /** Takes an amount, or gives a negative one back. */
+    /** Takes an amount, or releases it if it is negative. */
     void add(long amount) {
       users -= own == 0 ? 0 : 1;
       own += amount;
@@ -45,7 +45,8 @@ final class Budget {
   }
 
   /**
-   * Whether an amount of known size may be taken. The second half is kept for ever smaller amounts.
+   * Whether an amount of known size may be taken. The second half of the budget is reserved for
+   * increasingly small amounts.
    */
   boolean fits(long amount) {
     long most = capacity.getAsLong();

@@ -7,7 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends the clients away before an endpoint closes. Owned by the endpoint's thread.
+ * Makes the clients move to other members before an endpoint closes. Owned by the endpoint's
+ * thread.
  *
  * <ol>
  *   <li>The member rejects new connections, and announces that it is closing.

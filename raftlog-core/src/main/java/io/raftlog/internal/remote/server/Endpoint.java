@@ -30,22 +30,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the clients of a member, and limits what they take together. Any thread may call the
- * public methods; the acceptor's thread owns the state.
+ * Serves the clients of a member, and limits their combined use of resources. Any thread may call
+ * the public methods; the acceptor's thread owns the state.
  */
 public final class Endpoint implements ClientEndpoint {
   private static final Logger LOG = LoggerFactory.getLogger(Endpoint.class);
 
-  /** Most connections with a valid token. One principal may have half of them. */
+  /** The maximum number of authenticated connections. One principal may have half of them. */
   static final int MAX_CONNECTIONS = 2_048;
 
-  /** Most connections that have not shown a token yet. Beyond that the oldest one is closed. */
+  /** The maximum number of unauthenticated connections. Beyond that, the oldest one is closed. */
   static final int MAX_STRANGERS = 1_024;
 
-  /** Most reads of clients that wait for the disk: the host's own reads queue behind them. */
+  /**
+   * The maximum number of client reads waiting for the disk, limited because the node's own reads
+   * queue behind them.
+   */
   private static final int MAX_DISK_READS = 96;
 
-  /** Replies that clients have not taken may have this part of the heap, and 16 MiB at least. */
+  /** Unsent replies may use 1/16 of the heap, but at least 16 MiB. */
   private static final int UNSENT_PARTS = 16;
 
   /** The number of logs whose quota use one sweep measures. */
@@ -83,7 +86,7 @@ public final class Endpoint implements ClientEndpoint {
   private volatile String address = "";
   private volatile Runnable endSweeps = () -> {};
 
-  /** The node's logs at the last sweep; another instance when they have changed. */
+  /** The node's logs at the last sweep. The set is replaced only when they change. */
   private Set<String> logIds;
 
   public Endpoint(Host host, ClientAcceptor acceptor, ClientAccess access) {
@@ -115,7 +118,10 @@ public final class Endpoint implements ClientEndpoint {
     return session;
   }
 
-  /** Calls the application on another thread, and logs a failure. Does not throw. */
+  /**
+   * Checks a token with the application's {@link ClientAccess} on another thread, and logs a
+   * failure. Does not throw.
+   */
   private CompletableFuture<Optional<ClientRights>> authenticate(String token) {
     CompletableFuture<Optional<ClientRights>> found;
     try {
@@ -134,7 +140,7 @@ public final class Endpoint implements ClientEndpoint {
         thread);
   }
 
-  /** Counts a connection that has shown a valid token. Returns false if there are too many. */
+  /** Counts an authenticated connection. Returns false if there are too many. */
   boolean tryAdmit(Session session) {
     int own = connectionsByPrincipal.getOrDefault(session.principal(), 0);
     if (sessions.size() >= MAX_CONNECTIONS || own >= MAX_CONNECTIONS / 2) {
@@ -154,9 +160,7 @@ public final class Endpoint implements ClientEndpoint {
     }
   }
 
-  /**
-   * Logs why a connection is closed. A flood of them gives one line in 10 s, and the rest is DEBUG.
-   */
+  /** Logs why a connection is closed: at most one warning every 10 s, and the rest at DEBUG. */
   void logDrop(String who, String why) {
     if (drops.isDue(nowNanos())) {
       LOG.warn("node={} closed a client connection: {}: {}", host.id(), who, why);
@@ -226,7 +230,10 @@ public final class Endpoint implements ClientEndpoint {
     return isClosed.get();
   }
 
-  /** Sends the clients to other members. Does not block; completes when all clients have left. */
+  /**
+   * Tells the clients to move to other members. Does not block; the future completes when all have
+   * left.
+   */
   public CompletableFuture<Void> drain() {
     thread.execute(drain::begin);
     return drain.done;

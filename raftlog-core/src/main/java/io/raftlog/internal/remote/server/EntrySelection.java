@@ -20,7 +20,7 @@ record EntrySelection(int maxRecords, int minBytes, int maxBytes) {
   /** Limits the time that is wasted on a log of small entries. */
   private static final int MAX_ENTRIES = 128;
 
-  /** Small and uncompressed entries may make up one part in this many of the bytes sent. */
+  /** Small and uncompressed entries may make up at most 1/8 of the bytes sent. */
   private static final int OTHER_PARTS = 8;
 
   /** Whether an entry is worth sending as it is stored, and fits into a reply. */

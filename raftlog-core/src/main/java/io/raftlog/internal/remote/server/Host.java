@@ -19,14 +19,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** What an endpoint needs of its node. Any thread. */
+/** What an endpoint needs from its node. Any thread. */
 public interface Host {
   /** One of the node's logs. */
   record Log(ReplicaBackend backend, Machine machine) {}
 
   /** The state machine that runs on a log; see {@link Commands}. */
   interface Machine {
-    /** Whether the log has a machine that is missing, stopped or far behind on this node. */
+    /** Whether the log has a state machine that is missing, stopped or far behind on this node. */
     boolean isStalled();
 
     /** Whether clients' records must wait, because this member cannot validate commands yet. */
@@ -42,13 +42,16 @@ public interface Host {
     CompletableFuture<Answer> submit(byte[] command);
 
     /**
-     * As {@link Commands#submit(String, byte[])}, within a principal's share of the room for ids.
-     * Throws {@link io.raftlog.BackpressureException} if that share is full.
+     * Like {@link Commands#submit(String, byte[])}, within a principal's share of the request-id
+     * table. Throws {@link io.raftlog.BackpressureException} if that share is full.
      */
     CompletableFuture<Answer> submitForClient(
         ClientRights client, String requestId, byte[] command);
 
-    /** As {@link Commands#ask}. The gate runs the query, on the machine's thread, or throws. */
+    /**
+     * Like {@link Commands#ask}. {@code gate} is called on the state machine's thread, and runs the
+     * query or throws.
+     */
     CompletableFuture<byte[]> ask(
         String name,
         byte[] arguments,

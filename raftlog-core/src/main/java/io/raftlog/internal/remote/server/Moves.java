@@ -8,7 +8,10 @@ record Moves(Endpoint endpoint) {
   /** A difference of less than an eighth of the other member's clients is not worth a move. */
   private static final int TOLERANCE_PARTS = 8;
 
-  /** Whether a move is worth a token check. Clients without any member need the checks first. */
+  /**
+   * Whether a move is worth a token check. When checks are queuing, clients that have no member at
+   * all take priority.
+   */
   boolean considers(Move move) {
     return !move.getFrom().equals(endpoint.host.id().value())
         && (move.hasMachine() || !endpoint.tokens.isBusy());

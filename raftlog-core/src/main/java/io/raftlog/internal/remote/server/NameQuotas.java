@@ -49,13 +49,16 @@ final class NameQuotas {
   /** Evictions free an extra 1/32 of a principal's ids, so that few new producers have to wait. */
   private static final int EVICTED_PART = 32;
 
-  /** The number of recent principals whose patterns tell clients' ids from members' ids. */
+  /**
+   * How many recent principals to remember. Their ACL patterns distinguish clients' ids from
+   * members' ids.
+   */
   private static final int MAX_PRINCIPALS = 256;
 
   private record Admitted(String principal, long nanos, boolean isSettled) {}
 
   /**
-   * A principal's part of the current copy.
+   * A principal's producer ids in the current copy of the producer table.
    *
    * @param ofClients the number of its ids; for the pattern {@code *}, only the ids that clients
    *     registered, because that pattern also matches the ids of members
@@ -136,7 +139,8 @@ final class NameQuotas {
       return false;
     }
     long members = log.peers().size() + 1L;
-    // What all members admit by outdated copies must fit into the quarter that is kept free.
+    // All members together, working from outdated copies, must not admit more than the reserved
+    // quarter of the table.
     if (admitted.size() * members >= Math.min(commonRoom, Math.max(1, maxProducers / 8))
         || admittedByPrincipal.getOrDefault(rights.principal(), 0) * members >= ownRoom) {
       copySoon(now);
@@ -178,7 +182,8 @@ final class NameQuotas {
     if (ClientNonces.isClose(run.nonce())) {
       reclaimer.producersChanged(who);
     }
-    // The id may be closed and evicted before any copy contains it.
+    // Mark the admission as settled, because the id may be closed and evicted before any copy
+    // contains it.
     var unused =
         call.thenRunAsync(
             () ->
@@ -188,8 +193,8 @@ final class NameQuotas {
   }
 
   /**
-   * The pattern {@code *} also matches the ids of members, so only ids that clients registered
-   * count for it.
+   * Whether an id counts as the principal's. The pattern {@code *} also matches the ids of members,
+   * so only ids that clients registered count for it.
    */
   private boolean matches(Permissions who, ProducerId id) {
     return !id.isInternal()
@@ -266,8 +271,9 @@ final class NameQuotas {
   }
 
   /**
-   * A producer whose appends wait for disk space cannot renew its id, so silence does not show that
-   * it was abandoned. Runs on the loop's thread.
+   * Returns the producers that may be evicted. While the log rejects records, silent producers do
+   * not count as abandoned, because a producer whose appends wait for disk space cannot renew its
+   * id. Runs on the loop's thread.
    */
   private List<ControlRun.Eviction> findEvictable() {
     boolean acceptsRecords = log.refusalOfResults() == null;
@@ -322,7 +328,7 @@ final class NameQuotas {
   }
 
   /**
-   * Admits a call that gives a subscription a number of slices.
+   * Admits a call that sets the number of a subscription's slices.
    *
    * @return to be run when the call has ended; null if the call must be retried in a moment
    * @throws AccessRefusedException if a quota is used up

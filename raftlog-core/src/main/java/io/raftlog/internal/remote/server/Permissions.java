@@ -7,7 +7,7 @@ import io.raftlog.internal.handles.consume.DeadLetters;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** Says which of a principal's rights each call needs. Immutable. */
+/** Checks calls against a principal's permissions. Immutable. */
 record Permissions(ClientRights rights) {
   boolean maySee(String logId) {
     return Stream.of(Action.values()).anyMatch(action -> rights.allows(action, logId));
@@ -22,7 +22,9 @@ record Permissions(ClientRights rights) {
         && (rights.allows(Action.SUBSCRIBE, logId, name) || isOwnLetterName(logId, name));
   }
 
-  /** The names that a consumer uses in its dead letter log follow from its subscription. */
+  /**
+   * Whether a name in a dead-letter log is derived from a subscription that the principal may use.
+   */
   private boolean isOwnLetterName(String logId, String name) {
     return rights.allows(Action.APPEND, logId)
         && DeadLetters.isOf(

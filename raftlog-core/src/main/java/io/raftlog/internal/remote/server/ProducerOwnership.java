@@ -33,7 +33,10 @@ final class ProducerOwnership {
         && others.stream().noneMatch(other -> specificity(other, producer) > own);
   }
 
-  /** The id of a dead-letter producer is also matched by the pattern of its consumer group. */
+  /**
+   * Returns how specifically a principal's patterns match a producer id. The id of a dead-letter
+   * producer is also matched by the pattern of its consumer group.
+   */
   private int specificity(ClientRights rights, String producer) {
     int ofGroup =
         DeadLetters.sourceOf(

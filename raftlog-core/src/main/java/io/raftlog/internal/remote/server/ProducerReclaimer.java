@@ -32,10 +32,13 @@ final class ProducerReclaimer {
   /** The maximum number of evictions in flight. */
   private static final int MAX_EVICTIONS = 256;
 
-  /** How long a tick justifies rejections. It must outlast a high-latency client's retry. */
+  /**
+   * How long after a tick calls may be rejected without another tick. It must outlast a
+   * high-latency client's retry.
+   */
   private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** How long a tick justifies further rejections after the first. */
+  /** How long the same tick stays valid after the first rejection. */
   private static final long REJECTING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private enum Tick {

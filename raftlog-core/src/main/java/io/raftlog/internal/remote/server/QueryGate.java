@@ -5,11 +5,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Bounds the results of clients' queries on their way from a machine's thread to the endpoint's. A
- * machine answers all waiting queries in one go, and their sizes are not known before. Any thread.
+ * Bounds the query results in transit from a state machine's thread to the endpoint's thread. A
+ * state machine runs all waiting queries in one batch, and the result sizes are not known in
+ * advance. Any thread.
  */
 final class QueryGate {
-  /** Results of one connection, and of all, beyond which no further query runs. */
+  /**
+   * The result bytes of one connection beyond which no further query runs. {@link #MAX_ALL_BYTES}
+   * is the limit for all connections.
+   */
   private static final long MAX_OWN_BYTES = 1 << 20;
 
   private static final long MAX_ALL_BYTES = 16 << 20;
@@ -19,7 +23,7 @@ final class QueryGate {
   final class Pass implements Function<Supplier<byte[]>, byte[]> {
     private final AtomicLong held = new AtomicLong();
 
-    /** Whether the query has not run, because too many results were on their way. */
+    /** Whether the query was skipped, because too many results were in transit. */
     volatile boolean isTurnedAway;
 
     @Override
@@ -35,7 +39,7 @@ final class QueryGate {
       return result;
     }
 
-    /** To be called when the query has ended, also if it was cancelled. */
+    /** To be called when the query has ended, even if it was cancelled. */
     void release() {
       count(-Math.max(0, held.getAndSet(RELEASED)));
     }
@@ -44,7 +48,7 @@ final class QueryGate {
   private final AtomicLong allBytes;
   private final AtomicLong ownBytes = new AtomicLong();
 
-  /** Makes the gate of one connection. The counter is that of all connections. */
+  /** Creates the gate for one connection. All connections share {@code allBytes}. */
   QueryGate(AtomicLong allBytes) {
     this.allBytes = allBytes;
   }

@@ -27,12 +27,18 @@ import org.jspecify.annotations.Nullable;
 
 /** What all clients of one log share on a member. Owned by the endpoint's thread. */
 final class ServedLog {
-  /** The subscriptions at one moment. Attachments share it, to find what has changed for each. */
+  /**
+   * A snapshot of the log's subscriptions. Attachments share it, and compare it with the last one
+   * they sent.
+   */
   record Positions(
       PositionTable table, long changes, long ownerChanges, Map<SubscriptionId, Subscribed> all) {
     static final Positions NONE = new Positions(new PositionTable(), 0, 0, Map.of());
 
-    /** Whether a table, which a checkpoint may have replaced, still has the same owners. */
+    /**
+     * Whether this snapshot's owners are still those of the current table, which a checkpoint may
+     * have replaced.
+     */
     boolean hasOwnersOf(PositionTable present) {
       return table.equals(present) && ownerChanges == present.ownerChanges();
     }
@@ -46,10 +52,13 @@ final class ServedLog {
   final QuotaWatch quotas;
   final Set<Attachment> attachments = new LinkedHashSet<>();
 
-  /** The bytes of calls without an outcome: half of what the node has for the log. */
+  /**
+   * The bytes of the clients' pending calls, limited to half of the node's in-flight share for the
+   * log.
+   */
   final Budget inFlight;
 
-  /** The reads that wait for the log: half of those that may. */
+  /** The clients' waiting reads, limited to half of the log's maximum. */
   final Budget waitingReads;
 
   private final ReplicaConfig config;
@@ -58,7 +67,10 @@ final class ServedLog {
   private State recentState = State.getDefaultInstance();
   private Positions positions = Positions.NONE;
 
-  /** The barrier under way, and the one that attachments share which came after its start. */
+  /**
+   * The read barrier in progress. Attachments that arrive after it has started share {@link
+   * #nextBarrier}.
+   */
   private CompletableFuture<?> barrier = CompletableFuture.completedFuture(this);
 
   private @Nullable CompletableFuture<?> nextBarrier;
@@ -84,7 +96,10 @@ final class ServedLog {
     return backend.logId();
   }
 
-  /** Completes when this member has all that was committed on any member before the call. */
+  /**
+   * Completes when this member has applied everything that was committed on any member before the
+   * call.
+   */
   CompletableFuture<?> barrier() {
     if (nextBarrier == null) {
       nextBarrier =
@@ -107,14 +122,16 @@ final class ServedLog {
     return nextBarrier;
   }
 
-  /** What a call takes of {@link #inFlight}. The least amount also bounds the number of calls. */
+  /**
+   * What a call counts for in {@link #inFlight}. The minimum cost also bounds the number of calls.
+   */
   long cost(long bytes) {
     return Math.max(bytes, backend.maxWaitingBytes() / config.maxInFlightAppends());
   }
 
   Positions positions() {
     PositionTable table = backend.positions();
-    // The counters first: a change during the copy then makes the copy out of date.
+    // Read the counters first, so that a change during the copy marks the copy as outdated.
     long changes = table.changes();
     long ownerChanges = table.ownerChanges();
     if (!positions.hasOwnersOf(table) || positions.changes() != changes) {

@@ -25,17 +25,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the requests of one attachment that change the log, and makes their calls. Owned by the
- * endpoint's thread.
+ * Validates and executes the write requests of one attachment. Owned by the endpoint's thread.
  *
- * <p>Appends and commands keep their order. After one of them was put off, those that follow are
- * dropped, until the client resumes with the first.
+ * <p>Appends and commands keep their order. After one is throttled, the following ones are dropped
+ * until the client resumes with the throttled request.
  */
 final class ServedWrites {
-  /** The pause while the producers are counted. */
+  /** The backoff for a new producer id while the producer table is being counted. */
   private static final int NAME_PAUSE_MILLIS = 2;
 
-  /** A trim counts as so many appends, since fewer trims may wait. */
+  /** A trim counts as this many appends, since the replica queues fewer trims than appends. */
   private static final int TRIM_WEIGHT = 8;
 
   private final Attachment attachment;
@@ -43,7 +42,7 @@ final class ServedWrites {
   private final Permissions permissions;
   private final Budget.Share appends;
 
-  /** A share of their own lets commits and trims pass a connection's appends. */
+  /** Commits and trims have their own share, so that the connection's appends cannot block them. */
   private final Budget.Share controls;
 
   private boolean isPutOff;
@@ -125,7 +124,8 @@ final class ServedWrites {
   }
 
   /**
-   * Checks the rights for records, and their bytes. On a machine's log each record is a command.
+   * Checks the permission to append, and parses the records. In a state machine's log each record
+   * is a command.
    */
   private RecordBodies records(String producer, ByteString encoded) {
     permissions.check(Action.APPEND, log.id(), producer);
@@ -170,7 +170,8 @@ final class ServedWrites {
               ? log.machine.submitForClient(permissions.rights(), submit.getRequestId(), command)
               : log.machine.submit(command);
     } catch (BackpressureException shareIsFull) {
-      attachment.fail(id, shareIsFull); // not put off: ids take minutes to expire
+      // Fail instead of throttling, because request ids take minutes to expire.
+      attachment.fail(id, shareIsFull);
       return;
     }
     callInOrder(
@@ -189,7 +190,7 @@ final class ServedWrites {
       long id, CompletableFuture<T> call, int bytes, Function<T, Reply.Builder> reply) {
     if (Futures.failureOf(call) instanceof BackpressureException full) {
       isPutOff = true;
-      attachment.sendNews(); // a client that knows of a full disk refuses appends itself
+      attachment.sendNews(); // a client that knows of a full disk rejects appends itself
       attachment.later(id, Attachment.PAUSE_MILLIS, String.valueOf(full.getMessage()));
     } else {
       attachment.await(

@@ -31,32 +31,44 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection of a client: its greeting, its logs, and its end. Owned by the endpoint's thread.
+ * One client connection, from its handshake to its close, with its attached logs. Owned by the
+ * endpoint's thread.
  */
 final class Session implements ClientChannel.Receiver, ClientSession {
   private static final long HELLO_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** A client that sends or takes nothing for so long is dead: an idle one pings every 2 s. */
+  /**
+   * A client that sends or reads nothing for this long is considered dead. An idle client pings
+   * every 2 s.
+   */
   private static final long DEAD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** How long a client may take no reply while others need the memory. */
+  /** How long a client may leave replies unread while other clients need the memory. */
   private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** The least time between two answers to pings that look at all logs, and two signs of life. */
+  /**
+   * The minimum interval between ping responses that check all logs for changes, and between
+   * keep-alive replies.
+   */
   private static final long NEWS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** Most logs of a connection: all that can be created, and as many of the builders. */
+  /**
+   * The maximum number of logs per connection: all that can be created at runtime, and as many
+   * statically configured logs.
+   */
   private static final int MAX_LOGS = 8_192;
 
-  /** Fits a report of all consumers that a client may have. */
+  /** Large enough for a heartbeat with the maximum number of consumers per client. */
   private static final int SMALLEST_FRAME_LIMIT = 2 << 20;
 
-  /** A client that asks for more while it has not taken so many bytes is closed. */
+  /**
+   * A client that sends a request while more than this many reply bytes are unread is disconnected.
+   */
   private static final long MAX_UNSENT_BYTES = 32L << 20;
 
-  /** Replies up to this size are sent also when the memory for replies is used up. */
+  /** Replies up to this size are sent even when the memory for replies is used up. */
   private static final int SMALL_BYTES = 16 << 10;
 
   private static final String STALLED =
@@ -162,7 +174,8 @@ final class Session implements ClientChannel.Receiver, ClientSession {
                   "member %s does not support this call; upgrade the member"
                       .formatted(endpoint.host.id())));
       default -> {
-        // Without an attachment, the request has crossed the news of its end.
+        // Without an attachment, the client sent this request before it learned of the detach.
+        // Ignore it.
         Attachment attachment = attachments.get(request.getLog());
         if (attachment != null) {
           attachment.handle(request);
@@ -302,7 +315,10 @@ final class Session implements ClientChannel.Receiver, ClientSession {
     send(pong);
   }
 
-  /** The barrier: this member serves a log only when it has all that the client may have seen. */
+  /**
+   * Attaches to a log after a read barrier, so that this member has everything that the client may
+   * have seen elsewhere.
+   */
   private void attach(Request request) {
     String logId = request.getAttach();
     if (logId.length() > NodeId.MAX_LENGTH
@@ -463,7 +479,7 @@ final class Session implements ClientChannel.Receiver, ClientSession {
     endpoint.remove(this);
   }
 
-  /** Any thread. */
+  /** The connection's status; any thread. */
   ClientStatus status() {
     List<String> logIds =
         attachments.values().stream().map(each -> each.log.id()).sorted().toList();

@@ -20,7 +20,7 @@ final class SessionBulk {
   /** How long an upload may hold memory without sending another part. */
   private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** The same, while other uploads are throttled. */
+  /** The shorter limit that applies while other uploads are throttled. */
   private static final long CONTENDED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final Endpoint endpoint;
@@ -35,7 +35,10 @@ final class SessionBulk {
   /** Whether the client supports bulk frames and packed records. */
   boolean isEnabled;
 
-  /** Queued replies count in {@code unsent}, which the session releases when it ends. */
+  /**
+   * Creates the bulk state. Queued replies count in {@code unsent}, which the session releases when
+   * it ends.
+   */
   SessionBulk(Endpoint endpoint, Consumer<byte[]> channel, Budget.Share unsent) {
     this.endpoint = endpoint;
     this.channel = channel;
@@ -82,7 +85,7 @@ final class SessionBulk {
     countedBytes = sender.queuedBytes();
   }
 
-  /** Whether queued replies wait for an echo that is older than a time. */
+  /** Whether replies are queued, and the client has echoed no probe since {@code nanos}. */
   boolean isUnreadSince(long nanos) {
     return sender.isBlockedSince(nanos);
   }

@@ -9,12 +9,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the consumers that work off a backlog close together, so that an entry is loaded and
- * decompressed once for all of them. Owned by the endpoint's thread.
+ * Keeps the consumers that are working through a backlog close together, so that an entry is loaded
+ * and decompressed once for all of them. Owned by the endpoint's thread.
  *
  * <p>A read waits while a fast consumer is so far behind it that the cache cannot serve both. The
- * wait is limited, so a consumer keeps about five reads a second. Nobody waits for a consumer that
- * is slower than that.
+ * wait is limited, so a consumer still gets about five reads a second. No read waits for a consumer
+ * that is slower than that.
  */
 final class SharedScans {
   /** The longest wait. A consumer that has not read for this long does not count as fast. */

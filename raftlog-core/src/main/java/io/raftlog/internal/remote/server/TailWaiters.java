@@ -24,8 +24,8 @@ final class TailWaiters {
   static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
   /**
-   * How long a read keeps to itself that it has skipped other slices' records. Commits and
-   * retention wait for that news.
+   * How long a read may delay reporting that it has skipped other slices' records. Offset commits
+   * and retention depend on that report.
    */
   static final long SKIP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -86,8 +86,8 @@ final class TailWaiters {
   }
 
   /**
-   * Each waiter reads for itself, and so finds a failure of the log. Only backpressure would make
-   * it spin.
+   * Wakes all waiters when the shared read ends. Each then issues its own read, and so discovers
+   * any failure of the log. Only backpressure is passed on, because a waiter would spin on it.
    */
   private void ended(CompletableFuture<?> read, @Nullable Throwable thrown) {
     if (read.equals(shared)) {

@@ -2,8 +2,9 @@
  * A member's endpoint for clients. Start with {@code Endpoint}. It has a {@code Session} for each
  * connection, and that has an {@code Attachment} for each log. One thread owns them all.
  *
- * <p>The member trusts nothing that a client sends, and holds nothing that a client needs after the
- * member's death. It queues no request: one that finds no room is answered with {@code Later}.
+ * <p>The member trusts nothing that a client sends, and holds no state that a client needs after
+ * the member fails. It queues no requests: a request for which it has no capacity is throttled with
+ * {@code Later}.
  */
 @NullMarked
 package io.raftlog.internal.remote.server;

@@ -55,7 +55,8 @@ public final class BulkSender {
   }
 
   /**
-   * The field has the same number in a request and in a reply, so the bytes are valid as either.
+   * Encodes a bulk message. Its field has the same number in a request and in a reply, so the bytes
+   * are valid as either.
    */
   private static byte[] frameOf(Bulk.Builder bulk) {
     return Request.newBuilder().setBulk(bulk).build().toByteArray();

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 
-/** Converts control runs and their outcomes. Any thread. */
+/** Converts control runs and their outcomes to and from protocol messages. Any thread. */
 public final class Controls {
   private static final Map<ControlRun.Seek.Mode, Control.Kind> SEEKS =
       Map.of(
@@ -79,10 +79,11 @@ public final class Controls {
   }
 
   /**
-   * Makes the run of a request, without its results. It never names one of raftlog's own ids.
+   * Decodes a request's control run, without its result records. The run never refers to an
+   * internal id of raftlog.
    *
-   * @param endOffset the log's end, which no position may pass
-   * @throws IllegalArgumentException for a run that no member would make
+   * @param endOffset the log's end offset, which no offset in the request may exceed
+   * @throws IllegalArgumentException if the run is invalid
    */
   public static ControlRun decode(Control control, long endOffset) {
     SubscriptionId group = SubscriptionId.of(control.getName());

@@ -25,7 +25,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Converts exceptions. Any thread. */
+/** Converts exceptions to and from protocol faults. Any thread. */
 public final class Faults {
   /** The longest message, in characters: a query's exception may have any text. */
   private static final int MAX_MESSAGE_CHARS = 2_000;
@@ -48,7 +48,7 @@ public final class Faults {
           CorruptedLogException.class, Fault.Kind.CORRUPTED);
 
   /**
-   * What a call was about, for the messages of exceptions.
+   * The details of a call that exception messages need.
    *
    * @param name the producer, or a command's request id
    * @param count the number of records; 0 for any call but an append
@@ -102,7 +102,7 @@ public final class Faults {
     return fault;
   }
 
-  /** Whether another member may do better. */
+  /** Whether a fault is specific to one member, so that the call may succeed on another. */
   public static boolean isOfMember(Fault fault) {
     return switch (fault.getKind()) {
       case UNAVAILABLE, CORRUPTED, READ_FAILED, MACHINE_STOPPED -> true;

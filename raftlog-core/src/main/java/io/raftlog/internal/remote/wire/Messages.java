@@ -32,16 +32,19 @@ public final class Messages {
   /** A client moves only to a member that has at least this many clients fewer than its own. */
   public static final int MIN_CLIENT_IMBALANCE = 3;
 
-  /** What a request may have beside a batch, in bytes. */
+  /** The maximum bytes of a request in addition to its batch. */
   public static final int REQUEST_OVERHEAD_BYTES = 64 << 10;
 
-  /** About the most bytes of appends that one connection has under way for one log: 4 MiB. */
+  /** The approximate maximum bytes of appends in flight per connection and log: 4 MiB. */
   public static final int WINDOW_BYTES = 4 << 20;
 
-  /** Most bytes of records in a reply, as in a member's own read. The first may exceed that. */
+  /**
+   * The maximum bytes of records in a reply, as in a member's own read. The first record may exceed
+   * that.
+   */
   public static final int MAX_READ_BYTES = 4 << 20;
 
-  /** What a record takes beside its bytes: about the size of its objects in the client. */
+  /** The overhead per record: about the size of its objects in the client. */
   private static final int RECORD_OVERHEAD_BYTES = 16;
 
   private Messages() {}
@@ -49,7 +52,7 @@ public final class Messages {
   /**
    * Parses a frame, whose bytes the message then shares.
    *
-   * @throws MalformedEntryException when the frame is no such message
+   * @throws MalformedEntryException if the frame is not a valid message
    */
   public static <T> T parse(byte[] frame, Parser<T> parser) {
     CodedInputStream in = share(frame).newCodedInput();
@@ -66,7 +69,7 @@ public final class Messages {
     return UnsafeByteOperations.unsafeWrap(bytes);
   }
 
-  /** The conditions of a read, of whose times some has passed. */
+  /** Encodes a read's conditions, with {@code passedNanos} subtracted from its timeouts. */
   public static Conditions conditions(ReadOptions options, long passedNanos) {
     long waitNanos = LogReader.nanos(options.waitFor());
     Conditions.Builder conditions =
@@ -104,7 +107,7 @@ public final class Messages {
     return new SliceFilter(read.getSlices(), cursors);
   }
 
-  /** Throws {@link IllegalArgumentException} for values that read options refuse. */
+  /** Throws {@link IllegalArgumentException} for values that read options reject. */
   public static ReadOptions options(Conditions conditions) {
     return new ReadOptions(
         1,

@@ -18,12 +18,12 @@ final class SendWindow {
   /** The window that keeps a local network busy. */
   private static final long LOCAL_BYTES = 384 << 10;
 
-  /** A longer round trip gets the window for 25 MB/s. */
+  /** With a longer round trip, the window is sized for 25 MB/s. */
   private static final long NANOS_PER_BYTE = 40;
 
   /**
-   * Added to each estimate. It is the minimum, and lets connections that share a link converge to
-   * equal parts.
+   * Added to each estimate of the window. It is the minimum window, and lets connections that share
+   * a link converge to equal shares.
    */
   private static final long EXTRA_BYTES = 2 << 10;
 
@@ -127,8 +127,8 @@ final class SendWindow {
   }
 
   /**
-   * A larger window would gain no speed, and would delay control frames if the link suddenly slowed
-   * down.
+   * The largest useful window. A larger one would gain no speed, and would delay control frames if
+   * the link suddenly slowed down.
    */
   private long usefulBytes() {
     return Math.min(MAX_BYTES, Math.max(LOCAL_BYTES, baseNanos / NANOS_PER_BYTE));

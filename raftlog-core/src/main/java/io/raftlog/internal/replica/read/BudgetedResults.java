@@ -12,12 +12,14 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Counts a result in the readers' budget, and makes it short when the budget is tight. */
+/** Counts a read result against the read budget, and shortens it when memory is scarce. */
 final class BudgetedResults {
-  /** Smaller entries count once for each result, which is cheaper than to look them up. */
+  /**
+   * Smaller entries are counted once per result, which is cheaper than tracking who shares them.
+   */
   private static final int MIN_SHARED_BYTES = 64 << 10;
 
-  /** Thrown when the budget has no room for one record. */
+  /** Thrown when not even one record fits into the budget. */
   static final class NoRoomException extends RuntimeException {
     private static final long serialVersionUID = 1;
     final transient ReadLease lease;
@@ -43,8 +45,8 @@ final class BudgetedResults {
   /**
    * Returns the whole result, or its first records.
    *
-   * @param whole has one record at least
-   * @param entries those that the records are views of, in order
+   * @param whole a result with at least one record
+   * @param entries the entries of which the records are views, in order
    * @throws NoRoomException when not even one record may be held
    */
   static ReadResult hold(

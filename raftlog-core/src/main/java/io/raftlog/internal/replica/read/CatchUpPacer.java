@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Slows readers that catch up from the storage while the node's logs grow quickly. Each is held to
- * one and a half times the rate of appends, so it still catches up. A reader is recognised by a
- * load that begins where an earlier one has ended. Any reading thread.
+ * Throttles readers that catch up from storage while the node's logs grow quickly. Each is limited
+ * to 1.5 times the append rate, so it still catches up. A reader is recognised by a load that
+ * begins where an earlier load ended. Any reading thread.
  */
 final class CatchUpPacer {
   /** Below this rate of appends, in bytes per nanosecond, no reader waits: 8 MB/s. */
@@ -20,7 +20,7 @@ final class CatchUpPacer {
 
   private static final double LEAD = 1.5;
 
-  /** A reader keeps at least an eighth of its speed, so a fast machine stays fast. */
+  /** A reader keeps at least an eighth of its speed, so a fast host stays fast. */
   private static final int MAX_PAUSE_FACTOR = 7;
 
   private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);

@@ -14,13 +14,16 @@ final class InternalRecordSearch {
   private final LongFunction<LogEntry> entryHolding;
   private final long endOffset;
 
-  /** Searches the records before an offset, whose entries the function reads. */
+  /**
+   * Creates a search over the records before {@code endOffset}. The function reads the entry that
+   * holds an offset.
+   */
   InternalRecordSearch(LongFunction<LogEntry> entryHolding, long endOffset) {
     this.entryHolding = entryHolding;
     this.endOffset = endOffset;
   }
 
-  /** The first record from an offset on that readers see, or the end offset. */
+  /** The first offset at or after {@code offset} that readers see, or the end offset. */
   long firstVisible(long offset) {
     long next = offset;
     while (next < endOffset) {
@@ -35,8 +38,8 @@ final class InternalRecordSearch {
   }
 
   /**
-   * The offset after the records of one producer that follow an internal record directly. Doubles
-   * its step until it meets another record, then halves the rest.
+   * Returns the offset after the consecutive records of one internal producer, starting at {@code
+   * first}. Uses an exponential search, followed by a binary search.
    */
   private long endOfSeries(LogRecord first) {
     long inside = first.offset();

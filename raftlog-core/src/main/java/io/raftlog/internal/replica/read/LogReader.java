@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts the callers' reads: serves a read at once if it can, and otherwise lets it wait. Any
+ * Accepts the callers' reads: serves a read immediately if it can, and otherwise lets it wait. Any
  * thread.
  */
 public final class LogReader {
@@ -49,15 +49,18 @@ public final class LogReader {
    * Reads; see {@link io.raftlog.RaftLog#read}.
    *
    * @param offset the first record's offset, at least 0
-   * @param options how many, what must be seen, and how long it may take
-   * @param nowNanos when it was called, steady clock
+   * @param options the record limit, the consistency and the timeouts
+   * @param nowNanos when it was called, monotonic clock
    * @return the records
    */
   public CompletableFuture<ReadResult> read(long offset, ReadOptions options, long nowNanos) {
     return read(offset, options, nowNanos, null);
   }
 
-  /** The same; the records count in the node's budget until the lease, if any, is released. */
+  /**
+   * Reads, and counts the records against the node's read budget until the lease, if any, is
+   * released.
+   */
   public CompletableFuture<ReadResult> read(
       long offset, ReadOptions options, long nowNanos, @Nullable ReadLease lease) {
     return read(offset, options, nowNanos, lease, null);
@@ -104,7 +107,7 @@ public final class LogReader {
     return read(CommittedRecords.END, options, nowNanos);
   }
 
-  /** The entry with a record before {@link #endOffset}, for a state machine. */
+  /** Returns the entry that holds an offset before {@link #endOffset}, for a state machine. */
   public CompletableFuture<LogEntry> entry(long offset) {
     return records.entry(offset);
   }
@@ -124,7 +127,10 @@ public final class LogReader {
     return records.closed() == null && offset < endOffset() ? records.inMemory(offset) : null;
   }
 
-  /** The end of the internal records from an offset on, as far as it is known without a read. */
+  /**
+   * Returns the first offset at or after {@code offset} that is not known to be an internal record.
+   * Performs no read.
+   */
   public long afterInternal(long offset) {
     return records.afterInternal(offset, records.view());
   }
@@ -179,7 +185,7 @@ public final class LogReader {
     return offset == view.endOffset() && !options.waitFor().isZero();
   }
 
-  /** A time limit in nanoseconds, short enough for deadlines. */
+  /** Converts a timeout to nanoseconds, capped so that deadlines cannot overflow. */
   public static long nanos(Duration duration) {
     return duration.toSeconds() >= MAX_WAIT_NANOS / 1_000_000_000
         ? MAX_WAIT_NANOS
@@ -198,7 +204,7 @@ public final class LogReader {
     /** The condition that it waits for; abandoned when the caller completes the result. */
     private volatile @Nullable WaitingRead awaited;
 
-    /** Whether it no longer counts as {@link #waiting}. */
+    /** Whether this read has been subtracted from {@link #waiting}. */
     private final AtomicBoolean left = new AtomicBoolean();
 
     PatientRead(
@@ -234,7 +240,7 @@ public final class LogReader {
       result.completeExceptionally(cause);
     }
 
-    /** Called when the result is complete, perhaps by the caller, who has the future. */
+    /** Called when the result completes, which includes cancellation by the caller. */
     private void ended() {
       leave();
       WaitingRead last = awaited;

@@ -5,11 +5,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Orders waiting reads by deadline. Owned by the loop thread. Reads that end before their deadline
- * stay for a while, since removing each would cost a search: they are removed together when they
- * are the larger part.
+ * are removed lazily, once they are the majority, since removing each would cost a search.
  */
 final class ReadDeadlines {
-  /** Least number of ended reads that are removed together. */
+  /** The minimum number of ended reads to remove in one sweep. */
   private static final int MIN_SWEPT = 1024;
 
   private final PriorityQueue<WaitingRead> reads =
@@ -26,7 +25,7 @@ final class ReadDeadlines {
     reads.remove(read);
   }
 
-  /** Notes that further reads have ended. */
+  /** Records that further reads have ended. */
   void ended(int count) {
     over += count;
     if (over >= MIN_SWEPT && over > reads.size() / 2) {

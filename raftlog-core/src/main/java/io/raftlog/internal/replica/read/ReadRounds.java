@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  * local read is linearizable. Asks this replica's core if it leads, otherwise the leader, and asks
  * again as long as reads wait. Owned by the loop thread, except {@link #isFresh}.
  *
- * <p>One round is under way at a time. Reads that arrive meanwhile share the next one: an answer
- * counts only for reads that were there when the question was asked.
+ * <p>One confirmation round is in flight at a time. Reads that arrive meanwhile share the next
+ * round, because a response is valid only for reads that arrived before its request was sent.
  */
 public final class ReadRounds {
   private static final int MAX_CONFIRMED = 1_000;
 
-  /** A question to a leader, on behalf of all reads of its group. */
+  /** A read-index request to a leader, on behalf of a group of reads. */
   private static final class Round {
     final long id;
     final ReadGroup group;
@@ -38,10 +38,10 @@ public final class ReadRounds {
     final @Nullable NodeId leader;
     final long term;
 
-    /** Whether the node that was asked has answered that it cannot confirm. */
+    /** Whether the node has responded that it cannot confirm its leadership. */
     boolean refused;
 
-    /** When the question was last sent. */
+    /** When the request was last sent. */
     long sentNanos;
 
     Round(long id, ReadGroup group, long askedNanos, @Nullable NodeId leader, long term) {
@@ -74,12 +74,12 @@ public final class ReadRounds {
    */
   private final ArrayDeque<Confirmed> confirmed = new ArrayDeque<>();
 
-  /** Questions of other nodes to this leader, by read id. */
+  /** Other nodes' read-index requests to this leader, by read id. */
   private final Map<Long, Remote> remote = new TreeMap<>();
 
   /**
-   * All entries that were committed on any node at this time are applied here; steady clock of this
-   * node, null if there was no round yet.
+   * The latest time, on this node's monotonic clock, for which all entries then committed on any
+   * node are applied here; null before the first round.
    */
   private volatile @Nullable Long freshAsOfNanos;
 
@@ -100,13 +100,14 @@ public final class ReadRounds {
     next.add(read);
   }
 
-  /** Whether a round may be started at once. */
+  /** Whether a round may be started immediately. */
   boolean mayAsk() {
     return asked == null && !next.isEmpty();
   }
 
   /**
-   * Starts a round if reads wait for one. Repeats the present round if its answer will not come.
+   * Starts a round if reads are waiting for one. Retries the current round if it was rejected, has
+   * timed out, or the leader has changed.
    */
   void ask(long nowNanos) {
     Round round = asked;
@@ -122,7 +123,10 @@ public final class ReadRounds {
     }
   }
 
-  /** A far leader's answer takes two round trips, so it still counts after a repetition. */
+  /**
+   * Retries a round. A resend to the same leader keeps the round's id, so that a late response
+   * still counts: a high-latency leader needs two round trips.
+   */
   private void askAgain(Round round, long nowNanos) {
     if (round.refused || hasOtherLeader(round) || core.role().kind() == Role.Kind.LEADER) {
       round.group.addAll(next);
@@ -166,7 +170,7 @@ public final class ReadRounds {
     return round.sentNanos + patience;
   }
 
-  /** Handles another node's question to the leader. */
+  /** Handles another node's read-index request. */
   public void onRequest(NodeId from, ReadIndexRequest request) {
     if (core.role().kind() != Role.Kind.LEADER) {
       respond(new Remote(from, request.session(), request.readId()), 0);
@@ -183,7 +187,7 @@ public final class ReadRounds {
     }
   }
 
-  /** Handles the core's answer: it has confirmed a read, or given it up. */
+  /** Handles the core's result for a read, which is either confirmed or failed. */
   public void onGrant(ReadGrant grant) {
     Remote asker = remote.remove(grant.readId());
     if (asker != null) {
@@ -244,7 +248,7 @@ public final class ReadRounds {
     return asked == null && next.isEmpty() && confirmed.isEmpty();
   }
 
-  /** When to ask again, or the given time if that is earlier. */
+  /** When to retry the current round, or the given time if that is earlier. */
   long nextDeadlineNanos(long otherwiseNanos) {
     Round round = asked;
     if (round == null || core.role().leader() == null) {

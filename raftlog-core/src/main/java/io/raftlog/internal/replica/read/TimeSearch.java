@@ -13,9 +13,9 @@ import java.util.function.LongFunction;
  */
 record TimeSearch(LongFunction<LogEntry> entries) {
   /**
-   * Finds the first record from a time on. A timestamp in the future was made by a clock that was
-   * ahead. Such a record counts as appended just before the next record whose timestamp is not in
-   * the future.
+   * Finds the first record at or after a time. A timestamp in the future comes from a clock that
+   * was ahead. Such a record counts as appended just before the next record whose timestamp is not
+   * in the future.
    */
   long firstAt(long epochMillis, long nowMillis, CommittedRange view) {
     List<Long> ends = new ArrayList<>(view.timeSteps().offsets());

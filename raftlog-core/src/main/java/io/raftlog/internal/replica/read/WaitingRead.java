@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A read that cannot be served yet: the condition that it waits for, its deadline, and a future for
- * the records that it may then read. Made by the caller's thread, from then on owned by the loop
+ * the records that it may then read. Created by the caller's thread, from then on owned by the loop
  * thread, except the future.
  */
 public final class WaitingRead {

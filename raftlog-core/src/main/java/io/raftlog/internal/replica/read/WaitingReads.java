@@ -144,14 +144,14 @@ public final class WaitingReads {
     }
   }
 
-  /** Whether no read waits for entries to be committed, or for a confirmation. */
+  /** Whether no read is waiting for new records or for a leader's confirmation. */
   public boolean isEmpty() {
     return byAwaitedEnd.isEmpty() && rounds.isEmpty();
   }
 
   /**
-   * Whether a read waits for a commit, or a subscriber is between two reads. Otherwise the leader
-   * may delay this node's entries.
+   * Whether a read waits for a commit, or a subscriber is between two reads. If not, the leader may
+   * delay sending entries to this node.
    */
   public boolean awaitsCommits(long nowNanos) {
     if (!byAwaitedEnd.isEmpty()) {
@@ -165,23 +165,20 @@ public final class WaitingReads {
     return !rounds.isEmpty();
   }
 
-  /**
-   * When a read's deadline passes or a question to the leader is due again, or the given time if
-   * that is earlier.
-   */
+  /** The next read deadline or read-index retry, or the given time if that is earlier. */
   public long nextDeadlineNanos(long otherwiseNanos) {
     long next = rounds.nextDeadlineNanos(otherwiseNanos);
     Long first = due.nextNanos();
     return first != null && first - next < 0 ? first : next;
   }
 
-  /** Refuses all reads from now on, and fails those that wait. */
+  /** Rejects all reads from now on, and fails those that wait. */
   public void close(RaftLogException cause) {
     rounds.failAll(cause);
     byAwaitedEnd.values().forEach(group -> group.fail(cause, completions));
     byAwaitedEnd.clear();
     for (WaitingRead left = due.first(); left != null; left = due.first()) {
-      completions.fail(left.future, cause); // it was on its way from one group to another
+      completions.fail(left.future, cause); // The read was moving from one group to another.
       due.remove(left);
     }
     records.close(cause);

@@ -1,7 +1,7 @@
 /**
- * The way of a read: {@code LogReader} takes it on the caller's thread and serves it from {@code
- * CommittedRecords} if it can. Otherwise it waits in {@code WaitingReads}, for a record or for
- * {@code ReadRounds}, which confirm with a leader what is committed.
+ * The read path. {@code LogReader} accepts a read on the caller's thread, and serves it from {@code
+ * CommittedRecords} if it can. Otherwise the read waits in {@code WaitingReads}, for a new record
+ * or for {@code ReadRounds} to confirm the commit index with a leader.
  */
 @NullMarked
 package io.raftlog.internal.replica.read;
