@@ -56,8 +56,6 @@ public final class NodeLog implements RaftLog {
   private final String id;
   private final LogBackend log;
   private final Subscriptions subscriptions;
-  private final Callbacks callbacks;
-  private final TaskTimer timer;
   private final CapacityWaiters room;
   private final Consumers consumers;
   private final AppendGate gate;
@@ -79,8 +77,6 @@ public final class NodeLog implements RaftLog {
     this.id = log.logId();
     this.log = log;
     this.subscriptions = subscriptions;
-    this.callbacks = callbacks;
-    this.timer = timer;
     this.room = room;
     this.consumers = consumers;
     this.gate = new AppendGate(log, timer, callbacks);
