@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * Chooses the transport's members and their addresses, from the roster and the configuration. The
- * agent's thread.
+ * Chooses the transport's members and their addresses, from the roster and the configuration. Owned
+ * by the agent's thread.
  */
 final class AddressBook {
   private final ClusterContext node;
@@ -50,7 +50,8 @@ final class AddressBook {
   }
 
   /**
-   * Configured nodes that the roster has never had are kept: this node's roster may be outdated.
+   * The addresses for a state. Configured nodes that were never in the roster are kept, because
+   * this node's roster may be outdated.
    */
   private Map<NodeId, String> of(DesiredState state) {
     Roster roster = state.roster();
@@ -75,7 +76,10 @@ final class AddressBook {
     return Collections.unmodifiableMap(next);
   }
 
-  /** The configured address wins, unless the node has left that address. */
+  /**
+   * A member's address. The configured address wins, unless the roster shows that the member has
+   * moved away from it.
+   */
   String addressOf(RosterMember member, Roster roster) {
     String configured = node.configured().getOrDefault(member.id(), member.address());
     boolean isOutdated =

@@ -18,11 +18,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps that calls share: waiting for the catalog, submitting to it, and waiting for the effect
- * on this node. Any thread.
+ * The steps that all calls on logs and members share: waiting for the catalog, submitting a command
+ * to it, and waiting for the effect on this node. Any thread.
  */
 final class CatalogClient {
-  /** Election timeouts in which a leader hears the versions of all members that are up. */
+  /** Election timeouts within which a leader learns the versions of all running members. */
   private static final int VERSION_TIMEOUTS = 4;
 
   private final ClusterContext node;
@@ -30,7 +30,7 @@ final class CatalogClient {
   private final Reconciler reconciler;
   private final Waits waits;
 
-  /** Set by calls that wait for the catalog. The agent's thread. */
+  /** Whether a call is waiting for the catalog to be bootstrapped. Owned by the agent's thread. */
   private boolean isWanted;
 
   /** The members that those calls remove. */
@@ -46,8 +46,8 @@ final class CatalogClient {
   }
 
   /**
-   * Present if a call has waited for the catalog to be founded since the last time; has the members
-   * that such calls remove.
+   * If any call has waited for the catalog's bootstrap since the last invocation, returns the
+   * members that those calls remove. Otherwise returns empty.
    */
   Optional<List<NodeId>> takeWanted() {
     Optional<List<NodeId>> wanted = isWanted ? Optional.of(List.copyOf(leaving)) : Optional.empty();
@@ -70,12 +70,17 @@ final class CatalogClient {
     return failure != null;
   }
 
-  /** Runs a user's call once this node has the catalog, which is founded if there is none. */
+  /**
+   * Runs a user's call once this node has the catalog, bootstrapping the catalog if there is none.
+   */
   <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> steps) {
     return call(List.of(), steps);
   }
 
-  /** The same for a call that removes members. A lost one's version may be unknown for ever. */
+  /**
+   * Like {@link #call(Supplier)}, for a call that removes members. Their versions are not checked,
+   * since a lost member's version may never be known.
+   */
   <T> CompletableFuture<T> call(List<NodeId> removed, Supplier<CompletableFuture<T>> steps) {
     return waits.call(
         () ->
@@ -111,7 +116,7 @@ final class CatalogClient {
       List<NodeId> lost = older.stream().filter(id -> !node.connection(id).connected()).toList();
       List<NodeId> excused = new ArrayList<>(removed);
       if (removed.stream().anyMatch(lost::contains)) {
-        excused.addAll(lost); // several lost members would keep each other from being removed
+        excused.addAll(lost); // Excuse all lost members, or they would block each other's removal.
       }
       leaving.addAll(excused);
       if (excused.containsAll(older)
@@ -127,7 +132,9 @@ final class CatalogClient {
     }
   }
 
-  /** Submits a command. Fails if the catalog refuses it, unless it is only outdated. */
+  /**
+   * Submits a command. Fails if the catalog rejects it for any reason other than being outdated.
+   */
   CompletableFuture<Decision> submit(byte[] command) {
     return catalog
         .submit(command)
@@ -191,7 +198,7 @@ final class CatalogClient {
                         : thrown));
   }
 
-  /** The same condition, which throws once it has been empty for the append timeout. */
+  /** Wraps a condition so that it throws once it has been empty for the append timeout. */
   <T> Function<DesiredState, Optional<T>> inTime(
       Function<DesiredState, Optional<T>> condition, Supplier<RaftLogException> late) {
     long deadlineNanos = node.nowNanos() + node.timing().appendTimeout().toNanos();

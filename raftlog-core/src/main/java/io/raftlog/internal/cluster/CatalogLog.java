@@ -31,24 +31,26 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the catalog on this node, from its first use on. Until then a cluster has no further log,
- * and can return to an older version. Any thread.
+ * Runs the catalog on this node, from its first use on. Until then the cluster has no catalog log,
+ * and can still be downgraded. Any thread.
  *
- * <p>Forming a log takes all members, but the first use shall need only a majority. So:
+ * <p>Bootstrapping a log normally needs all members, but the catalog's first use should need only a
+ * majority. The catalog is therefore <i>founded</i> with a first entry that every node builds
+ * identically:
  *
  * <ol>
- *   <li>Agent's thread of the caller: ask all members for the catalog, by notes.
- *   <li>Loop of the node that leads the builder's first formed log: commit a membership of version
- *       {@link MemberPlan#FOUNDING} there.
- *   <li>Reconciler's thread, on every node: begin the catalog's log with those voters, and start
- *       its machine.
- *   <li>Agent's thread, on every node: submit the first roster, see {@link ChangeDriver}.
+ *   <li>On the caller's agent thread: ask all members for the catalog, by gossip.
+ *   <li>On the loop of the node that leads the first bootstrapped, statically configured log:
+ *       commit a membership of version {@link MemberPlan#FOUNDING} to that log.
+ *   <li>On every node's reconciler thread: begin the catalog's log with those voters, and start its
+ *       state machine.
+ *   <li>On every node's agent thread: submit the first roster; see {@link ChangeDriver}.
  * </ol>
  */
 final class CatalogLog {
   private static final long SNAPSHOT_BYTES = 256 << 10;
 
-  /** Part of the first entry, so equal in all versions. */
+  /** Part of the catalog's first entry, so it must be the same in all versions. */
   private static final LogSettings SETTINGS = new LogSettings(10_000, Duration.ofDays(7).toNanos());
 
   private final ClusterContext node;
@@ -58,10 +60,10 @@ final class CatalogLog {
   private volatile @Nullable Replicated<Catalog> machine;
   private volatile CatalogState state = CatalogState.configured(Map.of());
 
-  /** Whether the machine has reached the catalog's committed end since this node's start. */
+  /** Whether the state machine has caught up with the catalog's log since this node started. */
   private volatile boolean isCurrent;
 
-  /** Whether this node has had all logs of the catalog once since its start. */
+  /** Whether this node has opened all of the catalog's logs at least once since it started. */
   private volatile boolean hasCaughtUp;
 
   CatalogLog(ClusterContext node, FirstElections elections, Runnable wakeUp) {
@@ -73,8 +75,8 @@ final class CatalogLog {
   }
 
   /**
-   * Has the catalog founded, if this node leads the builder's first formed log and no member that
-   * stays is too old.
+   * Starts founding the catalog, if this node leads the {@linkplain ClusterContext#foundingLog
+   * founding log} and no remaining member is too old.
    */
   void proposeFounding(List<NodeId> leaving) {
     if (machine == null
@@ -123,7 +125,10 @@ final class CatalogLog {
                 && RestoredLogs.areFormed(node, local)));
   }
 
-  /** Opens the log, and returns whether it did; {@link #startMachine} must follow. Blocks. */
+  /**
+   * Opens the catalog's log if it is needed, and returns whether it did. If so, {@link
+   * #startMachine} must follow. Blocks.
+   */
   boolean openIfDue(DesiredState local) {
     if (!isDue(local)) {
       return false;
@@ -202,16 +207,16 @@ final class CatalogLog {
   }
 
   /**
-   * The last state that the machine has applied. Empty during its start: a node must not act on
-   * states that it only replays.
+   * The last state that the catalog has applied. Empty while it is starting, because a node must
+   * not act on states that it only replays.
    */
   Optional<CatalogState> state() {
     return isCurrent ? Optional.of(state) : Optional.empty();
   }
 
   /**
-   * Completes when this node has all that the open catalog has committed until now. Fails as an
-   * append does.
+   * Completes when this node has applied everything that the open catalog has committed so far.
+   * Fails with the same exceptions as an append.
    */
   CompletableFuture<CatalogState> latest() {
     ReadOptions read =
@@ -245,7 +250,10 @@ final class CatalogLog {
         .thenApply(answer -> Decision.decode(answer.value()));
   }
 
-  /** Whether this node has the logs that were created before its start, and they are formed. */
+  /**
+   * Whether this node has opened the logs that were created before its start, and they are
+   * bootstrapped.
+   */
   boolean hasCaughtUp(DesiredState local) {
     if (machine != null && !hasCaughtUp) {
       boolean hasLogs =

@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Submits the commands that no call makes: the first roster, this node's incarnation, and the steps
- * of a change. Every member does so, and the catalog takes the first. The agent's thread.
+ * Submits the catalog commands that no user call issues: the first roster, this node's incarnation,
+ * and the steps of a membership change. Every member submits them, and the catalog accepts the
+ * first copy. Owned by the agent's thread.
  */
 final class ChangeDriver {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeDriver.class);
@@ -37,13 +38,14 @@ final class ChangeDriver {
 
   private boolean hasIdentified;
 
-  /** Whether a change is under way, and since when this node knows that. */
+  /** Whether a membership change is in progress, and since when this node has known that. */
   private boolean isChanging;
 
   private long changingNanos;
 
   /**
-   * Whether the change has lasted so long that a log which is not formed here is formed nowhere.
+   * Whether the change has lasted long enough to conclude that a log which is not bootstrapped here
+   * is not bootstrapped anywhere.
    */
   private boolean passesUnformed;
 
@@ -88,13 +90,15 @@ final class ChangeDriver {
     if (own == null || !local.hasLogsOfRoster()) {
       return Optional.empty();
     }
-    // Only once: two processes with one id would otherwise take turns for ever.
+    // Report the incarnation only once. Otherwise two processes with the same id would overwrite
+    // each other forever.
     hasIdentified |= own.incarnation().equals(node.self().incarnation());
     if (!hasIdentified) {
       return Optional.of(CatalogCommands.identify(node.self()));
     }
     boolean isDue = roster.phase() != Roster.Phase.SETTLED && obstacle(local).isEmpty();
-    // Only an old member knows which logs the builders must have, until the new ones are checked.
+    // Only an old member may end the catch-up, because only it knows which logs the new members
+    // must have configured.
     boolean mayDecide = own.role() != MemberRole.NONE || roster.phase() == Roster.Phase.SWITCHING;
     return isDue && mayDecide ? Optional.of(CatalogCommands.advance(roster)) : Optional.empty();
   }
@@ -136,8 +140,9 @@ final class ChangeDriver {
   }
 
   /**
-   * A new log of the builder needs all voters, so it must not hold up the removal of a lost one. No
-   * log is formed during a change; the new voters form it afterwards.
+   * Whether a newly configured log is not bootstrapped yet, and is ignored by the change. Its
+   * bootstrap needs all voters, so it must not block the removal of a lost one. No log is
+   * bootstrapped during a change; the new voters do that afterwards.
    */
   private boolean isUnformed(Replica replica) {
     return passesUnformed
@@ -145,14 +150,17 @@ final class ChangeDriver {
         && !replica.status().formed();
   }
 
-  /** A created log that is closed here, because the builder has its name. */
+  /**
+   * Finds a log created at runtime that is closed here, because a statically configured log has the
+   * same name.
+   */
   private Optional<String> hidden(DesiredState local) {
     return node.builderLogs().keySet().stream()
         .filter(name -> local.catalog().log(name).isPresent())
         .findFirst();
   }
 
-  /** What keeps the present phase from ending, in words for an operator. */
+  /** What keeps the current phase from ending, in words for an operator. */
   Optional<String> obstacle(DesiredState local) {
     Roster roster = local.roster();
     for (RosterMember member : roster.members()) {
@@ -207,7 +215,8 @@ final class ChangeDriver {
     boolean takesPart = member.role() != MemberRole.NONE || member.target() != MemberRole.NONE;
     boolean isNew =
         local.roster().member(node.id()).filter(own -> own.role() == MemberRole.NONE).isPresent();
-    // A new node also compares itself with leaving ones, which may be the only old members.
+    // A new node also compares its configured logs with those of leaving members, which may be the
+    // only old members.
     if (note != null
         && (isNew ? takesPart : member.target() != MemberRole.NONE)
         && note.logsHash() != node.builderLogsHash()) {
@@ -227,7 +236,10 @@ final class ChangeDriver {
         : Optional.empty();
   }
 
-  /** Only the leader of a log knows why a member cannot catch up. */
+  /**
+   * Describes a member that is catching up. Only a log's leader knows why the member cannot catch
+   * up.
+   */
   private String catchingUp(NodeId member) {
     return node.logs()
         .replicas()

@@ -15,9 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one node in step with its cluster's logs and members. Its owner runs two kinds of rounds,
- * each on one thread and only after {@link #start}: the agent's ({@link #work}) never block, and
- * the reconciler's ({@link #reconcile}) wait for the storage. All other methods: any thread.
+ * Keeps one node in sync with its cluster's logs and members. Its owner runs two kinds of rounds,
+ * each on its own thread and only after {@link #start}: the agent's rounds ({@link #work}) never
+ * block, and the reconciler's rounds ({@link #reconcile}) wait for the storage. Any thread may call
+ * the other methods.
  */
 public final class ClusterAgent {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterAgent.class);
@@ -25,7 +26,7 @@ public final class ClusterAgent {
   /** The pause between rounds while a new log elects its leader, or a call waits. */
   private static final long CALL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /** The pause during a change of members, which may take hours. */
+  /** The pause between rounds during a membership change, which may take hours. */
   private static final long CHANGE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
   private final ClusterContext node;
@@ -49,15 +50,16 @@ public final class ClusterAgent {
   private volatile DesiredState wanted;
 
   /**
-   * When this node last ran as a member. After its removal it stays connected for one more note.
+   * When this node last ran as a member. After its removal it stays connected for one more gossip
+   * interval.
    */
   private long memberNanos;
 
   /**
    * Opens the node's logs. Blocks.
    *
-   * @param wakeAgent has {@link #work} called soon
-   * @param wakeReconciler has {@link #reconcile} called soon
+   * @param wakeAgent causes {@link #work} to be called soon
+   * @param wakeReconciler causes {@link #reconcile} to be called soon
    * @throws io.raftlog.NodeStartException when the stored data cannot be read or trusted
    */
   public ClusterAgent(
@@ -91,7 +93,7 @@ public final class ClusterAgent {
     return LogsReport.of(node, readiness.hasAllLogs(catalog.hasCaughtUp(reconciler.applied())));
   }
 
-  /** Takes the notes that the transport delivers. */
+  /** The inbox for the gossip messages that the transport delivers. */
   public NoteInbox inbox() {
     return inbox;
   }
@@ -113,7 +115,7 @@ public final class ClusterAgent {
       catalog.startMachine();
     }
     if (node.isAloneOnANetwork() || wanted.catalog().awaitsRestore()) {
-      wakeAgent.run(); // to end the listening, or to complete the restore
+      wakeAgent.run(); // The agent must stop waiting for a roster in time, or complete the restore.
     }
   }
 
@@ -213,7 +215,7 @@ public final class ClusterAgent {
     return !client.hasFailed() && !known.isRemoved();
   }
 
-  /** See {@link io.raftlog.RaftLogNode#isReady}, which also asks the state machines. */
+  /** See {@link io.raftlog.RaftLogNode#isReady}, which also checks the state machines. */
   public boolean isReady() {
     return isAlive()
         && !reconciler.applied().catalog().awaitsRestore()

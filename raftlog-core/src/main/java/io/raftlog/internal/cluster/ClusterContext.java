@@ -18,12 +18,12 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * What the classes of this package know of their node.
+ * What the classes of this package need from their node.
  *
- * @param configured the builder's members
- * @param builderLogs the builder's logs
+ * @param configured the statically configured members
+ * @param builderLogs the statically configured logs
  * @param callbacks completes users' futures
- * @param clock the steady clock, in nanoseconds
+ * @param clock the monotonic clock, in nanoseconds
  */
 public record ClusterContext(
     Member self,
@@ -33,7 +33,7 @@ public record ClusterContext(
     LogHost logs,
     Callbacks callbacks,
     LongSupplier clock) {
-  /** The time in which a node hears of a log that any connected member has formed. */
+  /** The time within which a node learns of a log that any connected member has bootstrapped. */
   long formationNewsNanos() {
     return 6 * timing().electionTimeout().toNanos();
   }
@@ -47,27 +47,30 @@ public record ClusterContext(
   }
 
   /**
-   * The builder's first formed log, which decides who founds the catalog. A log that a release has
-   * added cannot be formed while a member is lost.
+   * The first statically configured log that is bootstrapped. It decides who founds the catalog.
+   * Other logs are skipped, because a newly configured log cannot bootstrap while a member is lost.
    */
   Optional<Replica> foundingLog() {
     return builderReplicas().filter(log -> log.status().formed()).findFirst().or(this::anchor);
   }
 
-  /** The log whose formation names the cluster in notes: the builder's first, or the catalog's. */
+  /**
+   * The log whose formation id identifies the cluster in gossip: the first statically configured
+   * log, or else the catalog's log.
+   */
   Optional<Replica> anchor() {
     return logs.replica(builderLogs.isEmpty() ? Catalog.LOG_ID : builderLogs.firstKey());
   }
 
   /**
-   * Whether the configuration names no other member, although others could call this node. It may
-   * be outdated: the cluster may have grown.
+   * Whether the configuration lists no other member, although other nodes could connect to this
+   * node. The configuration may be outdated, since the cluster may have grown.
    */
   boolean isAloneOnANetwork() {
     return configured.size() == 1 && !transport.isInProcess();
   }
 
-  /** The options whose timing the catalog's log has. */
+  /** The options from which the catalog's log takes its timeouts. */
   LogOptions timing() {
     return builderLogs.values().stream().findFirst().orElse(LogOptions.DEFAULT);
   }
@@ -76,12 +79,12 @@ public record ClusterContext(
     return builderLogs.keySet().stream().flatMap(name -> logs.replica(name).stream());
   }
 
-  /** Equal on nodes whose builders name the same logs. */
+  /** A hash of the names of the statically configured logs, for comparing nodes. */
   int builderLogsHash() {
     return hash(builderLogs.navigableKeySet());
   }
 
-  /** The hash of a builder that names one more log. */
+  /** What {@link #builderLogsHash} would be with one more log. */
   int builderLogsHashWith(String name) {
     SortedSet<String> names = new TreeSet<>(builderLogs.keySet());
     names.add(name);

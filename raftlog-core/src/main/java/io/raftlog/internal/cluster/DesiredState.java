@@ -8,18 +8,18 @@ import io.raftlog.internal.format.entry.Member;
 import java.util.List;
 
 /**
- * What this node's storage and replicas shall be.
+ * The state that this node's storage and replicas should have.
  *
- * @param departing removed nodes that still get entries, while they close their logs
+ * @param departing removed nodes that still receive entries while they close their logs
  * @param isRemoved whether this node was removed
- * @param mayForm whether this node may take part in forming a log, see {@link #mayForm}
+ * @param mayForm whether this node may help to bootstrap a log; see {@link #mayForm}
  */
 record DesiredState(
     CatalogState catalog, List<NodeId> departing, boolean isRemoved, boolean mayForm) {
   /**
-   * A roster proves that the cluster exists. Its logs may be formed, so a node with an emptied
-   * storage forms none until the catalog has taken its new incarnation. That needs a majority of
-   * the catalog's old voters.
+   * Whether this node may help to bootstrap a log. A roster proves that the cluster exists, so its
+   * logs may already be bootstrapped. A node with a wiped disk therefore waits until the catalog
+   * has recorded its new incarnation, which needs a majority of the catalog's old voters.
    *
    * @param isListening whether a node without a roster still waits for one
    */
@@ -42,7 +42,7 @@ record DesiredState(
   }
 
   /**
-   * Whether the logs are known up to the roster's revision. A roster from a note may be ahead of
+   * Whether the logs are known up to the roster's revision. A roster from gossip may be ahead of
    * them.
    */
   boolean hasLogsOfRoster() {

@@ -8,8 +8,9 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Saves a new log its first election timeout: one connected founder requests pre-votes until the
- * others have opened the log too. Any thread adds; the agent's thread works.
+ * Spares a new log the wait for its first election timeout: one connected initial voter keeps
+ * requesting pre-votes until the others have opened the log too. Any thread may add logs; the
+ * agent's thread calls {@link #work}.
  */
 final class FirstElections {
   private record Election(Replica replica, long endNanos) {}
@@ -38,7 +39,7 @@ final class FirstElections {
     }
   }
 
-  /** Returns whether elections are left. */
+  /** Retries the pending elections. Returns whether any are left. */
   boolean work(long nowNanos) {
     elections.removeIf(
         election ->

@@ -15,17 +15,17 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends this node's roster to its peers, and remembers their last notes. A node needs the roster
- * before it can follow any leader that is new to it, so the catalog's log cannot bring it. The
- * agent's thread.
+ * Sends this node's roster to its peers, and remembers each peer's last gossip message ({@link
+ * Note}). The catalog's log cannot deliver the roster, because a node needs the roster before it
+ * can follow a leader that it does not know yet. Owned by the agent's thread.
  */
 final class Gossip {
   static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The interval while a change or a call waits for notes. */
+  /** The interval while a membership change or a call is waiting for gossip. */
   private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** A peer counts as silent after this time without a note. */
+  /** A peer counts as silent after this time without a message. */
   private static final long SILENCE_NANOS = 3 * INTERVAL_NANOS;
 
   private record Heard(Note note, long nanos) {}
@@ -34,7 +34,7 @@ final class Gossip {
   private final AddressBook addresses;
   private final Map<NodeId, Heard> heard = new HashMap<>();
 
-  /** Removed nodes that have shown up, and are told so with the next introductions. */
+  /** Removed nodes that have reconnected. The next introductions tell them of their removal. */
   private final Set<RosterMember> returned = new LinkedHashSet<>();
 
   private List<NodeId> leaving = List.of();
@@ -51,7 +51,8 @@ final class Gossip {
   }
 
   /**
-   * Notes an arrival. Returns its note, unless that may come from another cluster of the same name.
+   * Records a received message. Returns it, unless it may come from another cluster with the same
+   * name.
    */
   Optional<Note> receive(NoteInbox.Arrival arrival, Roster roster, long nowNanos) {
     NodeId from = arrival.from();
@@ -67,7 +68,7 @@ final class Gossip {
             .member(from)
             .flatMap(member -> roster.lostMember(member.id(), member.incarnation()));
     if (lost.isPresent() && roster.member(from).isPresent()) {
-      returned.add(lost.get()); // a removed machine whose id is in use again
+      returned.add(lost.get()); // The sender is a removed node whose id has been reused.
       return Optional.empty();
     }
     if (arrival.isFromPeer() && note.kind() != Note.Kind.POLL && note.kind() != Note.Kind.ANSWER) {
@@ -77,8 +78,9 @@ final class Gossip {
   }
 
   /**
-   * A stranger must know this node's incarnation. An empty node has lost that, and believes a
-   * roster that has its id: its configured members may all be gone.
+   * Whether to trust a message from a node that is not a known peer. The sender must know this
+   * node's incarnation. A wiped node has a new incarnation, so it trusts any roster that contains
+   * its id, since its configured members may all be gone.
    */
   private boolean believesStranger(Note note, Roster roster) {
     return note.toIncarnation().equals(node.self().incarnation())
@@ -88,11 +90,11 @@ final class Gossip {
   }
 
   /**
-   * Whether this node has formed a cluster by mistake, and a member of the true one calls it. An
-   * import is no mistake.
+   * Whether a message shows that this node has bootstrapped a second cluster by mistake, while it
+   * is a member of the sender's cluster. An import does not count as a mistake.
    *
-   * @param isNew whether this node has just started with an empty storage. Later, the caller may as
-   *     well be left over from a cluster that was given up, and only a single node believes it
+   * @param isNew whether this node has just started with empty storage. Later on, the sender could
+   *     equally be left over from an abandoned cluster, so only a single-node cluster trusts it
    */
   boolean provesSecondCluster(Note note, Roster roster, boolean isNew) {
     boolean namesFormerSelf =
@@ -134,7 +136,7 @@ final class Gossip {
         .orElse(RosterMember.UNKNOWN);
   }
 
-  /** A peer's last note, unless the peer is silent or disconnected. */
+  /** A peer's last gossip message, unless the peer is silent or disconnected. */
   Optional<Note> from(NodeId peer) {
     return Optional.ofNullable(heard.get(peer))
         .filter(last -> node.connection(peer).connected())
@@ -142,7 +144,8 @@ final class Gossip {
   }
 
   /**
-   * Sends the notes that are due. A cluster without a catalog sends none, unless a call wants one.
+   * Sends the gossip messages that are due. A cluster without a catalog sends none, unless a call
+   * is waiting for the catalog.
    */
   void work(Note.Kind kind, List<NodeId> leaving, Roster roster, long nowNanos) {
     this.leaving = leaving;
@@ -171,13 +174,14 @@ final class Gossip {
     }
   }
 
-  /** The time until the next note of a quiet cluster. */
+  /** The time until a quiet cluster's next gossip message. */
   long pauseNanos(long nowNanos) {
     return INTERVAL_NANOS - (nowNanos - sentNanos) % INTERVAL_NANOS;
   }
 
   /**
-   * Reaches a node whose members may not include this one. A new node may list only a lost member.
+   * Sends the roster to a node that may not have this node among its members. For example, a new
+   * node may list only a lost member.
    */
   private void introduce(RosterMember member, Roster roster) {
     if (!member.id().equals(node.id())) {

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the newest that this node has learned of the cluster, from the catalog and from notes. The
+ * Keeps this node's newest knowledge of the cluster, from the catalog and from gossip. Owned by the
  * agent's thread.
  */
 final class KnownCluster {
@@ -24,7 +24,8 @@ final class KnownCluster {
   private static final int DEPARTURE_TIMEOUTS = 6;
 
   /**
-   * How long a node that is alone in its list waits for a roster: longer than a note's interval.
+   * How long a node that is configured as the only member waits for a roster before it bootstraps.
+   * Longer than the gossip interval.
    */
   private static final long LISTEN_NANOS = Gossip.INTERVAL_NANOS * 3 / 2;
 
@@ -39,7 +40,7 @@ final class KnownCluster {
 
   private final long startNanos;
 
-  /** Whether this node has started without any formed log. */
+  /** Whether this node started without any bootstrapped log. */
   final boolean wasEmpty;
 
   private volatile CatalogState catalog;
@@ -61,19 +62,19 @@ final class KnownCluster {
     }
   }
 
-  /** Any thread. */
+  /** Whether this node was removed from the cluster; any thread. */
   Roster roster() {
     return catalog.roster();
   }
 
-  /** Any thread. */
+  /** Whether this node was removed from the cluster; any thread. */
   boolean isRemoved() {
     return isRemoved;
   }
 
   void learn(CatalogState state, long nowNanos) {
     learn(state.roster(), nowNanos);
-    // A catalog that is still without the restored logs would have them deleted.
+    // Ignore a catalog that does not list the restored logs yet, or this node would delete them.
     if (state.revision() > catalog.revision() && (state.isRestored() || !catalog.awaitsRestore())) {
       catalog = state.withNewer(roster());
     }
@@ -98,7 +99,10 @@ final class KnownCluster {
     }
   }
 
-  /** A new node may have the id of a removed one, so the incarnation decides. */
+  /**
+   * Whether a new roster removes this node. A new node may reuse the id of a removed node, so the
+   * incarnation decides.
+   */
   private boolean removesThisNode(Roster old, Roster next) {
     boolean wasJoining =
         old.isAgreed()
@@ -123,7 +127,10 @@ final class KnownCluster {
     return wasEmpty && nowNanos - startNanos < NEW_NANOS;
   }
 
-  /** The time for which this node forms no log yet, because its cluster may call it. */
+  /**
+   * How much longer this node waits before it bootstraps a log, in case an existing cluster
+   * contacts it.
+   */
   long listeningNanos(long nowNanos) {
     return node.isAloneOnANetwork() ? Math.max(0, startNanos + LISTEN_NANOS - nowNanos) : 0;
   }
@@ -135,7 +142,7 @@ final class KnownCluster {
         node.id());
   }
 
-  /** What this node's storage and replicas shall be now. */
+  /** The state that this node's storage and replicas should have now. */
   DesiredState wanted(long nowNanos) {
     departing.values().removeIf(endNanos -> nowNanos - endNanos >= 0);
     departing

@@ -25,12 +25,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates and deletes logs. Any thread calls. A deletion has only steps 1, 4 and 5.
+ * Creates and deletes logs. Any thread may call. A creation has the following steps, and a deletion
+ * only steps 1, 4 and 5.
  *
  * <ol>
  *   <li>Agent's thread: wait until this node has the catalog, see {@link CatalogLog}.
  *   <li>Catalog's thread: reach the catalog's committed end.
- *   <li>Agent's thread: check the members' builders, and take the catalog's voters as the founders.
+ *   <li>Agent's thread: check that no member has configured a log with that name, and use the
+ *       catalog's voters as the log's first voters.
  *   <li>Catalog's thread, on every node: decide the command. If the voters changed, repeat from 3.
  *   <li>Reconciler's thread, on every node: store the new state, then open or delete the log.
  *   <li>Agent's thread: wait until the log has a leader.
@@ -39,7 +41,10 @@ import org.slf4j.LoggerFactory;
 public final class LogCalls {
   private static final Logger LOG = LoggerFactory.getLogger(LogCalls.class);
 
-  /** Heartbeats in which the catalog's leader hears the versions of all members that are up. */
+  /**
+   * Heartbeat intervals within which the catalog's leader learns the versions of all running
+   * members.
+   */
   private static final int VERSION_HEARTBEATS = 20;
 
   private final ClusterContext node;
@@ -86,7 +91,8 @@ public final class LogCalls {
     }
     return client.call(
         () ->
-            // A node that has just returned would name voters whose disks were replaced.
+            // Catch up first, or a node that has just returned would name voters whose disks have
+            // since been replaced.
             latestThatCanStore(options, VERSION_HEARTBEATS)
                 .thenCompose(
                     state ->
@@ -110,8 +116,9 @@ public final class LogCalls {
   }
 
   /**
-   * The catalog's latest state. Refuses its first ceiling unless all members understand it. Each
-   * read of the catalog brings this node what its leader knows of their versions.
+   * Returns the catalog's latest state, after checking that it can store the options. The first
+   * retention with a maximum size is rejected unless all members support it. Each read of the
+   * catalog also updates this node's knowledge of the members' versions.
    */
   private CompletableFuture<CatalogState> latestThatCanStore(LogOptions options, int attempts) {
     return catalog
@@ -144,8 +151,9 @@ public final class LogCalls {
   }
 
   /**
-   * Refuses a name that another member's builder may have. A note has only the hash of its logs.
-   * Empty while the note of a connected member is missing, if this node has had that log itself.
+   * Rejects a name that another member may have configured statically. Gossip carries only a hash
+   * of a member's log names. If this node once had such a log itself, returns empty until every
+   * connected member's gossip has arrived.
    */
   private Optional<CatalogState> ifInNoBuilder(String name, CatalogState state) {
     if (state.log(name).isPresent()) {
@@ -173,7 +181,10 @@ public final class LogCalls {
     return Optional.of(state);
   }
 
-  /** A call with the default options may only want to find the log. */
+  /**
+   * Warns if an existing log has other options. Default options cause no warning, since the caller
+   * may only want to look the log up.
+   */
   private void warnOfOptions(CreatedLog log, LogOptions options) {
     LogTemplate wanted = LogTemplate.of(options, log.template().founders());
     if (!log.template().isOf(options)
@@ -223,12 +234,15 @@ public final class LogCalls {
         : Optional.empty();
   }
 
-  /** Completes when this node has opened all logs that were created until now. Founds nothing. */
+  /**
+   * Completes when this node has opened all logs that were created until now. Does not bootstrap
+   * the catalog.
+   */
   public CompletableFuture<?> catchUp() {
     if (knowsOfCatalog()) {
       return catchUpWithCatalog();
     }
-    // A majority may have created the first log while this node was partitioned or far away.
+    // A majority may have created the first log while this node was partitioned or lagging.
     return reachLeader()
         .thenCompose(
             reached ->

@@ -25,7 +25,7 @@ public interface LogHost {
   /** Stops a log if it is open, and deletes its data. Blocks. */
   void delete(String storageId);
 
-  /** Closes all logs in good order. Blocks. */
+  /** Closes all logs gracefully. Blocks. */
   void close();
 
   /** The replicas of all logs, the catalog's included. */

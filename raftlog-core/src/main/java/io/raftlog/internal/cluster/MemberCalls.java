@@ -16,7 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * Implements {@link Members}. Any thread calls. After step 2, a change goes on without its caller.
+ * Implements {@link Members}. Any thread may call. After step 2, a change continues without its
+ * caller.
  *
  * <ol>
  *   <li>Agent's thread: wait until this node has the catalog, see {@link CatalogLog}.
@@ -121,7 +122,7 @@ final class MemberCalls implements Members {
                             })));
   }
 
-  /** Runs on the agent's thread, which owns the addresses. */
+  /** Builds the command for a change. Runs on the agent's thread, which owns the addresses. */
   private byte[] command(List<Assignment> change) {
     if (change.stream()
         .anyMatch(wanted -> wanted.role() != MemberRole.NONE && !addresses.canReach(wanted.id()))) {
@@ -131,7 +132,10 @@ final class MemberCalls implements Members {
     return CatalogCommands.change(change);
   }
 
-  /** A wrong address for a member that works could cost the quorum. */
+  /**
+   * Changes a member's address. Fails if the member is still connected at its old address, because
+   * a wrong address for a working member could cost the quorum.
+   */
   private CompletableFuture<Void> move(NodeId id, String address) {
     return client.call(
         () ->
@@ -158,8 +162,8 @@ final class MemberCalls implements Members {
   }
 
   /**
-   * Completes when a roster after the command is as wanted, and removed nodes have closed their
-   * logs.
+   * Submits a command. Completes when a later roster satisfies {@code isDone}, and the removed
+   * nodes have closed their logs.
    */
   private CompletableFuture<Void> submit(byte[] command, Predicate<Roster> isDone) {
     return client

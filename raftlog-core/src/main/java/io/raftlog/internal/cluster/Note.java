@@ -8,12 +8,13 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * What one node tells another about the cluster, apart from any log. It is the header of a frame,
- * or an introduction. A reader ignores bytes after the fields that it knows.
+ * A gossip message: what one node tells another about the cluster, independently of any log. It is
+ * sent as the header of a frame, or as an introduction. A reader ignores bytes after the fields
+ * that it knows.
  *
- * @param toIncarnation the receiver's, by the sender's roster
- * @param formation of the sender's {@link ClusterContext#anchor}; {@link RosterMember#UNKNOWN} if
- *     it has none yet
+ * @param toIncarnation the receiver's incarnation, according to the sender's roster
+ * @param formation the formation id of the sender's {@link ClusterContext#anchor}, or {@link
+ *     RosterMember#UNKNOWN} if it has none yet
  * @param logsHash see {@link ClusterContext#builderLogsHash}
  * @param pollId pairs a poll with its answer
  * @param report empty unless this is an answer
@@ -32,7 +33,7 @@ record Note(
   /** Begins with a byte that no header of a log's message begins with. */
   private static final int MAGIC = 0x004e_4f54;
 
-  /** The names are sent. */
+  /** The kinds of message. Their names are sent on the wire, so they must not change. */
   enum Kind {
     /** Only the roster. */
     PLAIN,

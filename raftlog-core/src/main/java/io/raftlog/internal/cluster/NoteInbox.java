@@ -7,15 +7,18 @@ import java.util.Queue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Holds received notes until the agent's next round. Any thread. */
+/** Holds received gossip messages until the agent's next round. Any thread. */
 public final class NoteInbox {
-  /** Most notes that wait; further ones are dropped, and sent again. */
+  /**
+   * The maximum number of queued messages. Further messages are dropped, and their senders repeat
+   * them.
+   */
   private static final int CAPACITY = 512;
 
   /**
-   * A note that has arrived.
+   * A received gossip message.
    *
-   * @param note null if a stranger has only shown up
+   * @param note null if an unknown node has connected without sending one
    * @param isFromPeer whether it came as a frame, rather than as an introduction
    */
   record Arrival(NodeId from, @Nullable Note note, boolean isFromPeer) {}
@@ -31,12 +34,15 @@ public final class NoteInbox {
     return Note.isNote(frame.header());
   }
 
-  /** Takes a frame that is a note. Throws if that is malformed. */
+  /** Queues a frame that is a gossip message. Throws if it is malformed. */
   public void addFromPeer(NodeId from, Frame frame) {
     add(new Arrival(from, Note.decode(frame.header()), true));
   }
 
-  /** Takes what {@link io.raftlog.spi.TransportListener#onStranger} gets. Throws as above. */
+  /**
+   * Queues what {@link io.raftlog.spi.TransportListener#onStranger} receives. Throws if it is a
+   * malformed gossip message.
+   */
   public void addFromStranger(NodeId from, ByteBuffer bytes) {
     add(new Arrival(from, Note.isNote(bytes) ? Note.decode(bytes) : null, false));
   }

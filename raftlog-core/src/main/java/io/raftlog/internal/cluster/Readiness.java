@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a node's replicas let it be ready. Any thread.
  *
- * <p>A log that is not formed here may be one that a release adds, which must not hold up the
- * rolling update. But it may also be one that this node has lost with its disk. Then the node must
- * not be ready, since an operator would go on to the next disk.
+ * <p>A log that is not bootstrapped here may be new in this release of the application, and must
+ * then not block the rolling update. But this node may also have lost the log with its disk. Then
+ * the node must not be ready, or an operator would go on to replace the next disk.
  */
 final class Readiness {
   private final ClusterContext node;
   private final boolean wasEmpty;
 
-  /** Since when the formed logs are known to be ready. */
+  /** Since when the bootstrapped logs are known to be ready. */
   private volatile @Nullable Long readyNanos;
 
   Readiness(ClusterContext node, boolean wasEmpty) {
@@ -68,7 +68,9 @@ final class Readiness {
         && (!wasEmpty || hasWaitedForNews(!unformed.isEmpty()));
   }
 
-  /** An emptied node gives the others time to tell it of the logs that it lacks. */
+  /**
+   * Whether a wiped node has given the others enough time to tell it about the logs that it lacks.
+   */
   private boolean hasWaitedForNews(boolean hasUnformed) {
     long now = node.nowNanos();
     Long since = readyNanos;

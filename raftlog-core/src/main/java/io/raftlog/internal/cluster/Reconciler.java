@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes this node's storage and replicas match a {@link DesiredState}. It stores the state first,
  * so a restart never opens a deleted log or forgets a plan. One thread at a time, which may block;
- * any thread may ask.
+ * any thread may read its state.
  */
 final class Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
@@ -38,7 +38,9 @@ final class Reconciler {
   private final FirstElections elections;
   private volatile DesiredState applied;
 
-  /** Opens the builder's logs, and those of the stored copy. Blocks. */
+  /**
+   * Opens the statically configured logs, and the logs in the stored copy of the catalog. Blocks.
+   */
   Reconciler(ClusterContext node, NodeStorage storage, FirstElections elections) {
     this.node = node;
     this.elections = elections;
@@ -54,7 +56,7 @@ final class Reconciler {
                         CatalogState.configured(node.configured()), List.of(), false));
     boolean mayForm =
         DesiredState.mayForm(copy.state().roster(), node.self(), node.isAloneOnANetwork());
-    // A restore does not know the members.
+    // A restored catalog has no roster, so use the configured members.
     CatalogState state =
         copy.state().roster().isAgreed()
             ? copy.state()
@@ -87,23 +89,23 @@ final class Reconciler {
       LogStorage log = new ShiftedStorage(storage.openLog(logId, new WriteWaiter("restart")));
       return ImportState.isUnused(log.storedState());
     } catch (NodeStartException | StorageException | MalformedEntryException e) {
-      return false; // a log that no builder names must not fail the start
+      return false; // A log that is not configured must not make the start fail.
     }
   }
 
-  /** Whether a log was imported for this node, and no builder has ever run it. */
+  /** Whether a log was imported for this node, but has never been configured and started. */
   boolean hasUnusedImport(String name) {
     return unusedImports.contains(name);
   }
 
-  /** Whether this node's storage has a log of that name from a builder, or from an import. */
+  /** Whether this node's storage has a statically configured or imported log with this name. */
   boolean hasConfiguredData(String name) {
     return storedAtStart.contains(name);
   }
 
   /**
-   * The builder's log of a name wins, and the created one stays closed here. So only one of the two
-   * can have a majority.
+   * Whether a log created at runtime is hidden by a statically configured log with the same name.
+   * The hidden log stays closed here, so only one of the two can have a majority.
    */
   private boolean isHidden(CreatedLog log) {
     return node.builderLogs().containsKey(log.name());

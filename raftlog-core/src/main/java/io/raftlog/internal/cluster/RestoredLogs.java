@@ -11,15 +11,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the created logs of a backup into the new cluster's catalog. The agent's thread.
+ * Adds a backup's runtime-created logs to the new cluster's catalog. Owned by the agent's thread.
  *
  * <ol>
  *   <li>The restore stores the logs on every node, and lists them in the node's copy of the
  *       catalog.
- *   <li>The members form each log by a first election. That proves that all have the same backup.
- *   <li>They found the catalog, see {@link CatalogLog}.
- *   <li>Every member submits its list, and the catalog takes the first. Until then the node is not
- *       ready, its calls to the catalog wait, and it takes no list of logs from the catalog.
+ *   <li>The members bootstrap each log by a first election, which proves that all have the same
+ *       backup.
+ *   <li>They bootstrap the catalog; see {@link CatalogLog}.
+ *   <li>Every member submits its list, and the catalog accepts the first. Until then the node is
+ *       not ready, its calls to the catalog wait, and it ignores the catalog's list of logs.
  * </ol>
  */
 final class RestoredLogs {

@@ -14,11 +14,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets calls wait for conditions, which the agent's thread checks in each round. Any thread, but
+ * Lets calls wait for conditions, which the agent's thread checks in each round. Any thread, except
  * for {@link #work}.
  */
 final class Waits {
-  /** Most calls of users that are not complete. */
+  /** The maximum number of pending user calls. */
   private static final int MAX_CALLS = 2 * Catalog.MAX_LOGS;
 
   private record Wait<T>(Supplier<Optional<T>> condition, CompletableFuture<T> future) {
@@ -73,7 +73,7 @@ final class Waits {
     return wait.future();
   }
 
-  /** Returns whether calls still wait. */
+  /** Checks all conditions. Returns whether calls are still waiting. */
   boolean work() {
     waits.removeIf(Wait::ends);
     return !waits.isEmpty();

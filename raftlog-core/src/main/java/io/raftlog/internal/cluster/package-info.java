@@ -4,7 +4,8 @@
  * <ul>
  *   <li>Calls: {@code LogCalls}, {@code MemberCalls} and {@code StatusPolls}, through {@code
  *       CatalogClient}.
- *   <li>The catalog's beginning: {@code CatalogLog}. The steps of a change: {@code ChangeDriver}.
+ *   <li>Bootstrapping the catalog: {@code CatalogLog}. The steps of a membership change: {@code
+ *       ChangeDriver}.
  *   <li>This node's disk and replicas: {@code Reconciler}. Its connections: {@code AddressBook} and
  *       {@code Gossip}.
  * </ul>

@@ -6,18 +6,22 @@ import io.raftlog.internal.replica.tables.Subscribed;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Records in the log how far some machine has applied the commands. A restarted machine does not
- * remember its answers. Without the mark, a release that throws at an answered command would
- * confirm its skip on all nodes. Owned by the machine's thread, but for {@link #write}.
+ * Records in the log the highest offset up to which any state machine has applied the commands. A
+ * restarted state machine does not remember its results. Without this mark, a new release that
+ * throws on an already answered command would confirm its skip on all nodes. Owned by the state
+ * machine's thread, except for {@link #write}.
  *
- * <p>The mark is the position of {@link SubscriptionId#APPLIED}. So it takes no offset, and earlier
- * versions keep it without knowing it.
+ * <p>The mark is the committed offset of {@link SubscriptionId#APPLIED}. It therefore occupies no
+ * record, and earlier versions preserve it without understanding it.
  */
 final class AppliedMark {
-  /** Added to the offset, so that the position holds back no trim. */
+  /** Added to the offset, so that the subscription does not block trimming. */
   private static final long BEYOND_ALL_RECORDS = 1L << 62;
 
-  /** Election timeouts from a command to the leader's mark. Followers wait half as long again. */
+  /**
+   * Election timeouts between applying a command and the leader's write of the mark. Followers wait
+   * 1.5 times as long.
+   */
   private static final int PAUSE_TIMEOUTS = 4;
 
   private final MachineLog log;
@@ -59,7 +63,9 @@ final class AppliedMark {
     return isBehind ? sinceNanos + pause - nowNanos : Long.MAX_VALUE;
   }
 
-  /** The catalog has no skips. */
+  /**
+   * Whether the mark is behind. The catalog needs no mark, because its commands cannot be skipped.
+   */
   private boolean isWanted() {
     return appliedOffset > offsetIn(log) && log.config.isOfUser();
   }

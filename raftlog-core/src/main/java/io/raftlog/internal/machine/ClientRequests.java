@@ -14,27 +14,31 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shares the room for request ids among the clients of this member. Any thread submits; the
+ * Shares the request-id table among the clients of this member. Any thread may submit; the state
  * machine's thread calls {@link #applied}.
  *
- * <p>All clients together get three quarters of the room. One principal gets half of what the other
- * ids leave of that. So room is left even if a principal fills its share on several members.
+ * <p>Clients together may fill 75% of the table. One principal may use half of the part of that
+ * share which other ids leave unused. So capacity remains even if a principal fills its share on
+ * several members.
  *
- * <p>A principal with a full share is refused before the append. The size of an answer is not known
- * then, so a request also carries the share's end as its limit, which the table enforces.
+ * <p>A principal with a full share is rejected before the append. The size of the result is not
+ * known yet, so each request also carries the share's limit, which the table enforces.
  */
 final class ClientRequests {
-  /** Ids expire only when a record is applied. So a full share appends one request this often. */
+  /**
+   * The interval at which one request is let through although its share is full, because ids expire
+   * only when a record is applied.
+   */
   private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final MachineLog log;
   private final RequestRoom room;
   private final Submissions submissions;
 
-  /** The principal of each request without an answer, by id. */
+  /** The principal of each pending request, by id. */
   private final Map<RequestId, String> principals = new ConcurrentHashMap<>();
 
-  /** How many requests of each principal have no answer. */
+  /** The number of pending requests of each principal. */
   private final Map<String, Integer> unanswered = new ConcurrentHashMap<>();
 
   /** When a client's request was last applied. */
@@ -50,7 +54,8 @@ final class ClientRequests {
   /**
    * Submits a request within its principal's share.
    *
-   * @param table null while the state is not ready; only the limit of all clients holds then
+   * @param table null while the state is not ready, in which case only the limit for all clients
+   *     applies
    * @throws BackpressureException when the id is new and the share is full
    */
   CompletableFuture<Answer> submit(
@@ -59,7 +64,8 @@ final class ClientRequests {
     if (table == null) {
       return send(principal, id, command, ofAll);
     }
-    boolean isAlone = !unanswered.containsKey(principal); // first: then the usage has all others
+    // Check this first, so that the usage below includes all of the principal's earlier requests.
+    boolean isAlone = !unanswered.containsKey(principal);
     RequestTable.Usage usage = table.usage(principal);
     StateOptions share =
         ofAll
@@ -68,7 +74,8 @@ final class ClientRequests {
             .withMaxRequestBytes(
                 shareEnd(ofAll.maxRequestBytes(), usage.all().bytes(), usage.own().bytes()));
     if (!isFull(usage, share)) {
-      // A single request exceeds the share by one answer at most, whatever others add meanwhile.
+      // A lone request can exceed the share by at most one result, whatever other principals add
+      // meanwhile.
       return send(principal, id, command, isAlone ? ofAll : share);
     }
     if (principals.containsKey(id) || table.knows(id)) {
@@ -77,7 +84,8 @@ final class ClientRequests {
     if (log.ports.nowNanos() - appliedNanos < RECHECK_NANOS) {
       throw refusal(principal, usage);
     }
-    // The endpoint puts a failed call off, until a request under way has made old ids expire.
+    // The endpoint throttles a failed call, so it is retried after a request in flight has expired
+    // old ids.
     return principals.isEmpty()
         ? send(principal, id, command, share)
         : CompletableFuture.failedFuture(refusal(principal, usage));
@@ -111,7 +119,7 @@ final class ClientRequests {
         .withMaxRequestBytes(all.maxRequestBytes() - all.maxRequestBytes() / 4);
   }
 
-  /** The size of the table at which a principal has half of what the other ids leave. */
+  /** The table size at which a principal has used half of the capacity that other ids leave. */
   private static long shareEnd(long most, long used, long own) {
     return most - Math.max(0, most - (used - own)) / 2;
   }
@@ -135,14 +143,17 @@ final class ClientRequests {
     try {
       CompletableFuture<Answer> call = submissions.submit(Request.encode(id, command, limits));
       CompletableFuture<Answer> counted = call.whenComplete((answer, thrown) -> ended.run());
-      return counted.isDone() ? call : counted; // the endpoint looks for an unwrapped refusal
+      return counted.isDone() ? call : counted; // the endpoint looks for an unwrapped rejection
     } catch (RuntimeException | OutOfMemoryError e) {
       ended.run();
       throw e;
     }
   }
 
-  /** Charges a command to its client, if it has one here. Returns the submitter's outcome. */
+  /**
+   * Charges a command to its principal, if it was submitted through this member. Returns the
+   * outcome for the submitter.
+   */
   Outcome applied(LogRecord command, Outcome outcome, @Nullable RequestTable table) {
     Request request = principals.isEmpty() ? null : Request.of(command);
     String principal = request == null ? null : principals.get(request.id());

@@ -4,16 +4,18 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures how long work waits for a machine. Under load some records always wait, so it times how
- * long the machine takes to reach the end that its log had at some moment. The machine's thread
- * reports its rounds; any thread asks, also while a round does not end.
+ * Measures how far a state machine lags behind its log, in time. Under load some records are always
+ * waiting, so it measures how long the state machine takes to reach an earlier end of the log. The
+ * state machine's thread reports its rounds; any thread may read the delay, even during a stuck
+ * round.
  */
 final class Delay {
   /**
    * An open measurement.
    *
    * @param target the offset to reach
-   * @param tookNanos the result of the one before, if records have waited ever since
+   * @param tookNanos the result of the previous measurement, if records have been waiting ever
+   *     since
    */
   private record Measurement(long target, long sinceNanos, long tookNanos) {}
 
@@ -29,7 +31,10 @@ final class Delay {
     }
   }
 
-  /** A machine that is held, by a save or a restore, would not take a new command. */
+  /**
+   * Ends a round. The measurement stays open while a save or a restore holds the state machine,
+   * since a new command would have to wait too.
+   */
   void endRound(boolean isHeld, long nextOffset, long endOffset, long nowNanos) {
     isInRound = false;
     Measurement last = open;
@@ -47,7 +52,7 @@ final class Delay {
         last == null ? 0 : Math.max(last.tookNanos(), nowNanos - last.sinceNanos()));
   }
 
-  /** Whether the present round has lasted this long. */
+  /** Whether the current round has lasted this long. */
   boolean isStuck(long forNanos, long nowNanos) {
     return isInRound && nowNanos - roundNanos >= forNanos;
   }

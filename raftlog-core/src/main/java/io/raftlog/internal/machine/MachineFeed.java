@@ -15,15 +15,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the log into the state: restores it, applies records, and stops at a failure. A stopped
- * feed reads on without a state, to find the skip or the snapshot that lets it continue. Owned by
- * the machine's thread.
+ * Feeds the log into the state machine: restores the state, applies records, and stops at a
+ * failure. A stopped feed keeps reading without a state, to find the skip or the snapshot that lets
+ * it continue. Owned by the machine's thread.
  */
 final class MachineFeed<S extends StateMachine> {
-  /** Bytes of entries after which a round ends, so that answers leave and queries are asked. */
+  /**
+   * The bytes of entries after which a round ends, so that results are delivered and queries run.
+   */
   private static final int ROUND_BYTES = 32 << 10;
 
-  /** The same in time, for slow commands. */
+  /** The time after which a round ends, for slow commands. */
   private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** The clock is read after this many records. */
@@ -42,7 +44,7 @@ final class MachineFeed<S extends StateMachine> {
       return "has stopped at offset %s: %s. %s".formatted(offset, withCauses(cause), remedy(logId));
     }
 
-    /** At most four exceptions: causes may form a circle. */
+    /** Describes an exception and its causes. Stops after four, because causes may form a cycle. */
     private static String withCauses(Throwable thrown) {
       StringBuilder text = new StringBuilder(thrown.toString());
       Throwable cause = thrown.getCause();
@@ -97,10 +99,13 @@ final class MachineFeed<S extends StateMachine> {
   private @Nullable CompletableFuture<LogEntry> reading;
   private long nextOffset;
 
-  /** The offset after the last command that the state has. */
+  /** The offset after the last command that was applied to the state. */
   private long commandsOffset;
 
-  /** Callers see a state or a stop only from this offset on: a later record may change it. */
+  /**
+   * The offset that must be reached before callers see the state or a stop, because an earlier view
+   * could still be changed by a later record.
+   */
   private long readyOffset;
 
   /** The snapshot of the last rebuild. It counts even before it is committed. */
@@ -130,7 +135,10 @@ final class MachineFeed<S extends StateMachine> {
     progress = new Progress(log, "is replaying the commands after its snapshot: remaining=");
   }
 
-  /** Discards the state first, so that the heap never has two. */
+  /**
+   * Starts to load the state from a snapshot. Discards the old state first, so that the heap never
+   * holds both.
+   */
   void restore() {
     discard();
     vote.reset();
@@ -166,7 +174,7 @@ final class MachineFeed<S extends StateMachine> {
     }
   }
 
-  /** Reads the records of one round. Returns whether more can be read at once. */
+  /** Reads the records of one round. Returns whether more can be read immediately. */
   boolean work(long beganNanos) {
     if (restoring != null && restoring.isDone()) {
       begin(restoring);
@@ -221,7 +229,7 @@ final class MachineFeed<S extends StateMachine> {
     return !log.isClosed() && (state == null ? stop != null : !writer.isSaving());
   }
 
-  /** The entry with the next record, or null if that is not at hand. */
+  /** The entry with the next record, or null if it is not available yet. */
   private @Nullable LogEntry nextEntry() {
     if (reading == null && nextOffset < log.endOffset()) {
       reading = log.replica.reader().entry(nextOffset);
@@ -239,7 +247,7 @@ final class MachineFeed<S extends StateMachine> {
       log.info("needs records that were trimmed, and continues from the newest snapshot");
       restore();
     }
-    // Any other failure passes, or has stopped the replica.
+    // Any other failure is either temporary, or has stopped the replica.
     return thrown == null ? read.join() : null;
   }
 
@@ -264,7 +272,7 @@ final class MachineFeed<S extends StateMachine> {
         comparison.onCommand();
       }
     } catch (Throwable e) {
-      state = null; // first: it may have filled the heap
+      state = null; // Drop the state first, since it may have filled the heap.
       if (stop == null) {
         stopAt(new Stop(offset, e, step));
       }
@@ -299,7 +307,7 @@ final class MachineFeed<S extends StateMachine> {
       }
       case CHECKSUM -> {
         if (comparison.onChecksum(signal)) {
-          schedule.replaceUpTo(offset); // the newest snapshot may be the other node's
+          schedule.replaceUpTo(offset); // The newest snapshot may come from the node that differs.
         }
       }
       case OWN_EXPIRIES -> state.requests().useOwnExpiries();
@@ -308,7 +316,10 @@ final class MachineFeed<S extends StateMachine> {
     }
   }
 
-  /** A rebuild passes over the earlier ones: their snapshots may be what it has to replace. */
+  /**
+   * Whether a RELOAD signal applies to this feed. A rebuild ignores the signals of earlier
+   * rebuilds, since their snapshots may be what it has to replace.
+   */
   private boolean mustReload(long snapshotOffset, long offset) {
     return rebuilding == null
         ? snapshotOffset > loadedOffset()
@@ -316,7 +327,8 @@ final class MachineFeed<S extends StateMachine> {
   }
 
   /**
-   * Discards the state. A command's failure shows when the log turns out to have no skip for it.
+   * Stops and discards the state. A command's failure is reported only once the rest of the log
+   * turns out to have no skip for it.
    */
   void stopAt(Stop why) {
     discard();
@@ -341,20 +353,22 @@ final class MachineFeed<S extends StateMachine> {
     return isBusy ? Math.min(pause, log.heartbeatNanos()) : pause;
   }
 
-  /** The state's requests; null while there is no state. Any thread. */
+  /** The state's request-id table; null while there is no state. Any thread. */
   @Nullable RequestTable requests() {
     MachineState<S> present = state;
     return present == null ? null : present.requests();
   }
 
-  /** The state, once it has all that this node knew when it was restored. */
+  /**
+   * The state, once it has applied everything that this node knew at the restore; otherwise null.
+   */
   @Nullable MachineState<S> caughtUpState() {
     return nextOffset >= readyOffset ? state : null;
   }
 
   /**
-   * The state that callers may see. This node may have confirmed an open skip before its restore,
-   * so it answers nothing until its objection or the skip is in the log.
+   * The state that callers may see, or null. This node may have confirmed an open skip vote before
+   * its restore, so it serves nothing until its objection or the skip is in the log.
    */
   @Nullable MachineState<S> readyState() {
     return rebuilding != null || vote.isOpenBefore(readyOffset) ? null : caughtUpState();

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /** The replica as a state machine uses it. Any thread. */
 public final class MachineLog {
-  /** The snapshot offset of a log that has had no machine, as far as this node knows. */
+  /** The snapshot offset of a log that has had no state machine, as far as this node knows. */
   static final long UNCLAIMED = -1;
 
   private static final ReadOptions LINEARIZABLE =
@@ -80,8 +80,8 @@ public final class MachineLog {
   }
 
   /**
-   * Where the newest committed snapshot begins; 0 without one, or {@link #UNCLAIMED}. Closes the
-   * machine if its claim is gone.
+   * Where the newest committed snapshot begins; 0 if there is none, or {@link #UNCLAIMED}. Also
+   * closes the state machine if it has been removed from the log.
    */
   long snapshotOffset() {
     boolean hadClaim = wasClaimed;
@@ -108,7 +108,7 @@ public final class MachineLog {
     return wasClaimed;
   }
 
-  /** What a start that does not get on is waiting for. */
+  /** Describes what a stalled start is waiting for. */
   String startNeeds() {
     List<NodeId> older = replica.machine().olderMembers();
     return snapshotOffset() == UNCLAIMED && !older.isEmpty()
@@ -126,7 +126,7 @@ public final class MachineLog {
     return Stream.concat(Stream.of(self()), peers().stream()).map(NodeId::value).sorted().toList();
   }
 
-  /** The peers that are not known to understand the signals of level 5. */
+  /** The peers that are not known to support the signals of feature level 5. */
   List<NodeId> olderPeers() {
     return replica.members().peersBelow(FeatureLevels.REBUILDS);
   }
@@ -164,8 +164,7 @@ public final class MachineLog {
   }
 
   /**
-   * Makes a call, and repeats it while the log has no room, up to the append timeout. Background
-   * thread.
+   * Makes a call, and retries it on backpressure, up to the append timeout. Background thread only.
    */
   <T> CompletableFuture<T> whenRoom(Supplier<CompletableFuture<T>> call) {
     long deadline = ports.nowNanos() + config.appendTimeoutNanos();
@@ -189,7 +188,10 @@ public final class MachineLog {
     return future.join();
   }
 
-  /** Waits until this replica has all that the cluster has committed. Background thread. */
+  /**
+   * Waits until this replica has applied everything that the cluster has committed. Background
+   * thread.
+   */
   void awaitCurrent() {
     await(readCurrentEnd());
   }
@@ -210,7 +212,8 @@ public final class MachineLog {
   }
 
   /**
-   * Keeps the log from being trimmed beyond an offset, unless it has a machine. Background thread.
+   * Claims the log for a state machine, which keeps it from being trimmed beyond {@code offset}.
+   * Has no effect if the log is already claimed. Background thread only.
    */
   void claim(long offset) {
     ControlOutcome outcome =
@@ -240,7 +243,7 @@ public final class MachineLog {
     }
   }
 
-  /** The message of an exception. */
+  /** Prefixes an exception's message with the log's name. */
   String message(String text) {
     return "log " + config.logId() + ": " + text;
   }

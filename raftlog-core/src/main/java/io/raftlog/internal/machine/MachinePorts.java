@@ -7,10 +7,10 @@ public interface MachinePorts {
   /** Makes the machine's thread run a round soon. */
   void wakeUp();
 
-  /** Waits for the end of the machine's thread, for a limited time. Then it is given up. */
+  /** Waits a limited time for the state machine's thread to end, and then abandons the thread. */
   void awaitEnd();
 
-  /** The steady clock of the replica. */
+  /** The monotonic clock of the replica. */
   long nowNanos();
 
   long wallMillis();

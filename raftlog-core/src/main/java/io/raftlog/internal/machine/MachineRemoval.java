@@ -21,7 +21,10 @@ public final class MachineRemoval {
             .thenCompose(done -> remove(replica, SubscriptionId.APPLIED)));
   }
 
-  /** Tries again with the generation in force, which this node knows after a refusal. */
+  /**
+   * Removes a subscription. If that is fenced, retries with the current generation, which this node
+   * knows by then.
+   */
   private static CompletableFuture<Void> remove(Replica replica, SubscriptionId id) {
     Subscribed known = replica.positions().get(id);
     return replica

@@ -16,8 +16,9 @@ import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state: the application's machine and the requests. Changed by the machine's thread
- * only. The background thread loads it before that, and saves it while nothing is applied.
+ * The replicated state: the application's state machine and the request-id table. Changed only by
+ * the state machine's thread. The background thread loads it beforehand, and saves it while nothing
+ * is being applied.
  *
  * <p>A snapshot: u8 format version, the {@link RequestTable}, and the application's bytes. The
  * version is 3 once request ids may be scoped, 2 if each request expires at its own time, and

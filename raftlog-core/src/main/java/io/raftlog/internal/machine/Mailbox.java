@@ -10,8 +10,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands calls to the machine's thread, and knows all unfinished ones, so that they can be limited,
- * and ended without that thread. Any thread.
+ * Hands calls to the state machine's thread. Tracks all unfinished calls, so that they can be
+ * limited, and failed without that thread. Any thread.
  */
 @SuppressWarnings("CollectionUndefinedEquality") // futures are keys by identity
 final class Mailbox {
@@ -21,18 +21,24 @@ final class Mailbox {
     POSSIBLE
   }
 
-  /** Most calls of one round: other threads add more all the time. */
+  /**
+   * The maximum number of calls per round. Without a limit, other threads could keep a round from
+   * ending.
+   */
   private static final int MAX_CALLS_OF_A_ROUND = 1_024;
 
   private final MachineLog log;
 
-  /** Guards the maps. A call leaves them when it completes, so its limit bounds them. */
+  /**
+   * Guards the maps. A call is removed from them when it completes, so the limit on calls bounds
+   * them.
+   */
   private final ReentrantLock lock = new ReentrantLock();
 
   private final Map<CompletableFuture<?>, Effect> unfinished = new LinkedHashMap<>();
   private final Map<CompletableFuture<?>, Runnable> tasks = new LinkedHashMap<>();
 
-  /** The unfinished queries, also those that the machine's thread has taken. */
+  /** The unfinished queries, including those that the machine's thread has taken. */
   private final Map<CompletableFuture<?>, Queries.Query<?, ?>> queries = new LinkedHashMap<>();
 
   Mailbox(MachineLog log) {
@@ -79,7 +85,10 @@ final class Mailbox {
     post(future, task, null);
   }
 
-  /** The same for a query, whose deadline {@link #endOverdue} guards. */
+  /**
+   * Posts a task like {@link #post(CompletableFuture, Runnable)}, and registers its query, if any,
+   * for {@link #endOverdue}.
+   */
   void post(CompletableFuture<?> future, Runnable task, Queries.@Nullable Query<?, ?> query) {
     lock.lock();
     try {
@@ -116,7 +125,7 @@ final class Mailbox {
     }
   }
 
-  /** Ends the queries whose time is up, in place of the machine's thread. */
+  /** Times out overdue queries, for use while the state machine's thread is stuck. */
   void endOverdue(long nowNanos) {
     Completions completions = new Completions(log.callbacks);
     lock.lock();

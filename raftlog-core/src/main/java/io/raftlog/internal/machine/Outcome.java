@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The answer to a command, or why it was not applied. Evaluated only on the submitter's node. */
+/** The result of a command, or why it was not applied. Evaluated only on the submitter's node. */
 interface Outcome {
   /** Completes the submitter's future; runs on the callback executor. */
   void complete(CompletableFuture<Answer> future);
@@ -19,7 +19,7 @@ interface Outcome {
     return future -> future.completeExceptionally(why.get());
   }
 
-  /** The outcome of a command that was applied, or skipped if it has no answer. */
+  /** The outcome of a command that was applied, or that was skipped if {@code answer} is null. */
   static Outcome of(long offset, @Nullable Answer answer) {
     return answer == null ? refused(() -> new CommandSkippedException(offset)) : answered(answer);
   }

@@ -10,14 +10,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds questions until the state can answer them, or their time is up. Owned by the machine's
- * thread.
+ * Holds queries until the state can serve them, or they time out. Owned by the machine's thread.
  */
 final class Queries<S> {
   /**
-   * One question.
+   * One query.
    *
-   * @param atLeast the state must have all records before this offset
+   * @param atLeast the state must have applied all records before this offset
    * @param isFinal whether a result ends the wait
    * @param late completes the future after the deadline
    */
@@ -38,10 +37,13 @@ final class Queries<S> {
   private final List<Query<S, ?>> waiting = new ArrayList<>();
   private long askedOffset = NOT_READY;
 
-  /** When a round next checks the waiting questions for deadlines and cancellations. */
+  /** When a round next checks the waiting queries for deadlines and cancellations. */
   private long sweepNanos;
 
-  /** The earliest deadline of the waiting questions; only that wakes the machine. */
+  /**
+   * The earliest deadline of the waiting queries, which is the only one that wakes the state
+   * machine.
+   */
   private long deadlineNanos;
 
   Queries(MachineLog log, Completions completions) {
@@ -59,8 +61,8 @@ final class Queries<S> {
   }
 
   /**
-   * Asks the new questions, and the others if the state has changed. Returns the nanoseconds until
-   * the next deadline.
+   * Runs the new queries, and the waiting ones if the state has changed. Returns the nanoseconds
+   * until the next deadline.
    *
    * @param state null while it is being restored
    */
@@ -82,7 +84,7 @@ final class Queries<S> {
     return deadlineNanos - nowNanos;
   }
 
-  /** Returns whether the question is finished. */
+  /** Runs a query if it can, or times it out. Returns whether it is finished. */
   private boolean settle(Query<S, ?> query, @Nullable S state, long nowNanos) {
     if (query.future().isDone()
         || (state != null

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>A background job searches the log for the snapshot to begin with, and for the skips.
- *   <li>This node's commands that are under way get their answers; new ones wait.
+ *   <li>This node's commands in flight get their results; new commands wait.
  *   <li>The feed loads that snapshot, and applies all commands after it. No caller sees that state.
  *   <li>The writer saves it, and appends {@link Signal.Kind#RELOAD} before it commits the snapshot.
  *   <li>Every machine that reads this signal loads the new snapshot, this one too.
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>After a failure in step 3 or 4, the feed returns to the newest snapshot.
  */
 final class Rebuild {
-  /** Election timeouts in which the members' levels must be known. */
+  /** Election timeouts within which the members' feature levels must be known. */
   private static final int LEVEL_TIMEOUTS = 4;
 
   /** The snapshot to load, or 0, and the skipped commands after it. */
@@ -72,7 +72,8 @@ final class Rebuild {
           snapshots.add(begin);
         } else if (signal != null && signal.kind() == Signal.Kind.SKIP) {
           skipped.add(signal.number());
-          snapshots.tailSet(signal.number(), false).clear(); // they have the skipped command
+          // Later snapshots may include the skipped command.
+          snapshots.tailSet(signal.number(), false).clear();
         }
       }
     }
@@ -85,14 +86,15 @@ final class Rebuild {
     }
     if (log.snapshotOffset() == MachineLog.UNCLAIMED) {
       log.checkOpen();
-      log.claim(chosen); // the machine was removed by mistake
+      log.claim(chosen); // Reclaim the log, since the state machine was removed by mistake.
     }
     return new Start(chosen, skipped);
   }
 
   /**
-   * A member that is down may never tell its level, and hides those of the others. It must not
-   * block the rebuild. If an older version does read the signal, its machine stops and says why.
+   * Waits until all members are known to support rebuilds, or one is disconnected. A member that is
+   * down may never report its level, and also hides the levels of the others, so it must not block
+   * the rebuild. If an older version does read the signal, its state machine stops and reports why.
    */
   private static void awaitLevels(MachineLog log) {
     long deadline = log.ports.nowNanos() + LEVEL_TIMEOUTS * log.electionNanos();
@@ -114,9 +116,10 @@ final class Rebuild {
   }
 
   /**
-   * Takes the next step. Returns whether the call has ended.
+   * Performs the next step. Returns whether the call has ended.
    *
-   * @param isQuiet whether commands wait, and none of this node's is under way
+   * @param isQuiet whether new commands are being held back, and none of this node's commands is in
+   *     flight
    */
   boolean work(boolean isQuiet) {
     if (!search.isDone()) {

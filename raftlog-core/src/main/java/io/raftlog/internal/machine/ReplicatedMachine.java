@@ -43,7 +43,10 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   /** The interval of {@link #watch}. A round that lasts this long counts as stuck. */
   public static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /** Election timeouts of an idle machine's sleep. It must notice a jump of the wall clock. */
+  /**
+   * The longest sleep of an idle state machine, in election timeouts. It is limited so that a jump
+   * of the wall clock is noticed.
+   */
   private static final int IDLE_TIMEOUTS = 20;
 
   /** The part of the status that the machine's thread knows. */
@@ -299,7 +302,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
         && !log.replica.machine().olderMembers().isEmpty();
   }
 
-  /** Whether this machine has ever seen the cluster's claim for it. Any thread. */
+  /** Whether this state machine has ever seen the log claimed for a state machine. Any thread. */
   public boolean wasClaimed() {
     return log.wasClaimed();
   }
@@ -316,12 +319,12 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     awaitClose();
   }
 
-  /** Refuses calls with a cause from now on. Any thread; {@link #awaitClose} must follow. */
+  /** Rejects calls with a cause from now on. Any thread; {@link #awaitClose} must follow. */
   public void beginClose(RaftLogException cause) {
     log.close(cause);
   }
 
-  /** Waits a limited time for the machine's thread, and fails the calls that it has left. */
+  /** Waits a limited time for the state machine's thread, and fails the calls that remain. */
   public void awaitClose() {
     log.ports.awaitEnd();
     endCalls(Objects.requireNonNull(log.closed()));
@@ -337,7 +340,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
         reason, log.message("the state machine is closed on this node; nothing was appended"));
   }
 
-  /** Any thread, any number of times. */
+  /** Detaches from the replica and fails all calls. Any thread; idempotent. */
   private void endCalls(RaftLogException cause) {
     log.replica.machine().detach(link);
     log.replica.statusListeners().remove(statusListener);
@@ -358,8 +361,8 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   }
 
   /**
-   * Ends the calls that need no state, while the machine's thread is stuck in the application's
-   * code. Another thread calls this at intervals.
+   * Completes or times out the calls that need no state, if the state machine's thread is stuck in
+   * application code. Another thread calls this periodically.
    */
   public void watch() {
     long now = log.ports.nowNanos();
@@ -388,7 +391,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
       }
       return pauseNanos;
     } catch (Throwable e) {
-      feed.discard(); // first: the state may have filled the heap
+      feed.discard(); // Drop the state first, since it may have filled the heap.
       feed.stopAt(new MachineFeed.Stop(feed.nextOffset(), e, MachineFeed.Step.OTHER));
       return log.heartbeatNanos();
     }
@@ -418,7 +421,7 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
       mark.applied(feed.commandsOffset());
     }
     long pause = feed.beginDue(logStatus, now);
-    publish(); // first: a caller that has its answer may ask for the status
+    publish(); // Publish first, since a caller that has its result may check the status.
     boolean isBusy = workOnSubmissions(feed.nextOffset(), published.gate(), now);
     pause =
         Math.min(
@@ -439,13 +442,16 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     untilAnswered.applied(command, outcome);
   }
 
-  /** Returns whether a command has no answer yet. */
+  /** Advances the submitted commands. Returns whether any is still pending. */
   private boolean workOnSubmissions(long nextOffset, Submissions.Gate gate, long nowNanos) {
     boolean isBusy = timed.work(nextOffset, gate, nowNanos);
     return untilAnswered.work(nextOffset, gate, nowNanos) || isBusy;
   }
 
-  /** Appends what a ready state needs. Returns the pause until more is due. */
+  /**
+   * Appends the signals and marks that a ready state needs. Returns the nanoseconds until more is
+   * due.
+   */
   private long workOnState(MachineState<S> state, long nowNanos) {
     boolean leads = logStatus.role() == LogStatus.Role.LEADER;
     requests.work(state.requests(), nowNanos);
@@ -462,7 +468,8 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
   }
 
   /**
-   * Closes the machine if its replica has ended. That may also be the cause of a failed restore.
+   * Returns whether the state machine is still open, and closes it if its replica has ended. That
+   * may also be the cause of a failed restore.
    */
   private boolean isOpen(long nowNanos) {
     if (hasStatusChanged || nowNanos - statusNanos >= log.heartbeatNanos() || feed.stop() != null) {
@@ -479,11 +486,11 @@ public final class ReplicatedMachine<S extends StateMachine> implements Replicat
     } else if (!logStatus.isAlive()) {
       log.close(closed());
     }
-    log.snapshotOffset(); // notices a removal
+    log.snapshotOffset(); // Called for its side effect of detecting a removal.
     return !log.isClosed();
   }
 
-  /** Fails all calls while the feed is stopped, and accepts calls again when it goes on. */
+  /** Fails all calls while the feed is stopped, and accepts calls again when it continues. */
   private void showStop(MachineFeed.@Nullable Stop stop) {
     if (stop == null && stopped != null) {
       stopped = null;

@@ -5,11 +5,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Shares a node's heap among the request ids of its machines with default limits. Any thread.
+ * Shares a node's heap among the request ids of its state machines with default limits. Any thread.
  *
- * <p>A machine may grow while all together take less than the budget. It may always have an equal
- * share of the budget, since the expired ids of an idle machine stay until its next record. So all
- * together take at most twice the budget.
+ * <p>A state machine's table may grow while all tables together use less than the budget. It may
+ * also always use an equal share of the budget, since the expired ids of an idle state machine stay
+ * until its next record. All tables together therefore use at most twice the budget.
  */
 public final class RequestHeap {
   /** The budget is an eighth of the heap. */
@@ -30,15 +30,16 @@ public final class RequestHeap {
     return (long) requests * StateOptions.REQUEST_HEAP_BYTES + bytes;
   }
 
-  /** Counts machines and their heap; negative for those that go. */
+  /** Adjusts the number of state machines and their heap use. The arguments may be negative. */
   void add(int moreMachines, long moreBytes) {
     machines.addAndGet(moreMachines);
     usedBytes.addAndGet(moreBytes);
   }
 
   /**
-   * The options of a machine that keeps this many requests and bytes, with the limits for its next
-   * request. It gets only a share of what is free, because all machines may grow at once.
+   * Returns the limits for the next request of a state machine that currently stores this many
+   * requests and bytes. It gets only a share of the free budget, because all state machines may
+   * grow concurrently.
    */
   StateOptions limit(StateOptions options, int requests, long bytes) {
     double perMachine = 1 / (Math.max(1, machines.get()) * MOST_BYTES);

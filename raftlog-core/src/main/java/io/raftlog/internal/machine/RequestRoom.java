@@ -4,18 +4,19 @@ import io.raftlog.StateOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps room for this node's request ids: sets the limits that its requests carry, and ends the
- * expiry in order when that holds ids back. Owned by the machine's thread, but for {@link #limits}.
+ * Manages the capacity of the request-id table. It sets the limits that this node's requests carry,
+ * and switches the table from in-order to individual expiry when in-order expiry keeps ids too
+ * long. Owned by the machine's thread, except for {@link #limits}.
  */
 final class RequestRoom {
   private final MachineLog log;
   private final SignalSender signals;
   private final StateOptions options;
 
-  /** Null if the options have limits of their own. */
+  /** The node's shared budget; null if the options set explicit limits. */
   private final @Nullable RequestHeap heap;
 
-  /** The table's contents, as the heap counts them. */
+  /** The table's size as last reported to the shared budget. */
   private volatile int requests;
 
   private volatile long bytes;
@@ -42,7 +43,7 @@ final class RequestRoom {
       count(0, table.size(), table.bytes());
     }
     if (table.isHeldBack() && nowNanos - checkedNanos >= log.electionNanos()) {
-      // Not before half of the room is taken: an earlier version cannot follow the change.
+      // Switch only once the table is half full, because earlier versions cannot follow the switch.
       StateOptions limits = limits();
       boolean isTight =
           requests >= limits.maxRequests() / 2 || bytes >= limits.maxRequestBytes() / 2;
@@ -53,7 +54,7 @@ final class RequestRoom {
     }
   }
 
-  /** Gives the machine's share back. To be called once. */
+  /** Releases this state machine's share of the budget. To be called once. */
   void close() {
     count(-1, 0, 0);
   }

@@ -24,12 +24,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps request ids and their answers, as a part of the replicated state. Owned like {@link
+ * Keeps request ids and their results, as a part of the replicated state. Owned like {@link
  * MachineState}, but any thread may call {@link #knows} and {@link #usage}.
  *
- * <p>At first requests expire oldest first, so one with a long expiry holds back those after it.
- * Earlier versions know only that rule, and all nodes must decide alike. So the table changes to
- * each request's own expiry only at a signal in the log.
+ * <p>Initially, requests expire in insertion order, so a request with a long expiry delays the
+ * expiry of later ones. Earlier versions know only that rule, and all nodes must decide alike. The
+ * table therefore switches to individual expiry only at a signal in the log.
  *
  * <p>A scoped id matches only the same principal's id, or a shared id with the same text. A shared
  * id matches that text in every scope. A retry is therefore deduplicated even if only one of its
@@ -63,7 +63,10 @@ final class RequestTable {
       @Nullable Answer answer,
       @Nullable String principal) {}
 
-  /** Held to change the requests and their counts, and by other threads to read them. */
+  /**
+   * The state machine's thread holds this lock to change the requests and their counts, and other
+   * threads hold it to read them.
+   */
   private final ReentrantLock lock = new ReentrantLock();
 
   private final Map<String, Amount> charged = new HashMap<>();
@@ -76,7 +79,7 @@ final class RequestTable {
   private boolean hasScopes;
   private long bytes;
 
-  /** All requests, once each expires at its own time. */
+  /** All requests ordered by expiry; null until the table has switched to individual expiry. */
   private @Nullable PriorityQueue<Known> byExpiry;
 
   private long latestExpiryNanos = Long.MIN_VALUE;
@@ -126,7 +129,9 @@ final class RequestTable {
     }
   }
 
-  /** Counts a request for a principal until it expires, if the command at an offset added it. */
+  /**
+   * Charges a request to a principal until it expires, if the command at {@code offset} added it.
+   */
   void charge(RequestId id, long offset, String principal) {
     Known known = requests.get(id);
     if (known == null || known.offset() != offset) {
@@ -194,7 +199,7 @@ final class RequestTable {
     return bytes;
   }
 
-  /** Whether requests may have to wait for the expiry of older ones. */
+  /** Whether in-order expiry may be keeping requests beyond their own expiry. */
   boolean isHeldBack() {
     return isOutOfOrder && byExpiry == null;
   }
@@ -219,7 +224,7 @@ final class RequestTable {
     useOwnExpiries();
   }
 
-  /** Applies a command unless its request is known or has no room. */
+  /** Applies a command, unless its request id is already known or the table is full. */
   Outcome applyOnce(
       Request request, LogRecord command, long logTimeNanos, Supplier<@Nullable Answer> apply) {
     sha256.update(command.payload());

@@ -14,11 +14,13 @@ import java.util.function.Supplier;
 /**
  * Creates a state from a snapshot. Owned by the background thread.
  *
- * <p>It first waits until this replica has all that the cluster has committed. Otherwise:
+ * <p>It first waits until this replica has applied everything that the cluster has committed.
+ * Otherwise this could happen:
  *
  * <ol>
- *   <li>A release drops a command, after a snapshot has covered its last use.
- *   <li>A node that was away, or was emptied, starts with that release. It knows no such snapshot.
+ *   <li>A release of the application drops support for a command, after a snapshot has covered its
+ *       last use.
+ *   <li>A node that was down or wiped starts with that release, and does not know of that snapshot.
  *   <li>It applies the old commands with the new code, and has a wrong state.
  * </ol>
  *
@@ -31,7 +33,10 @@ final class Restore<S extends StateMachine> {
   private final LongUnaryOperator choice;
   private volatile long offset = MachineLog.UNCLAIMED;
 
-  /** The choice gets the newest snapshot's offset, and returns the one to load; 0 for none. */
+  /**
+   * Creates the task. {@code choice} maps the newest snapshot's offset to the offset of the
+   * snapshot to load, or to 0 for none.
+   */
   Restore(MachineLog log, Supplier<S> factory, LongUnaryOperator choice) {
     this.log = log;
     this.factory = factory;
@@ -67,13 +72,14 @@ final class Restore<S extends StateMachine> {
           | StaleReadException e) {
         log.info("is retrying its restore: " + e.getMessage());
       } catch (NodeClosedException e) {
-        log.close(e); // a node that closes refuses the claim; the machine has not failed
+        // A closing node rejects the claim, which is not a failure of the state machine.
+        log.close(e);
       }
       log.ports.sleep(log.heartbeatNanos() / 4);
     }
   }
 
-  /** Another node may have claimed the log first. */
+  /** Claims the log for the state machine, unless another node has already done so. */
   private void claim() {
     log.awaitCurrent();
     long start = log.startOffset();
@@ -87,7 +93,8 @@ final class Restore<S extends StateMachine> {
 
   private MachineState<S> load() throws IOException {
     log.awaitCurrent();
-    long start = log.startOffset(); // first: it never passes a snapshot that is read after it
+    // Read the start offset first, so that it cannot be beyond the snapshot that is read next.
+    long start = log.startOffset();
     long chosen = choice.applyAsLong(log.snapshotOffset());
     log.checkOpen();
     offset = chosen;

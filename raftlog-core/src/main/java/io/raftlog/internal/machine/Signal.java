@@ -9,11 +9,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An internal record, by which the machines of a log talk to each other. Its payload, big-endian:
+ * An internal record through which the state machines of a log coordinate. Its payload, big-endian:
  * u8 kind, u64 number, and the body.
  *
- * <p>A machine stops at a kind that it does not know. So a signal that an earlier version may
- * ignore is the body of a tick with the number 0.
+ * <p>A state machine stops at a kind that it does not know. A signal that earlier versions may
+ * ignore is therefore wrapped as the body of a tick with the number 0.
  */
 record Signal(Kind kind, long number, ByteBuffer body) {
   private static final int HEAD_BYTES = 1 + 8;
@@ -21,37 +21,54 @@ record Signal(Kind kind, long number, ByteBuffer body) {
   /** A longer text is cut off. */
   private static final int MAX_TEXT_CHARS = 300;
 
-  /** What a signal says, and what its number means. */
+  /** The kinds of signal. */
   enum Kind {
     /** Carries a timestamp, for timers. */
     TICK(1),
-    /** Begins a snapshot of the state at this offset; the writer's nonce. */
+    /** Begins a snapshot of the state at this offset. The number is the writer's nonce. */
     BEGIN(2),
-    /** Has bytes of the snapshot as its body; how many came before. */
+    /** Carries snapshot bytes in its body. The number is the count of bytes in earlier parts. */
     PART(3),
-    /** Ends the snapshot; its length. */
+    /** Ends the snapshot. The number is its length. */
     END(4),
     /** Shows that a slow writer is alive. */
     SAVING(5),
-    /** Asks all members to confirm the skip of a command, or to object; the command's offset. */
+    /**
+     * Asks all members to confirm or object to the skip of a command. The number is the command's
+     * offset.
+     */
     SKIP_INTENT(6),
-    /** Leaves out a command; its offset. */
+    /** Skips a command. The number is its offset. */
     SKIP(7),
     /** Asks all nodes for the checksum of the state at this offset. */
     COMPARE(8),
-    /** Answers the comparison at an offset. The body has the u64 checksum and the node's id. */
+    /**
+     * Responds to a comparison. The number is the comparison's offset, and the body has the u64
+     * checksum and the node's id.
+     */
     CHECKSUM(9),
-    /** Confirms a skip; the offset of its intent. The body has the node's id. In a tick. */
+    /**
+     * Confirms a skip. The number is the offset of its intent, and the body has the node's id.
+     * Wrapped in a tick.
+     */
     CONFIRMATION(10),
-    /** Gives up a snapshot; its offset. The body has the reason. In a tick. */
+    /**
+     * Abandons a snapshot. The number is its offset, and the body has the reason. Wrapped in a
+     * tick.
+     */
     SAVE_FAILED(11),
-    /** Leaves a snapshot to the others; its offset. The body has the node's id. In a tick. */
+    /**
+     * Reports a hung save, so that another node takes over. The number is the snapshot's offset,
+     * and the body has the node's id. Wrapped in a tick.
+     */
     SAVE_HANGS(12),
-    /** Makes all machines load a complete snapshot; its offset. Level 5. */
+    /**
+     * Makes all state machines load a complete snapshot. The number is its offset. Feature level 5.
+     */
     RELOAD(13),
-    /** Lets each request id expire at its own time from here on. Level 5. */
+    /** Lets each request id expire at its own time from here on. Feature level 5. */
     OWN_EXPIRIES(14),
-    /** Precedes the first scoped request id, and implies {@link #OWN_EXPIRIES}. Level 9. */
+    /** Precedes the first scoped request id, and implies {@link #OWN_EXPIRIES}. Feature level 9. */
     SCOPED_REQUESTS(15);
 
     private final byte code;

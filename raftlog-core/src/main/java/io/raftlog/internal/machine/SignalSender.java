@@ -4,8 +4,8 @@ import io.raftlog.internal.format.entry.ProducerId;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Appends the signals that may get lost, since they are sent again when needed. Owned by the
- * machine's thread.
+ * Appends best-effort signals, whose loss is harmless because they are sent again when needed.
+ * Owned by the machine's thread.
  */
 final class SignalSender {
   private final MachineLog log;

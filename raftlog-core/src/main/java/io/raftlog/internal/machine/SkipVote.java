@@ -39,7 +39,7 @@ final class SkipVote {
     return new Poll(offset, NO_COMMAND, Set.of());
   }
 
-  /** Any thread. */
+  /** The latest vote; any thread. */
   Poll poll() {
     return poll;
   }
@@ -48,7 +48,7 @@ final class SkipVote {
     return !skipped.isEmpty() && skipped.contains(offset);
   }
 
-  /** Notes skips in the log, and returns whether one is new. */
+  /** Records skips that were found in the log, and returns whether any is new. */
   boolean addSkipped(Collection<Long> offsets) {
     return skipped.addAll(offsets);
   }
@@ -77,7 +77,10 @@ final class SkipVote {
     return poll.commandOffset() != NO_COMMAND && poll.offset() < offset;
   }
 
-  /** Confirms the open skip if this node has not got past its command. Returns whether it must. */
+  /**
+   * Confirms the open skip if this node has stopped at or before its command. Returns whether its
+   * confirmation is still outstanding.
+   */
   boolean confirm(long stoppedOffset, long nowNanos) {
     Poll open = poll;
     boolean isDue =
@@ -89,8 +92,9 @@ final class SkipVote {
   }
 
   /**
-   * Objects to the open skip, because the state has its command. A snapshot takes the lease that
-   * the skip needs, and lets the stopped machines go on. Returns whether a vote is open.
+   * Objects to the open skip, because this node has applied its command. It does so by writing a
+   * snapshot, which takes away the lease that the skip needs, and lets the stopped state machines
+   * continue. Returns whether a vote is open.
    */
   boolean object(long nowNanos) {
     boolean isDue = poll.commandOffset() != NO_COMMAND;

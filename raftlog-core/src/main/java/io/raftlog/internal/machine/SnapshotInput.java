@@ -80,7 +80,8 @@ final class SnapshotInput extends InputStream {
   private void readRecord(long offset) {
     if (entry == null || !entry.holds(offset)) {
       if (offset >= log.endOffset()) {
-        // The replica shows a position just before the records that were applied with it.
+        // The replica publishes a committed offset slightly before the records that were applied
+        // with it, so wait for them.
         log.await(
             log.replica
                 .reader()

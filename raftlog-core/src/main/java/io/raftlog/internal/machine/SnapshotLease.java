@@ -23,7 +23,7 @@ final class SnapshotLease {
   private final ControlOutcome claim;
   private long nextSequence;
 
-  /** Takes the lease from its present holder. */
+  /** Takes the lease from its current holder. */
   SnapshotLease(MachineLog log) {
     this.log = log;
     long nonce = log.ports.nonce();
@@ -31,13 +31,16 @@ final class SnapshotLease {
         replace(log, old -> new ControlRun.Registration(PRODUCER, old, nonce));
     registration = registered.inForce();
     nextSequence = registered.next();
-    // A claim that replaces the generation 0 would bring back a machine that was removed.
+    // Never replace generation 0, which would recreate a state machine that was removed.
     claim =
         replace(
             log, old -> new ControlRun.Claim(SubscriptionId.SNAPSHOT, Math.max(1, old), nonce, 0));
   }
 
-  /** The refusal of the first attempt names the holder that the second replaces. */
+  /**
+   * Replaces the current holder in up to two attempts. The first attempt's rejection tells the
+   * second whom to replace.
+   */
   private static ControlOutcome replace(MachineLog log, LongFunction<ControlRun> replacing) {
     ControlOutcome first = log.decide(replacing.apply(0));
     return first.isDone() ? first : done(log.decide(replacing.apply(first.inForce())));
@@ -55,7 +58,10 @@ final class SnapshotLease {
     return claim.next();
   }
 
-  /** Appends a signal; does not wait for the outcome. After a failure the lease is of no use. */
+  /**
+   * Appends a signal; does not wait for the outcome. After a failure the lease can no longer be
+   * used.
+   */
   CompletableFuture<AppendResult> append(Signal signal) {
     RecordBodies body = signal.encode();
     long sequence = nextSequence++;

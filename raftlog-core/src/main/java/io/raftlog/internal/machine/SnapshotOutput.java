@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Streams a snapshot into the log. Owned by the background thread.
  *
- * <p>It keeps as many bytes in flight as other records were committed during a part's round trip.
- * So the snapshot and the commands share the log evenly, and neither queues up behind the other.
+ * <p>Its window of bytes in flight equals the bytes of other records that were committed during one
+ * part's round trip. So the snapshot and the commands share the log evenly, and neither queues
+ * behind the other.
  */
 final class SnapshotOutput extends OutputStream {
   /** Small, so that commands of other nodes do not queue up behind a snapshot. */
@@ -24,7 +25,10 @@ final class SnapshotOutput extends OutputStream {
   /** The parts in flight take at most a quarter of the log's limit. */
   private static final int IN_FLIGHT_SHARES = 4;
 
-  /** A part in flight. When it was sent, the log had these bytes with the parts before it. */
+  /**
+   * A part in flight. {@code logBytes} is the applied byte count that the log would reach with this
+   * part if no other records were appended.
+   */
   private record Sent(CompletableFuture<?> append, long logBytes) {}
 
   private final MachineLog log;
@@ -62,7 +66,7 @@ final class SnapshotOutput extends OutputStream {
     return length;
   }
 
-  /** Shows progress to any thread; the value may be outdated. */
+  /** The bytes written so far, for any thread; the value may be outdated. */
   long writtenBytes() {
     return length + part.position();
   }

@@ -10,12 +10,15 @@ import java.util.Set;
 
 /**
  * Decides when this node writes a snapshot. When one is due, the followers take turns in the order
- * of their ids, and the leader comes last. A node lets its turn pass while it sees another one
- * write. After each failed attempt the pause doubles, and another node is first. Owned by the
- * machine's thread.
+ * of their ids, and the leader comes last. A node skips its turn while it sees another node
+ * writing. After each failed attempt the backoff doubles, and a different node goes first. Owned by
+ * the machine's thread.
  */
 final class SnapshotSchedule {
-  /** Bytes that a record counts for beside its payload: replaying small records takes time too. */
+  /**
+   * The overhead counted per record in addition to its payload, because replaying small records
+   * takes time too.
+   */
   private static final int RECORD_BYTES = 64;
 
   /** Election timeouts from one node's turn to the next one's. */
@@ -43,10 +46,10 @@ final class SnapshotSchedule {
 
   private long bytesBeforeBegin;
 
-  /** Its length; 0 before its end. */
+  /** The length of that snapshot; 0 until it has ended. */
   private long length;
 
-  /** A snapshot after this offset is due, whatever the bytes. */
+  /** A snapshot is due until there is one after this offset, regardless of the bytes. */
   private long outdatedOffset = -1;
 
   /** The failed attempts since the newest snapshot, and the nodes whose saves have hung. */
@@ -77,7 +80,8 @@ final class SnapshotSchedule {
         length = 0;
       }
       case END -> length = signal.number();
-      case SKIP -> replaceUpTo(offset); // saves each start from failing first
+      // A new snapshot keeps each restart from first failing at the skipped command.
+      case SKIP -> replaceUpTo(offset);
       case SAVE_FAILED -> failures++;
       case SAVE_HANGS -> hung.add(signal.text());
       case PART, SAVING, SKIP_INTENT, CONFIRMATION, RELOAD -> {}
@@ -111,7 +115,10 @@ final class SnapshotSchedule {
         || (uncoveredBytes >= FULL_DISK_BYTES && freesFullDisk(status));
   }
 
-  /** A snapshot may use half of the reserve. One that fails there would only exhaust the disks. */
+  /**
+   * Whether a snapshot would help to free a full disk. It may use at most half of the free space,
+   * since a snapshot that fails would only exhaust the disks.
+   */
   private boolean freesFullDisk(LogStatus status) {
     Optional<DiskSpace> disk = status.disk();
     return (!status.fullDisks().isEmpty() || (disk.isPresent() && disk.get().level().isFull()))
@@ -142,7 +149,10 @@ final class SnapshotSchedule {
     return nowNanos - quietNanos >= backoffNanos + TURN_TIMEOUTS * turn * timeoutNanos;
   }
 
-  /** A save that hangs on all other nodes must not take the last machine too. */
+  /**
+   * Whether saves have hung on all other nodes. This node must then not risk the last running state
+   * machine.
+   */
   private boolean isLastToRun() {
     return hung.size() > 1
         && !hung.contains(log.self().value())

@@ -16,10 +16,16 @@ import org.jspecify.annotations.Nullable;
  * the machine's thread.
  */
 final class SnapshotWriter {
-  /** Election timeouts for which a node leaves snapshots to the others after its own has failed. */
+  /**
+   * Election timeouts for which a node leaves snapshots to the others after its own snapshot has
+   * failed.
+   */
   private static final int PAUSE_TIMEOUTS = 30;
 
-  /** Election timeouts for which a save may write nothing, until one has proved to need more. */
+  /**
+   * Election timeouts for which a save may write nothing before it counts as hung. The limit grows
+   * if a save turns out to need longer.
+   */
   private static final int QUIET_TIMEOUTS = 20;
 
   private record Frozen(MachineState<?> state, long offset) {}
@@ -52,7 +58,8 @@ final class SnapshotWriter {
       log.await(lease.append(new Signal(Signal.Kind.BEGIN, nonce)));
       Frozen frozen = log.await(this.frozen);
       if (needsTrial) {
-        // No trim frees the parts of failed attempts, so they must not pile up.
+        // Do a dry run first. No trim frees the parts of failed attempts, so they must not
+        // accumulate.
         save(frozen, new SnapshotOutput(log, part -> CompletableFuture.completedFuture(true)));
       }
       long bytes = save(frozen, new SnapshotOutput(log, lease::append));
@@ -95,7 +102,7 @@ final class SnapshotWriter {
     requests.add(call);
   }
 
-  /** Whether no snapshot is under way or requested. */
+  /** Whether no snapshot is in progress or requested. */
   boolean isIdle() {
     return job == null && requests.isEmpty();
   }
@@ -124,7 +131,7 @@ final class SnapshotWriter {
     }
   }
 
-  /** Notes the problems that the writers of all nodes report. */
+  /** Records the problems that the writers of all nodes report. */
   void onSignal(Signal signal) {
     if (signal.kind() == Signal.Kind.SAVE_FAILED) {
       problem = new Problem(signal.number(), signal.text(), true);
@@ -173,7 +180,8 @@ final class SnapshotWriter {
     long written = output.writtenBytes();
     long quietNanos = nowNanos - saving.writtenNanos;
     if (written != saving.writtenBytes || saving.result.isDone()) {
-      // Otherwise nodes whose saves are merely slow would take the lease from each other for ever.
+      // Raise the limit, or nodes whose saves are merely slow would take the lease from each other
+      // forever.
       longestQuietNanos = Math.max(longestQuietNanos, 2 * quietNanos);
       saving.writtenBytes = written;
       saving.writtenNanos = nowNanos;
@@ -218,7 +226,7 @@ final class SnapshotWriter {
   }
 
   /**
-   * Gives up the snapshot under way, because the state is discarded. Its calls wait for the next
+   * Abandons the snapshot in progress, because the state is discarded. Its calls wait for the next
    * one.
    */
   void abandon() {

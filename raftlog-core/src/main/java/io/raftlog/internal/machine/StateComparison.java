@@ -44,8 +44,8 @@ final class StateComparison {
   }
 
   /**
-   * Asks for a comparison when one is due. A follower asks later: the leader may have no running
-   * machine. Returns the nanoseconds until more is due.
+   * Requests a comparison when one is due. Followers do so too, but later, in case the leader has
+   * no running state machine. Returns the nanoseconds until more is due.
    */
   long work(boolean leads, long nowNanos) {
     if (isUnsettled && nowNanos - unsettledNanos >= SETTLE_TIMEOUTS * log.electionNanos()) {
@@ -55,7 +55,7 @@ final class StateComparison {
     if (intervalNanos == 0 || !hasNewCommands) {
       return next;
     }
-    // A new comparison ends the open one, so slow nodes get time to answer that.
+    // A new comparison ends the open one, so give slow nodes time to respond first.
     boolean isPrompt = leads && (offset < 0 || checksums.size() > log.peers().size());
     long pause = intervalNanos + (isPrompt ? 0 : (leads ? 2 : 4) * log.electionNanos());
     if (nowNanos - comparedNanos >= pause && signals.isIdle()) {
@@ -88,10 +88,11 @@ final class StateComparison {
   }
 
   /**
-   * Notes a node's checksum. Returns whether this node is in a majority from which another differs.
+   * Records a node's checksum. Returns whether this node is in a majority from which another node
+   * differs.
    *
-   * @throws IllegalStateException when a majority agrees on another state; this node must not
-   *     spread its own by a snapshot
+   * @throws IllegalStateException when a majority agrees on a different state, since this node must
+   *     not spread its own state through a snapshot
    */
   boolean onChecksum(Signal signal) {
     if (signal.number() != offset) {
@@ -114,7 +115,10 @@ final class StateComparison {
     return 2 * agreeing > members && agreeing < checksums.size();
   }
 
-  /** Without a majority, no node knows whose state is right. So all go on. */
+  /**
+   * Reports a difference that no majority has settled. No node knows whose state is right, so all
+   * continue.
+   */
   private void reportUnsettled() {
     if (isUnsettled) {
       isUnsettled = false;

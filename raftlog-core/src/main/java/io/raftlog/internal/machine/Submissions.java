@@ -27,19 +27,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends this node's commands, and finds the submitter of each applied one. Any thread submits.
- * The other methods take a lock, so that another thread can end the calls while the machine's
- * thread hangs in the application's code.
+ * Appends this node's commands, and delivers each applied command's result to its submitter. Any
+ * thread may submit. The other methods take a lock, so that another thread can end the calls while
+ * the state machine's thread hangs in application code.
  *
- * <p>Commands are numbered under a producer id that was never used. When one fails, those behind it
- * cannot get into the log without it. So they are all sent again, or they share its fate.
+ * <p>Commands get sequence numbers under a new, unique producer id. When one command fails, the
+ * later ones cannot enter the log without it, so they are either all resent or all failed.
  */
 final class Submissions {
   /** What happens to a command that has no outcome within the append timeout. */
   enum Patience {
     /** It fails. */
     TIMED,
-    /** It is sent again under its sequence. */
+    /** It is resent with the same sequence number. */
     UNTIL_ANSWERED
   }
 
@@ -47,14 +47,17 @@ final class Submissions {
   enum Gate {
     /** The state is not ready, and no leader is known. Commands wait until their deadlines. */
     CUT_OFF,
-    /** The state is not ready. Commands wait: a snapshot or a skip could take their answers. */
+    /**
+     * The state is not ready. Commands wait, because loading a snapshot or a skip could lose their
+     * results.
+     */
     RESTORING,
     OPEN
   }
 
   private static final long NONE = Long.MAX_VALUE;
 
-  /** A command without an answer. */
+  /** A pending command. */
   private final class Submission implements AppendCaller {
     final RecordBodies command;
     final CompletableFuture<Answer> answer = new CompletableFuture<>();
@@ -62,10 +65,13 @@ final class Submissions {
     long deadlineNanos;
     boolean isSent;
 
-    /** Whether an earlier attempt may have got it into the log. */
+    /** Whether an earlier attempt may have reached the log. */
     boolean isDoubtful;
 
-    /** The outcome of the last attempt: its failure, or an offset before which the log has it. */
+    /**
+     * The outcome of the last attempt: either its failure, or an offset before which the command is
+     * in the log.
+     */
     volatile @Nullable RaftLogException failure;
 
     volatile long endOffset = NONE;
@@ -118,7 +124,7 @@ final class Submissions {
   private long nextSequence;
   private @Nullable RuntimeException refusal;
 
-  /** Whether a new command goes to the log at once, because no other waits to be sent. */
+  /** Whether a new command goes to the log immediately, because no other waits to be sent. */
   private volatile boolean isDirect;
 
   Submissions(MachineLog log, Patience patience) {
@@ -149,7 +155,7 @@ final class Submissions {
     return refused == null ? submission.answer : CompletableFuture.failedFuture(refused);
   }
 
-  /** Returns why a command is refused, or null. */
+  /** Returns why a command is rejected, or null. */
   private @Nullable RuntimeException tryAdd(Submission submission, int length) {
     RuntimeException refused = log.closed() == null ? refusal : log.closed();
     if (refused != null) {
@@ -195,7 +201,10 @@ final class Submissions {
     return refused;
   }
 
-  /** Takes over the new submissions, and frees the room of the finished ones. */
+  /**
+   * Moves the new submissions into the waiting queue, and releases the capacity of the finished
+   * ones.
+   */
   private void collect() {
     lock.lock();
     try {
@@ -210,7 +219,7 @@ final class Submissions {
     }
   }
 
-  /** Answers a command if it was submitted here. */
+  /** Delivers a command's result, if it was submitted on this node. */
   void applied(LogRecord command, Outcome outcome) {
     answering.lock();
     try {
@@ -249,8 +258,8 @@ final class Submissions {
   }
 
   /**
-   * Hands over the answers, sends what waits, and ends the commands that will get no answer from
-   * the records at and after an offset. Returns whether any command has no answer yet.
+   * Delivers results, sends waiting commands, and fails the commands that can no longer get a
+   * result because they precede {@code nextOffset}. Returns whether any command is still pending.
    */
   boolean work(long nextOffset, Gate ofState, long nowNanos) {
     Gate gate = ofState == Gate.OPEN && !log.mayAppend.getAsBoolean() ? Gate.CUT_OFF : ofState;
@@ -268,7 +277,7 @@ final class Submissions {
     }
   }
 
-  /** Whether new commands wait, and none that was sent lacks its answer. */
+  /** Whether new commands are being held back, and no sent command is still pending. */
   boolean isQuiet() {
     answering.lock();
     try {
@@ -324,7 +333,7 @@ final class Submissions {
         cause instanceof UnknownProducerException
             || cause instanceof ProducerFencedException
             || (cause instanceof SequenceGapException && !repeats);
-    // With repeats, a gap only means that the command was behind one that has failed.
+    // With retries, a gap only means that an earlier command has failed.
     boolean mayPass =
         cause instanceof NoLeaderException
             || cause instanceof AppendOutcomeUnknownException
@@ -343,8 +352,8 @@ final class Submissions {
   }
 
   /**
-   * Waits until no attempt is under way. Such an attempt would meet a gap, and so would each
-   * command that is sent behind it.
+   * Marks all failed commands for resending, but only once no attempt is in flight. Such an attempt
+   * would hit a sequence gap, and so would every command sent after it.
    */
   private void sendAllAgain(boolean underNewId) {
     for (Iterator<Submission> newest = waiting.descendingIterator(); newest.hasNext(); ) {
@@ -371,8 +380,9 @@ final class Submissions {
   }
 
   /**
-   * Takes a new producer id if needed. Repeats need a registration: without one, a log that has
-   * forgotten the producer would take its sequence 0 a second time.
+   * Obtains a new producer id if needed, and returns whether one is ready. Retries need a
+   * registration. Without one, a log that has evicted the producer would accept its sequence 0 a
+   * second time.
    */
   private boolean hasProducer() {
     if (producer == null && patience == Patience.TIMED) {
@@ -401,7 +411,7 @@ final class Submissions {
     nextSequence = 0;
   }
 
-  /** Sends the commands that are not under way, in order. Returns whether none is left. */
+  /** Sends the commands that are not in progress, in order. Returns whether none is left. */
   private boolean sendWaiting() {
     for (Iterator<Submission> all = waiting.iterator(); all.hasNext(); ) {
       Submission submission = all.next();
@@ -417,7 +427,10 @@ final class Submissions {
     return true;
   }
 
-  /** The commands that were never sent stay, and go out under the next producer id. */
+  /**
+   * Fails the commands that have a sequence number. Commands that were never sent stay queued for
+   * the next producer id.
+   */
   private void failNumbered(RuntimeException maybeAppended) {
     while (!waiting.isEmpty() && waiting.element().sequence != NONE) {
       completions.fail(release(waiting.remove()).answer, maybeAppended);
@@ -434,7 +447,7 @@ final class Submissions {
     isDirect = false;
   }
 
-  /** Refuses new commands, and fails those that wait. */
+  /** Rejects new commands, and fails those that wait. */
   void refuse(RuntimeException notAppended, RuntimeException maybeAppended) {
     answering.lock();
     try {

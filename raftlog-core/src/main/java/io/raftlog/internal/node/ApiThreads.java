@@ -23,7 +23,9 @@ import org.slf4j.LoggerFactory;
 final class ApiThreads {
   private static final Logger LOG = LoggerFactory.getLogger(ApiThreads.class);
 
-  /** Most subscribers that are called at the same time; others wait for a thread. */
+  /**
+   * The maximum number of subscribers that are called concurrently; the others wait for a thread.
+   */
   private static final int MAX_DELIVERY_THREADS = 256;
 
   final NodeTimer timer;
@@ -33,7 +35,7 @@ final class ApiThreads {
   private final NodeId id;
   private final PooledDeliveries deliveries;
 
-  /** Null when the application has given an executor. */
+  /** Null when the application has supplied its own executor. */
   private final @Nullable CallbackQueue ownCallbacks;
 
   ApiThreads(NodeId id, @Nullable Executor given) {
@@ -54,7 +56,7 @@ final class ApiThreads {
     this.subscriptions = new Subscriptions(deliveries);
   }
 
-  /** Lets consumers commit and hand their slices over, while the logs still run. Blocks. */
+  /** Lets consumers commit and release their slices while the logs are still running. Blocks. */
   void endConsumers(Consumers consumers, NodeClosedException cause) {
     CountDownLatch done = new CountDownLatch(1);
     var unused = consumers.beginClose(cause).thenRun(done::countDown);
@@ -80,11 +82,11 @@ final class ApiThreads {
     if (ownCallbacks == null) {
       timer.shutdown();
     } else {
-      ownCallbacks.close(); // its last thread ends the timer
+      ownCallbacks.close(); // The queue's last thread shuts the timer down.
     }
   }
 
-  /** Waits for a while until the callbacks have run. */
+  /** Waits a limited time for the queued callbacks to run. */
   void awaitCallbacks() {
     if (ownCallbacks != null) {
       ownCallbacks.awaitEnd();

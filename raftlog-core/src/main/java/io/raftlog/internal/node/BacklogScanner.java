@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Measures a log's backlog from the local replica, without blocking. Its reads are not reported to
- * observers. Any thread may ask; one measurement runs at a time and owns the other fields.
+ * observers. Any thread may call it; one measurement runs at a time and owns the other fields.
  */
 public final class BacklogScanner {
   private static final int PAGE_RECORDS = 1_000;
@@ -81,9 +81,10 @@ public final class BacklogScanner {
   }
 
   /**
-   * Avoids scanning ordinary logs. A dead-letter log is recognized by its producers or, since
-   * producer ids expire, by its first or last record. Writing a dead letter claims a subscription,
-   * so the result holds until the next claim.
+   * Determines whether this is a dead-letter log, so that ordinary logs are not scanned. A
+   * dead-letter log is recognized by its producers or, since producer ids expire, by its first or
+   * last record. Writing a dead-letter record claims a subscription, so the result stays valid
+   * until the next claim.
    */
   private CompletableFuture<Void> detectDeadLetters(long end, Executor executor) {
     long changes = log.positions().ownerChanges();
@@ -102,7 +103,10 @@ public final class BacklogScanner {
             });
   }
 
-  /** Returns none if the log closes meanwhile, because its loop may never run the task. */
+  /**
+   * Returns the log's producer ids, or an empty list if the log closes first, since its loop may
+   * then never run the task.
+   */
   private CompletableFuture<List<ProducerId>> producers() {
     CompletableFuture<List<ProducerId>> ids =
         CompletableFuture.supplyAsync(

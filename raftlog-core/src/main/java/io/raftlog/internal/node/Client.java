@@ -46,7 +46,8 @@ public final class Client {
   private final CapacityWaiters room = new CapacityWaiters();
 
   /**
-   * The link keeps each log alive, through the task for its deletion, unless the log is dormant.
+   * The open logs, held weakly. The link keeps each log that is not dormant reachable, through the
+   * log's deletion callback.
    */
   private final WeakValues<String, Open> logs = new WeakValues<>();
 
@@ -118,7 +119,10 @@ public final class Client {
     return find(logId).map(log -> log);
   }
 
-  /** A log that is served counts too: the member's list of names may be a moment behind. */
+  /**
+   * Finds an existing log. A log that is being served counts even if it is not listed, because the
+   * member's list may be slightly out of date.
+   */
   private Optional<NodeLog> find(String logId) {
     Open known = logs.get(logId);
     if (known != null && known.remote().ended().isEmpty() && known.remote().status().formed()) {
@@ -131,7 +135,7 @@ public final class Client {
     return link.logIds();
   }
 
-  /** A log that was deleted gets a new handle. */
+  /** Returns a log's handle, creating a new one if there is none or the log was deleted. */
   private Open open(String logId) {
     Open known = logs.get(logId);
     if (known != null && (known.remote().ended().isEmpty() || isClosed.get())) {

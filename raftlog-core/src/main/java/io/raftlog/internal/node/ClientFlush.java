@@ -18,7 +18,10 @@ import org.slf4j.LoggerFactory;
 record ClientFlush(NodeId id, MemberLink link, Duration timeout) {
   private static final Logger LOG = LoggerFactory.getLogger(ClientFlush.class);
 
-  /** The wait for writes without records, such as commits. Subscribers may keep making new ones. */
+  /**
+   * The time to wait for writes without records, such as commits. It is limited because subscribers
+   * may keep issuing new ones.
+   */
   private static final long CONTROL_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   void run(NodeClosedException cause, Runnable releaseProducers) {

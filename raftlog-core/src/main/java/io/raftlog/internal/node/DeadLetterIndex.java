@@ -33,7 +33,7 @@ final class DeadLetterIndex {
     return DeadLetters.isOf(producer, (log, group) -> true);
   }
 
-  /** Takes the log's records in order. */
+  /** Adds a record. Records must be added in log order. */
   void add(LogRecord record) {
     String producer = record.producerId();
     long offset = record.offset();

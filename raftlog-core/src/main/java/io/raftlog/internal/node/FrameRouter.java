@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the kinds of frames apart. A note goes to the cluster's agent, a node's heartbeat to the
- * scheduler, a report to the consumers, and a log's message to its replica. Any thread.
+ * Routes received frames: gossip messages to the cluster agent, node heartbeats to the scheduler,
+ * consumer heartbeats to the consumers, and Raft messages to their replicas. Any thread.
  */
 public final class FrameRouter implements TransportListener {
   private static final Logger LOG = LoggerFactory.getLogger(FrameRouter.class);
@@ -57,7 +57,10 @@ public final class FrameRouter implements TransportListener {
     this.reports = reports;
   }
 
-  /** The frame for a report of {@link Consumers}. Its envelope is valid, but has no meaning. */
+  /**
+   * Creates the frame for a consumer heartbeat of {@link Consumers}. Its envelope is a valid
+   * placeholder.
+   */
   public static Frame reportFrame(WireCodec codec, NodeId from, NodeId to, ByteBuffer report) {
     Envelope envelope =
         new Envelope(
@@ -106,7 +109,8 @@ public final class FrameRouter implements TransportListener {
     }
     ScheduledLog replica = scheduler.log(addressed.logId());
     if (replica == null) {
-      // Logs that come and go at run time do so on one node after the other.
+      // No warning for logs created or deleted at runtime, since nodes open and close them at
+      // different times.
       if (!addressed.logId().startsWith(ReplicaConfig.RESERVED_PREFIX)) {
         warn(
             from,

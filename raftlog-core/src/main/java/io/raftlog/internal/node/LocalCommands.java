@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Calls the state machine that runs on one of this node's logs at the time. Any thread. */
+/** Calls whichever state machine is currently running on one of this node's logs. Any thread. */
 record LocalCommands(LocalLog log) implements Commands, Host.Machine {
   @Override
   public CompletableFuture<Answer> submit(byte[] command) {

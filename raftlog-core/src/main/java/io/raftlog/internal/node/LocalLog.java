@@ -89,7 +89,10 @@ final class LocalLog {
             watch.requests));
   }
 
-  /** Also protects a typed state machine that was started as an untyped one. */
+  /**
+   * Enables command validation if the instance turns out to be a typed state machine, even though
+   * it was started as an untyped one.
+   */
   private <S extends StateMachine> S adoptCodec(S state) {
     if (state instanceof TypedStateMachine<?, ?> typed) {
       Codec<?> commands = typed.commandCodec();
@@ -108,7 +111,8 @@ final class LocalLog {
   }
 
   /**
-   * The check outlasts this node's state machine, because other members still apply the records.
+   * Checks that a command can be decoded. The check stays active after this node's state machine
+   * has closed, because other members still apply the records.
    */
   private void checkCommand(Codec<?> commands, byte[] payload) {
     if (machine.get() != null || replica.positions().hasMachine()) {
@@ -123,7 +127,10 @@ final class LocalLog {
     }
   }
 
-  /** A used state would get its commands a second time. */
+  /**
+   * Checks that the factory returned a new instance. A reused instance would apply its commands a
+   * second time.
+   */
   @SuppressWarnings("ReferenceEquality") // equal empty states are fine
   private <S extends StateMachine> S checkNew(S state) {
     if (state != null && state == lastState.get()) {
@@ -155,7 +162,7 @@ final class LocalLog {
     return Optional.ofNullable(machine.get());
   }
 
-  /** Whether the cluster has removed a machine that ran here since the log was opened. */
+  /** Whether the cluster has removed a state machine that ran here since the log was opened. */
   boolean isMachineRemoved() {
     return hadMachine && !replica.positions().hasMachine();
   }

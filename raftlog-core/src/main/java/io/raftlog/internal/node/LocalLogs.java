@@ -59,21 +59,22 @@ import org.jspecify.annotations.Nullable;
  * and changes run one at a time.
  */
 final class LocalLogs implements LogHost {
-  /** Most bytes of entries in one message to a follower: 1 MiB, one fsync's worth. */
+  /** The maximum bytes of entries in one message to a follower: 1 MiB, one fsync's worth. */
   private static final int MAX_APPEND_BYTES = 1 << 20;
 
-  /** Most messages with entries on their way to one follower. */
+  /** The maximum number of append requests in flight to one follower. */
   private static final int MAX_FOLLOWER_REQUESTS = 256;
 
   /**
-   * Bytes of entries between two checkpoints, which are about the most that a restart replays: 32
-   * MiB, well below a second. With many producers it is twelve times the size of the tables.
+   * The bytes of entries between two checkpoints, and so about the most that a restart replays: 32
+   * MiB, which takes well under a second. With many producers, the interval grows to twelve times
+   * the size of the tables.
    */
   private static final long CHECKPOINT_BYTES = 32L << 20;
 
   /**
-   * Random bits at the end of a session. Before them are milliseconds since 1970, which fit for two
-   * more centuries.
+   * The number of random low bits in a session number. The higher bits hold the milliseconds since
+   * 1970, which fit for two more centuries.
    */
   private static final int SESSION_RANDOM_BITS = 20;
 
@@ -98,7 +99,10 @@ final class LocalLogs implements LogHost {
   /** Held for each change; guards the fields below. */
   private final ReentrantLock changing = new ReentrantLock(true);
 
-  /** Logs that were emptied instead of deleted. The storage would not open them a second time. */
+  /**
+   * Logs that were erased because the storage cannot delete them. The storage would refuse to open
+   * them a second time.
+   */
   private final Set<String> erased = new HashSet<>();
 
   private @Nullable UUID incarnation;
@@ -133,8 +137,8 @@ final class LocalLogs implements LogHost {
     this.heap = new HeapShares(config.logs().values(), Runtime.getRuntime().maxMemory());
     this.blockingReads = NodeThreads.blockingReads(config.id());
     this.catchUpReads = NodeThreads.catchUpReads(config.id());
-    // Higher than that of an earlier start of this node, unless the clock was put back. Never
-    // negative, however wrong the clock is.
+    // The session number is higher than at any earlier start of this node, unless the clock was set
+    // back. It is never negative, however wrong the clock is.
     session =
         ((System.currentTimeMillis() << SESSION_RANDOM_BITS) & Long.MAX_VALUE)
             | new SecureRandom().nextInt(1 << SESSION_RANDOM_BITS);
@@ -227,7 +231,10 @@ final class LocalLogs implements LogHost {
     }
   }
 
-  /** The builder's logs have their shares of the heap from the start. The node's own need none. */
+  /**
+   * Whether a log was created at runtime, and so needs a new heap share. Statically configured logs
+   * have theirs from the start, and internal logs need none.
+   */
   private static boolean isCreatedByUser(String logId, String storageId) {
     return !logId.equals(storageId);
   }
@@ -357,7 +364,7 @@ final class LocalLogs implements LogHost {
     }
   }
 
-  /** Closes the replicas and the state machines, after a change that is under way. Blocks. */
+  /** Closes the replicas and the state machines, after a change that is in progress. Blocks. */
   @Override
   public void close() {
     changing.lock();
@@ -389,7 +396,10 @@ final class LocalLogs implements LogHost {
     NodeThreads.awaitEnd(blockingReads); // they use the storage, and complete futures
   }
 
-  /** Pauses a thread of a pool, unless tasks wait for it: many readers would never catch up. */
+  /**
+   * Returns pauses that block a pool's thread only while no task is queued. Otherwise a large
+   * number of readers would never catch up.
+   */
   private static ReadPauses pauses(ThreadPoolExecutor reads) {
     return new ReadPauses() {
       @Override

@@ -28,10 +28,13 @@ final class MachineThreads implements MachinePorts {
 
   private volatile @Nullable ReplicatedMachine<?> machine;
 
-  /** When {@link #beginClose} was called. Machines that close together wait together. */
+  /**
+   * When {@link #beginClose} was called, so that the timeouts of state machines that close together
+   * overlap.
+   */
   private volatile @Nullable Long closedNanos;
 
-  /** The end may be reported twice. */
+  /** Creates the threads. {@code onEnd} may be called twice. */
   MachineThreads(String name, Consumer<MachineThreads> onEnd) {
     this.thread = new RoundThread(name, this::round);
     this.background = NodeThreads.snapshots(name);
@@ -44,7 +47,7 @@ final class MachineThreads implements MachinePorts {
     return created;
   }
 
-  /** Empty before the start. */
+  /** The state machine; empty before it is started. */
   Optional<ReplicatedMachine<?>> machine() {
     return Optional.ofNullable(machine);
   }
@@ -64,13 +67,19 @@ final class MachineThreads implements MachinePorts {
     onEnd.accept(this);
   }
 
-  /** A machine that waits for older members must not block their rolling update. */
+  /**
+   * Whether the state machine allows its node to be ready. One that is waiting for older members
+   * does, so that it cannot block their rolling update.
+   */
   boolean letsNodeBeReady() {
     ReplicatedMachine<?> running = machine;
     return running != null && (running.status().isReady() || running.waitsForMembers());
   }
 
-  /** Refuses the machine's calls, with a cause or as closed; {@link #awaitClose} must follow. */
+  /**
+   * Rejects the state machine's calls with {@code cause}, or as closed if that is null. {@link
+   * #awaitClose} must follow.
+   */
   void beginClose(@Nullable RaftLogException cause) {
     ReplicatedMachine<?> running = machine;
     if (running != null) {

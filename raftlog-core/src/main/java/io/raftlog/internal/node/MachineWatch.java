@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Watches a node's state machines with one task of its timer, while there are any. It ends the
- * calls of stuck machines. Also holds what the machines share. Any thread.
+ * Watches a node's state machines with one timer task, and times out the calls of stuck ones. Also
+ * holds the heap budget that they share. Any thread.
  */
 final class MachineWatch {
   final RequestHeap requests = new RequestHeap(Runtime.getRuntime().maxMemory());
@@ -18,7 +18,7 @@ final class MachineWatch {
   private final NodeTimer timer;
   private final Set<MachineThreads> machines = ConcurrentHashMap.newKeySet();
 
-  /** Held for each change of the machines, and guards the task. */
+  /** Guards changes to the set of state machines, and the timer task. */
   private final ReentrantLock lock = new ReentrantLock();
 
   private Runnable endTask = () -> {};

@@ -84,9 +84,9 @@ public final class Node {
   private volatile boolean isFailureLogged;
 
   /**
-   * Transport and storage, once they are open: this node closes only these. One that refused to
-   * open has closed itself. One that this node did not try to open may belong to another node, by a
-   * mistake of the application, and that node must keep it.
+   * The transport and the storage, once this node has opened them. It closes only these. One that
+   * failed to open has closed itself. One that this node never tried to open may, by a mistake of
+   * the application, belong to another node, and must stay open.
    */
   private final Set<AutoCloseable> opened = Collections.newSetFromMap(new IdentityHashMap<>());
 
@@ -129,7 +129,10 @@ public final class Node {
     }
   }
 
-  /** With fewer than three members, the others are no majority that could re-admit this node. */
+  /**
+   * Returns an empty storage to replace a corrupt one, if that is safe. With fewer than three
+   * members it is not, because the others are no majority that could readmit this node.
+   */
   private static Optional<NodeStorage> replacement(NodeConfig config, NodeStartException failure) {
     if (failure.reason() != NodeStartException.Reason.CORRUPTED || config.members().size() < 3) {
       return Optional.empty();

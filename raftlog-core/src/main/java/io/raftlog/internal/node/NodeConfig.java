@@ -27,7 +27,7 @@ public record NodeConfig(
     Map<String, LogOptions> logs,
     @Nullable Executor callbacks,
     boolean leadsOnlyIfItMust) {
-  /** Most members of a cluster. */
+  /** The maximum number of members of a cluster. */
   public static final int MAX_MEMBERS = Membership.MAX_VOTERS;
 
   NodeConfig with(NodeStorage other) {

@@ -20,10 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the rounds of a node's {@link Scheduler}, one at a time. If the transport lends the thread
- * that delivers frames, a wake-up runs a round there: that thread has brought most of the work, and
- * sends the messages that result. The loop's own thread sleeps until the next deadline. It also
- * runs the rounds when no thread is lent, or when the lent thread refuses, drops or fails a round.
+ * Runs the rounds of a node's {@link Scheduler}, one at a time. If the transport <i>lends</i> the
+ * thread that delivers frames, a wake-up runs a round on that thread, which has received most of
+ * the work and sends the resulting messages. The loop's own thread sleeps until the next deadline.
+ * It also runs the rounds when no thread is lent, or when the lent thread rejects, drops or fails a
+ * round.
  */
 public final class NodeLoop implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
@@ -45,8 +46,8 @@ public final class NodeLoop implements Runnable {
   private final AtomicBoolean lentThreadAsked = new AtomicBoolean();
 
   /**
-   * Tells the own thread that there is work. Cleared before a round looks for work, so that none is
-   * missed.
+   * Tells the loop's own thread that there is work. Cleared before a round looks for work, so that
+   * none is missed.
    */
   private volatile boolean woken;
 
@@ -55,12 +56,14 @@ public final class NodeLoop implements Runnable {
   private volatile boolean closing;
 
   /**
-   * Until when the own thread sleeps. Written only by that thread, while it holds {@link #turn}.
+   * Until when the loop's own thread sleeps. Written only by that thread, while it holds {@link
+   * #turn}.
    */
   private long sleepsUntilNanos;
 
   /**
-   * Whether the own thread has paused since the last good round: only the first pause is logged.
+   * Whether the loop's own thread has paused since the last successful round. Only the first pause
+   * is logged.
    */
   private boolean isPausing;
 
@@ -84,7 +87,10 @@ public final class NodeLoop implements Runnable {
     return scheduler.newSlot();
   }
 
-  /** Runs a replica from now on. Waits for the present round; not after {@link #beginClose}. */
+  /**
+   * Adds a replica to the loop, after waiting for the current round. Must not be called after
+   * {@link #beginClose}.
+   */
   public void add(Slot slot, Replica replica) {
     turn.lock();
     try {
@@ -155,8 +161,8 @@ public final class NodeLoop implements Runnable {
   }
 
   /**
-   * Runs a round on the lent thread. If another round is under way, it does not wait, but is asked
-   * again afterwards.
+   * Runs a round on the lent thread. If another round is in progress, returns immediately, and is
+   * resubmitted when that round ends.
    */
   private void runRoundOnLentThread() {
     lentThreadAsked.set(false);
@@ -164,7 +170,8 @@ public final class NodeLoop implements Runnable {
       wakeOwnThread();
       return;
     }
-    lentRoundMissed = true; // before the attempt, or the other round could end in between
+    // Set before trying the lock, or the other round could end in between and miss it.
+    lentRoundMissed = true;
     if (turn.hasQueuedThreads() || !turn.tryLock()) {
       return;
     }
@@ -176,7 +183,7 @@ public final class NodeLoop implements Runnable {
         wakeOwnThread();
       }
     } catch (Throwable e) {
-      wakeOwnThread(); // it meets the same failure, and can pause
+      wakeOwnThread(); // The loop's own thread will hit the same failure, and can back off.
     } finally {
       NonBlockingThread.takeBack();
       endTurn();
@@ -195,11 +202,12 @@ public final class NodeLoop implements Runnable {
     }
   }
 
-  /** Runs a round on the own thread, then sleeps. Returns whether it was the last round. */
+  /** Runs a round on the loop's own thread, then sleeps. Returns whether it was the last round. */
   private boolean runRoundOnOwnThread() {
     turn.lock();
     try {
-      lentThreadAsked.set(false); // a round dropped there must not block the next
+      // A round that the lent thread dropped must not block the next one.
+      lentThreadAsked.set(false);
       woken = false;
       scheduler.runRound();
       if (closing && scheduler.isClosed()) {
@@ -221,8 +229,8 @@ public final class NodeLoop implements Runnable {
       LockSupport.parkNanos(this, delay);
     }
     sleeping = false;
-    // Clears an interrupt, which has no meaning for this thread: with it, parking would return at
-    // once.
+    // Clears an interrupt, which has no meaning for this thread: with it, parking would return
+    // immediately.
     boolean ignored = Thread.interrupted();
   }
 

@@ -16,20 +16,20 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Decides which logs and members a cluster has. Runs on a log of the nodes' own; owned by its
- * machine's thread.
+ * The state machine that decides which logs and members a cluster has. Runs on an internal log;
+ * owned by the state machine's thread.
  */
 public final class Catalog implements StateMachine {
 
   public static final String LOG_ID = ReplicaConfig.RESERVED_PREFIX + "catalog";
 
-  /** Most created logs of a cluster. Every node opens all of them. */
+  /** The maximum number of logs created at runtime. Every node opens all of them. */
   public static final int MAX_LOGS = 4096;
 
   private final Consumer<CatalogState> listener;
   private CatalogState state = CatalogState.configured(Map.of());
 
-  /** Makes an empty catalog. The listener gets each new state, and never blocks. */
+  /** Creates an empty catalog. The listener receives each new state, and must not block. */
   public Catalog(Consumer<CatalogState> listener) {
     this.listener = listener;
   }
@@ -76,7 +76,10 @@ public final class Catalog implements StateMachine {
     };
   }
 
-  /** Takes effect once, so that a late command does not bring a deleted log back. */
+  /**
+   * Adds the restored logs. Takes effect only once, so that a late command cannot bring back a
+   * deleted log.
+   */
   private CatalogState restore(List<CreatedLog> logs) {
     if (state.isRestored()) {
       return state;
@@ -109,8 +112,8 @@ public final class Catalog implements StateMachine {
   }
 
   /**
-   * A log must begin with the planned voters: a change waits only for the logs that are older than
-   * its plan.
+   * Adds a log. It must begin with the currently planned voters, because a membership change waits
+   * only for logs that are older than its plan.
    */
   private CatalogState create(String name, LogTemplate template) {
     if (state.log(name).isPresent()) {

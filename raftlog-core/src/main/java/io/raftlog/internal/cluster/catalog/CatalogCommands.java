@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/** Encodes the commands that {@link Catalog} applies. Each may be repeated. */
+/** Encodes the commands that {@link Catalog} applies. All are idempotent. */
 public final class CatalogCommands {
-  /** The names are stored. A new one needs a feature level. */
+  /** The kinds of command. Their names are stored, and a new kind needs a feature level. */
   enum Kind {
     FOUND,
     CREATE,
@@ -19,7 +19,10 @@ public final class CatalogCommands {
     CANCEL,
     MOVE,
     IDENTIFY,
-    /** Feature level 7, which each member has proved by reading its restored storage. */
+    /**
+     * Needs feature level 7, which each member has shown it supports by reading its restored
+     * storage.
+     */
     RESTORE
   }
 

@@ -15,7 +15,7 @@ import java.util.Optional;
 /**
  * The contents of the catalog. Immutable.
  *
- * @param revision grows with each change. A node may know a roster that is newer
+ * @param revision increases with each change. A node may know a roster with a higher revision
  * @param logs oldest first
  * @param isRestored whether the cluster's first logs came from a backup
  */
@@ -24,7 +24,8 @@ public record CatalogState(
   private static final int VERSION = 1;
 
   /**
-   * The same layout. Below feature level 7 a node would begin restored logs anew, so it refuses.
+   * The version for a restored cluster, with the same layout. It makes nodes below feature level 7
+   * reject the state, since they would reinitialize the restored logs.
    */
   private static final int RESTORED_VERSION = 2;
 
@@ -41,7 +42,7 @@ public record CatalogState(
     return new CatalogState(0, Roster.configured(Map.of()), List.copyOf(logs), true);
   }
 
-  /** Whether these are the logs of a restore, which the catalog is not known to have yet. */
+  /** Whether this state holds restored logs that the catalog is not yet known to list. */
   public boolean awaitsRestore() {
     return revision == 0 && !logs.isEmpty();
   }

@@ -7,8 +7,8 @@ import java.util.UUID;
 /**
  * A log that was created at run time.
  *
- * @param number the catalog's revision that created it; a later log of the same name has another.
- *     Negative for a log from a backup
+ * @param number the catalog revision that created the log, so a later log with the same name has a
+ *     different number. Negative for a log from a backup
  */
 public record CreatedLog(String name, long number, LogTemplate template) {
   private static final int MAX_ID_LENGTH = 64;
@@ -19,12 +19,15 @@ public record CreatedLog(String name, long number, LogTemplate template) {
     return id.substring(0, Math.min(id.length(), MAX_ID_LENGTH));
   }
 
-  /** Whether the log came from a backup. It has no founders, and is formed by a first election. */
+  /**
+   * Whether the log came from a backup. Such a log has no initial voters, and is bootstrapped by a
+   * first election.
+   */
   public boolean isRestored() {
     return number < 0;
   }
 
-  /** The log's formation id, from that of the catalog. */
+  /** The log's formation id, derived from the catalog's formation id. */
   public UUID formation(UUID origin) {
     return UUID.nameUUIDFromBytes((origin + "/" + number).getBytes(StandardCharsets.US_ASCII));
   }

@@ -4,10 +4,10 @@ import io.raftlog.internal.format.entry.Fields;
 import java.nio.ByteBuffer;
 
 /**
- * The catalog's answer to a command. It is not stored.
+ * The catalog's result for a command. It is not stored.
  *
  * @param revision the catalog's revision after the command
- * @param rosterRevision that of its roster
+ * @param rosterRevision the revision of the catalog's roster
  * @param why empty if the command was accepted
  */
 public record Decision(Kind kind, long revision, long rosterRevision, String why) {
@@ -16,7 +16,7 @@ public record Decision(Kind kind, long revision, long rosterRevision, String why
     ACCEPTED,
     /** An argument is wrong. */
     INVALID,
-    /** Not possible in the cluster's present state. */
+    /** Not possible in the cluster's current state. */
     CONFLICT,
     /** The voters have changed since the command was made. */
     OUTDATED

@@ -19,11 +19,11 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The options and the first voters of a created log. Many logs have equal ones, which are stored
- * once.
+ * The options and the initial voters of a log created at runtime. Many logs share a template, which
+ * is stored only once.
  *
- * @param values the options, in the order of {@link #of}. Versions before feature level 8 keep the
- *     compression at their end, but do not read it
+ * @param values the options, in the order of {@link #of}. Versions before feature level 8 preserve
+ *     the last value, the compression, but do not interpret it
  * @param founders the membership in the log's first entry
  */
 public record LogTemplate(List<Long> values, Membership founders) {
@@ -34,8 +34,9 @@ public record LogTemplate(List<Long> values, Membership founders) {
   private static final long COMPRESSION_ON = 1;
 
   /**
-   * The template of a log that is created now. It states that the log is compressed by default,
-   * because the formation id of a created log cannot: all versions must derive the same one.
+   * The template for a new log. It stores the default compression explicitly as ON. The formation
+   * id cannot carry that flag for a log created at runtime, because all versions must derive the
+   * same id.
    */
   public static LogTemplate ofNew(LogOptions options, Membership present) {
     return of(
@@ -91,12 +92,18 @@ public record LogTemplate(List<Long> values, Membership founders) {
     return rest.next() == COMPRESSION_OFF ? Compression.OFF : Compression.ON;
   }
 
-  /** Whether these options make this template, in this version or in one without compression. */
+  /**
+   * Whether these options produce this template, in this version or in a version without
+   * compression.
+   */
   public boolean isOf(LogOptions options) {
     return equals(ofNew(options, founders)) || equals(of(options, founders));
   }
 
-  /** The template of a log in a backup. Its founders only carry the settings. */
+  /**
+   * The template of a log in a backup. Its membership is a placeholder that only carries the
+   * settings.
+   */
   public static LogTemplate ofBackup(LogOptions options) {
     List<Member> none = List.of(new Member(new NodeId("none"), RosterMember.UNKNOWN));
     return of(options, new Membership(none, List.of(), new LogSettings(1, 1)));

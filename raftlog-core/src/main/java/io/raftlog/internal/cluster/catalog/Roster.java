@@ -16,7 +16,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
- * The members of a cluster, and the change that is under way. {@link RosterChanges} has the
+ * The members of a cluster, and the change that is in progress. {@link RosterChanges} has the
  * transitions.
  *
  * @param origin the formation id of the catalog's log
@@ -87,7 +87,10 @@ public record Roster(
             (phase == Phase.CATCHING_UP ? member.role() : member.target()) == MemberRole.VOTER);
   }
 
-  /** The plan for each log, with further nodes that get entries. */
+  /**
+   * The membership plan for every log. The given additional nodes also receive entries, as
+   * learners.
+   */
   public MemberPlan plan(Collection<NodeId> guests) {
     List<NodeId> voters = voters();
     List<NodeId> learners = new ArrayList<>(guests);
@@ -95,7 +98,7 @@ public record Roster(
     return new MemberPlan(planVersion, voters, learners, phase == Phase.SETTLED);
   }
 
-  /** Whether the nodes have these roles when the change that is under way is done. */
+  /** Whether the nodes will have these roles when the current change is done. */
   public boolean leadsTo(List<Assignment> change) {
     return change.stream()
         .allMatch(

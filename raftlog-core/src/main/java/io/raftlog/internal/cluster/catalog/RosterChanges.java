@@ -10,11 +10,11 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Makes the roster that follows from one command. A method returns the old roster if nothing
+ * Computes the roster that results from one command. Each method returns the old roster if nothing
  * changes.
  */
 final class RosterChanges {
-  /** Most former members that a roster remembers. */
+  /** The maximum number of former members that a roster remembers. */
   private static final int MAX_FORMER = 64;
 
   private final Roster old;
@@ -30,8 +30,8 @@ final class RosterChanges {
   }
 
   /**
-   * Begins a change. It may replace a cancelled one, whose return to the old voters can wait for a
-   * lost node.
+   * Begins a change. It may replace a cancelled change that is still reverting, since the revert
+   * may be stuck on a lost node.
    */
   Roster begin(List<Assignment> change) {
     change.forEach(this::assign);
@@ -89,7 +89,7 @@ final class RosterChanges {
     return Refusal.invalid("node %s is not a member: %s".formatted(id, old));
   }
 
-  /** Ends the present phase, if the sender has seen this very roster. */
+  /** Ends the current phase, if the sender has seen exactly this roster. */
   Roster advance(long seenRevision) {
     if (seenRevision != old.revision() || old.phase() == Phase.SETTLED) {
       return old;

@@ -10,9 +10,9 @@ import java.util.UUID;
 /**
  * One node in the {@link Roster}.
  *
- * @param address as it was given when the node became a member
- * @param incarnation the last one that the node has reported, or {@link #UNKNOWN}
- * @param role its role before the change that is under way
+ * @param address the address that was given when the node became a member
+ * @param incarnation the last incarnation that the node has reported, or {@link #UNKNOWN}
+ * @param role its role before the change that is in progress
  * @param target its role after that change; equal to the role if there is none
  */
 public record RosterMember(

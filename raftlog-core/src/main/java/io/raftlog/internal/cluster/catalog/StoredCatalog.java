@@ -40,7 +40,7 @@ public final class StoredCatalog {
   private @Nullable ByteBuffer found;
   private long writeId;
 
-  /** The storage is open. */
+  /** Creates the accessor for a storage that is already open. */
   public StoredCatalog(NodeStorage storage) {
     this.storage = storage;
   }
@@ -60,7 +60,10 @@ public final class StoredCatalog {
     }
   }
 
-  /** The name under which an open storage without a node has a log. Call once for a storage. */
+  /**
+   * Returns a log's storage id, for an open storage on which no node is running. Call at most once
+   * per storage.
+   */
   public static String storageId(NodeStorage storage, String logId) {
     return new StoredCatalog(storage)
         .read()
@@ -117,7 +120,10 @@ public final class StoredCatalog {
     write(bytes);
   }
 
-  /** Whether the storage has no copy, or only the mark of a restore. Before the first write. */
+  /**
+   * Whether the storage has no copy, or only the marker of an interrupted restore. Must be called
+   * before the first write.
+   */
   public boolean isVacant() {
     openIfStored();
     return found == null || found.equals(restoring());

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where the events of one log come from: a replica, or a client's connection.
  *
- * @param probes takes the port to the observers, or null when there is none any more
+ * @param probes receives the probe that reports to the observers, or null when the last observer is
+ *     removed
  * @param writingNanos see {@link Probe#writingNanos}
  */
 public record EventSource(

@@ -18,8 +18,8 @@ import java.util.Objects;
  * Passes a log's events to its observers, and catches their exceptions. Events come from any
  * thread. Observers are added, refreshed and removed under the lock of {@link Observers}.
  *
- * <p>Each event has a loop of its own, since a lambda could fail for lack of memory outside the
- * guard.
+ * <p>Each event method has its own loop instead of a shared lambda, whose allocation could run out
+ * of memory outside the try block.
  */
 final class ObservedLog implements Probe {
   private final RaftLog log;

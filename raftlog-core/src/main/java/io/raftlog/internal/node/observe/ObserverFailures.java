@@ -15,7 +15,8 @@ record ObserverFailures(NodeId node, RateLimit warnings) {
         LOG.warn("node={} log={} ignored an exception from an observer", node, logId, thrown);
       }
     } catch (Throwable ignored) {
-      // No memory, or an exception that cannot be printed. The caller may be a replica.
+      // Logging ran out of memory, or the exception cannot be printed. Do not throw, since the
+      // caller may be a replica.
     }
   }
 }

@@ -18,8 +18,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects each observer of a node with each of its logs. Any thread but the loop: observers are
- * opened, refreshed and closed under the lock.
+ * Connects each observer of a node with each of its logs. Any thread except the loop thread,
+ * because observers are opened, refreshed and closed under the lock.
  */
 public final class Observers {
   private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -81,7 +81,7 @@ public final class Observers {
     }
   }
 
-  /** An observer may block this thread, which inherits no thread-local values of its starter. */
+  /** Creates the refresh thread. Observers may block it, and it inherits no thread-local values. */
   private Thread newThread(Runnable task) {
     Thread thread = new Thread(null, task, "raftlog-" + node + "-observers", 0, false);
     thread.setDaemon(true);

@@ -4,8 +4,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Chooses the appends that are timed: all of a quiet log, a random sample of a busy one. Any
- * thread; a race changes only the size of the sample.
+ * Chooses which appends are timed: all appends of a quiet log, and a random sample of a busy log.
+ * Any thread; a race changes only the sample size.
  *
  * <p>Timing one append of each batch would distort the result: slow batches are the large ones.
  */
@@ -13,12 +13,15 @@ final class Sampler {
   /** Up to this many appends in a period, all are timed. */
   static final int TARGET = 500;
 
-  /** A stall of 1,024 appends in flight then still shows in about four samples. */
+  /**
+   * The maximum {@link #stride}. A stall of 1,024 appends in flight still shows in about four
+   * samples.
+   */
   static final int MAX_STRIDE = 256;
 
   private final AtomicLong samples = new AtomicLong();
 
-  /** The number of appends for each one that is timed; a power of two. */
+  /** One in this many appends is timed; a power of two. */
   private volatile int stride = 1;
 
   boolean shouldTime() {

@@ -8,15 +8,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how many logs of a node seek votes at a time. With a thousand at once, answers would come
- * after the election timeout, and all would begin again. Owned by the loop thread.
+ * Limits how many logs of a node run an election concurrently. With a thousand concurrent
+ * elections, the responses would arrive after the election timeout, and all elections would
+ * restart. Owned by the loop thread.
  */
 final class Campaigns {
   private static final int MAX_UNDER_WAY = 64;
 
   private final Set<ScheduledLog> waiting = new LinkedHashSet<>();
 
-  /** When each campaign ceases to count, unless its log has a leader before. */
+  /**
+   * The elections in progress, each with the time at which it stops counting if it has found no
+   * leader.
+   */
   private final Map<ScheduledLog, Long> underWay = new LinkedHashMap<>();
 
   /** Queues a log whose election timeout has expired. */
@@ -24,7 +28,7 @@ final class Campaigns {
     waiting.add(log);
   }
 
-  /** The next log that may run for its election, or null. */
+  /** The next log that may start its election, or null. */
   @Nullable ScheduledLog poll(long nowNanos) {
     if (waiting.isEmpty() && underWay.isEmpty()) {
       return null;

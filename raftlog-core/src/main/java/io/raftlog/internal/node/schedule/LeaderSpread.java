@@ -13,26 +13,30 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transfers leaderships until the voters lead equally many logs, give or take one. Each node
- * computes the same moves, and makes its own. Owned by the loop thread.
+ * Balances leaders: transfers leaderships until all voters lead the same number of logs, give or
+ * take one. Each node computes the same moves, and executes those that start from itself. Owned by
+ * the loop thread.
  *
- * <p>A log that a node has yielded is never moved, and counts for that node. So a node that an
- * operator has drained gets no other logs instead.
+ * <p>A log whose leadership a node has deliberately given up (yielded) is never moved, and still
+ * counts for that node. So a node that an operator has drained receives no other logs in exchange.
  *
  * <p>A node with a failed link gives all its leaderships, yielded or not, to a peer that reaches
  * more nodes. Balancing moves no leadership to a peer on {@link Probation}.
  */
 final class LeaderSpread {
   /**
-   * Election timeouts between two steps; also how long a leader, and the set of nodes, must have
-   * lasted.
+   * Election timeouts between two balancing steps. A leader and the set of eligible nodes must also
+   * have been stable for this long.
    */
   private static final int STEP_TIMEOUTS = 2;
 
-  /** Election timeouts before a failed transfer is tried again: each attempt holds up appends. */
+  /**
+   * Election timeouts before a failed transfer is retried. The wait is long because each attempt
+   * delays appends.
+   */
   private static final int RETRY_TIMEOUTS = 60;
 
-  /** Most transfers that a node begins in one step. */
+  /** The maximum number of transfers that a node begins in one step. */
   private static final int MAX_TRANSFERS = 64;
 
   private final NodeId self;
@@ -118,8 +122,8 @@ final class LeaderSpread {
   }
 
   /**
-   * Plans moves from the node with the most logs to that with the fewest. Returns the targets of
-   * this node's.
+   * Plans moves from the node that leads the most logs to the node that leads the fewest. Returns
+   * the targets of this node's moves.
    */
   private List<NodeId> ownMoves(Map<NodeId, Integer> counts) {
     List<NodeId> targets = new ArrayList<>();
@@ -183,7 +187,7 @@ final class LeaderSpread {
   private static boolean canTakeOver(ScheduledLog log, NodeId target, long nowNanos) {
     log.vouch(nowNanos);
     Role role = log.core.role();
-    // A sleeping leader does not repeat its measurement.
+    // Also check the match index, because a sleeping leader does not update isCaughtUp.
     boolean isCaughtUp =
         role.isCaughtUp(target) || role.matchIndex(target) >= log.core.commitIndex();
     return isCaughtUp && role.hasHeard(target, nowNanos - log.core.config().electionTimeoutNanos());

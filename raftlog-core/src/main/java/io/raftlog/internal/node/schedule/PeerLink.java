@@ -8,14 +8,17 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** The tokens that this node and one peer show each other. Owned by the loop thread. */
+/**
+ * The state of the node-level heartbeats between this node and one peer, including the idle tokens
+ * that they exchange; see {@link ScheduledLog}. Owned by the loop thread.
+ */
 final class PeerLink {
-  /** The age of a confirmation that does not exist. It exceeds every lease. */
+  /** The age assigned to a missing confirmation. It exceeds every lease. */
   private static final long NEVER_NANOS = TimeUnit.DAYS.toNanos(1);
 
   final NodeId peer;
 
-  /** How many logs use heartbeats between nodes, and have this peer. */
+  /** The number of logs that use node-level heartbeats and have this peer. */
   int logs;
 
   /** Whether the peer's last heartbeat is recent, and when it arrived. */
@@ -70,7 +73,10 @@ final class PeerLink {
     return logs > 0 || wantsAnswer || !ours.isEmpty();
   }
 
-  /** A peer that is not heard is shown nothing, so both sides notice a link that works one way. */
+  /**
+   * Builds the next heartbeat. It has no tokens if the peer is silent, so that both sides notice a
+   * link that works in only one direction.
+   */
   NodeHeartbeat nextHeartbeat(boolean isFitToLead, int ownReach, long nowNanos) {
     long digest = isAlive ? ourDigest : 0;
     boolean isKnown = digest == 0 || (digest == acknowledgedDigest && digest == sentDigest);
@@ -87,10 +93,11 @@ final class PeerLink {
         isKnown ? Set.of() : ours.keySet());
   }
 
-  /** Returns whether the peer's tokens have changed. */
+  /** Handles the peer's heartbeat. Returns whether the peer's tokens have changed. */
   boolean receive(NodeHeartbeat heartbeat, long arrivedNanos) {
     if (!isAlive) {
-      ours.values().forEach(log -> log.slot.enqueue()); // it may be looking for its leaders
+      // Wake the sleeping logs, since the returning peer may be looking for their leaders.
+      ours.values().forEach(log -> log.slot.enqueue());
     }
     boolean isNews = heartbeat.digest() != theirDigest;
     if (isNews) {
@@ -112,7 +119,7 @@ final class PeerLink {
     if (heartbeat.stampNanos().isEmpty()) {
       return arrivedNanos; // an older version echoes nothing
     }
-    // An echo from the future is one of an earlier process.
+    // An echoed timestamp in the future comes from an earlier process.
     long ageNanos = arrivedNanos - heartbeat.echoNanos().orElse(arrivedNanos + 1);
     return arrivedNanos - (ageNanos < 0 ? NEVER_NANOS : Math.min(ageNanos, NEVER_NANOS));
   }

@@ -14,7 +14,7 @@ import java.util.function.BiConsumer;
 final class PeerLinks {
   private record Arrival(NodeHeartbeat heartbeat, long nanos) {}
 
-  /** With fewer logs of users, no replica sleeps and leaders are not balanced. */
+  /** With fewer application logs than this, no replica sleeps and leaders are not balanced. */
   private static final int MANY_LOGS = 3;
 
   private static final long LONGEST_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -33,7 +33,7 @@ final class PeerLinks {
   /** Whether a link of this node has failed, and a peer that may lead reaches more nodes. */
   boolean isOutreached;
 
-  /** Whether a leader or a token has changed since the leaders were last found to be spread. */
+  /** Whether a leader or a token has changed since the leaders were last found to be balanced. */
   boolean hasPlacementChanged;
 
   /** The shortest heartbeat interval and election timeout of all logs. */
@@ -77,7 +77,7 @@ final class PeerLinks {
     return links.values();
   }
 
-  /** A clock that leaves out long pauses of this process, as log time must. */
+  /** A clock that excludes long pauses of this process, as log time requires. */
   long runningNanos(long nowNanos) {
     return runningAtBeatNanos + Math.min(nowNanos - beatNanos, 2 * timeoutNanos);
   }
@@ -97,14 +97,17 @@ final class PeerLinks {
     return hasManyLogs || !links.isEmpty();
   }
 
-  /** A multiple of the interval, like the heartbeats of logs that are awake. */
+  /**
+   * When the next heartbeat is due: at a multiple of the interval, like the heartbeats of logs that
+   * are awake.
+   */
   long nextBeatNanos() {
     return (Math.floorDiv(beatNanos, intervalNanos) + 1) * intervalNanos;
   }
 
   /**
-   * Sends the heartbeats. A peer counts as silent early enough for the replicas to keep their own
-   * timeouts.
+   * Sends the heartbeats. A peer is declared silent early enough for the woken replicas to meet
+   * their own timeouts.
    */
   void beat(boolean mayLead, long nowNanos) {
     // A pause of this process must not count as an outage of its peers.

@@ -16,14 +16,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs one replica, and lets it sleep. Owned by the loop thread, except {@link #receive}.
  *
- * <p>A replica that has been settled for a while has a token: a hash of its log, term and last
- * index. A leader shows it to the nodes of its peers, a follower to that of its leader. A replica
- * sleeps while these nodes show the same token. Whatever changes or stops a replica withdraws its
- * token, and so wakes the other side.
+ * <p>A replica that has been idle for a while has a <i>token</i>: a hash of its log, term and last
+ * index. Node-level heartbeats carry a leader's token to its peers, and a follower's token to its
+ * leader. A replica sleeps while those nodes send the same token. Anything that changes or stops a
+ * replica withdraws its token, and so wakes the other side.
  */
 public final class ScheduledLog {
   /**
-   * For this many election timeouts after a change, a sleep lasts one at most: a trim may be due.
+   * For this many election timeouts after a change, each sleep lasts at most one timeout, because a
+   * trim may become due.
    */
   private static final int SETTLING_TIMEOUTS = 2;
 
@@ -35,7 +36,9 @@ public final class ScheduledLog {
   final SleepPolicy sleepPolicy;
   final RaftCore core;
 
-  /** The token that says that a node has given this log's leadership away for a lasting reason. */
+  /**
+   * The token by which a node announces that it has deliberately given up this log's leadership.
+   */
   final long yieldToken;
 
   private final PeerLinks links;
@@ -45,13 +48,13 @@ public final class ScheduledLog {
   volatile boolean isAsleep;
   boolean isRemoved;
 
-  /** Whether its only timer is that of an election, as of the last round. */
+  /** Whether the replica's only timer is its election timeout, as of the last round. */
   volatile boolean awaitsElection;
 
-  /** Whether it is in the scheduler's queue of timers that can wait. */
+  /** Whether the replica is in the scheduler's queue of deferred timers. */
   boolean isDeferred;
 
-  /** As of the last round; also null while leaders are not balanced. */
+  /** The log's leader as of the last round. Null if it is unknown, or leaders are not balanced. */
   @Nullable NodeId leader;
 
   /** When the leader last changed, or a transfer may be tried again. */
@@ -66,7 +69,7 @@ public final class ScheduledLog {
   private long stateNanos;
   private long token = NONE;
 
-  /** The links that show {@link #token}. */
+  /** The links on which {@link #token} is sent. */
   private List<PeerLink> partners = List.of();
 
   /** {@link PeerLinks#runningNanos} at the last round. */
@@ -95,7 +98,7 @@ public final class ScheduledLog {
   public void receive(Envelope envelope, List<ByteBuffer> body) {
     replica.receive(envelope, body);
     if (isAsleep || awaitsElection) {
-      slot.wakeUp(); // also for a deferrable message
+      slot.wakeUp(); // Wake up even for a deferrable message.
     }
   }
 
@@ -127,8 +130,9 @@ public final class ScheduledLog {
   }
 
   /**
-   * Tells the core what the partners' nodes have said. Returns whether no partner needs this log's
-   * heartbeats. A node that is down needs none; a leader without a quorum has stepped down by then.
+   * Passes the peers' node-level heartbeats to the core as contact. Returns true if no peer needs
+   * this log's own heartbeats. A node that is down needs none, and a leader without a quorum has
+   * already stepped down by then.
    */
   boolean vouch(long nowNanos) {
     boolean isCovered = true;
@@ -146,7 +150,7 @@ public final class ScheduledLog {
     return isCovered;
   }
 
-  /** Lets the heartbeats between nodes confirm a sleeping leader, without running its replica. */
+  /** Lets node-level heartbeats confirm a sleeping leader, without running its replica. */
   void refreshTenure(long nowNanos) {
     if (isAsleep && leads()) {
       vouch(nowNanos);
@@ -154,7 +158,10 @@ public final class ScheduledLog {
     }
   }
 
-  /** The election counts as an attempt, so that leadership does not bounce between two nodes. */
+  /**
+   * Whether to attempt moving this leadership away from a failed link now. The election counts as
+   * an attempt, so that leadership does not bounce between two nodes.
+   */
   boolean tryEvacuate(long nowNanos) {
     Tenure tenure = core.tenure(nowNanos);
     return tenure != null
@@ -167,7 +174,7 @@ public final class ScheduledLog {
     return core.role().kind() == Role.Kind.LEADER;
   }
 
-  /** Brings the links up to date with the replica. */
+  /** Updates the peer links with the replica's current peers, leader and token. */
   private void publish(long nowNanos) {
     boolean isLinked = links.hasSeveralLogs() && !isRemoved && sleepPolicy.usesNodeHeartbeats();
     link(isLinked ? core.peers() : List.of(), core.hasYielded());
@@ -226,8 +233,8 @@ public final class ScheduledLog {
   }
 
   /**
-   * Wakes the replica, because a node no longer shows a token. Its timers run from the last time
-   * that it did.
+   * Wakes the replica, because a peer no longer sends its token. The replica's timers count from
+   * the last heartbeat that had the token.
    */
   void onWithdrawn(PeerLink link, long withdrawn) {
     if (withdrawn == token) {

@@ -27,14 +27,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Scheduler {
   /**
-   * A round begins no further replica after this time, so that the transport gets its thread back.
+   * A round starts no further replica after this time, so that the transport gets its thread back.
    */
   private static final long MAX_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /** Most deferred replicas of a round. The answers to their messages come before further ones. */
+  /**
+   * The maximum number of deferred replicas per round, so that the responses to their messages are
+   * handled before more are sent.
+   */
   private static final int MAX_DEFERRED = 16;
 
-  /** With so many woken replicas in a round, the loop counts as crowded for the time below. */
+  /**
+   * When a round has this many woken replicas, the loop counts as crowded for {@link
+   * #CROWDED_NANOS}.
+   */
   private static final int CROWD = 32;
 
   private static final long CROWDED_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -42,23 +48,25 @@ public final class Scheduler {
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * Logs whose disk is looked at with each heartbeat. They usually share it, so one tells of all.
+   * The number of logs whose disk space is checked per heartbeat. Logs usually share a disk, so a
+   * sample is enough.
    */
   private static final int MEASURED_LOGS = 16;
 
   /**
-   * Replicas that do not run free their stale entries each time that this part of the cache was
-   * added.
+   * Idle replicas evict their stale entries each time 1/8 of the cache's capacity has been added.
    */
   private static final int EVICTION_PARTS = 8;
 
-  /** Election timeouts for which a node takes no leaders after its disk was slow. */
+  /**
+   * Election timeouts for which balancing moves no leadership to this node after its disk was slow.
+   */
   private static final int SLOW_DISK_TIMEOUTS = 20;
 
   final Runnable wakeUp;
   final Queue<Slot> woken = new ConcurrentLinkedQueue<>();
 
-  /** Whether there was no memory to queue a slot. */
+  /** Whether a wake-up was lost because memory ran out while queuing its slot. */
   volatile boolean hasLostWakeUp;
 
   private final LongSupplier clock;
@@ -66,8 +74,8 @@ public final class Scheduler {
   private final List<ScheduledLog> logs = new ArrayList<>();
 
   /**
-   * Due replicas that owe no heartbeat. They run after the woken ones, so an overloaded node
-   * finishes elections before it begins more.
+   * Replicas whose timer is due but that need not send a heartbeat. They run after the woken
+   * replicas, so an overloaded node finishes elections before it begins more.
    */
   private final Queue<ScheduledLog> deferred = new ArrayDeque<>();
 
@@ -89,10 +97,10 @@ public final class Scheduler {
   private volatile boolean isClosing;
 
   /**
-   * Makes the scheduler of a node.
+   * Creates the scheduler of a node.
    *
-   * @param clock the steady clock
-   * @param wakeUp has {@link #runRound} called soon; any thread
+   * @param clock the monotonic clock
+   * @param wakeUp causes {@link #runRound} to be called soon; any thread
    */
   public Scheduler(
       NodeId self, BiConsumer<NodeId, Frame> send, LongSupplier clock, Runnable wakeUp) {
@@ -104,7 +112,7 @@ public final class Scheduler {
     this.spread = new LeaderSpread(self, links, logs);
   }
 
-  /** Any thread. */
+  /** Begins to close all replicas; any thread. */
   public Slot newSlot() {
     return new Slot(this);
   }
@@ -116,7 +124,7 @@ public final class Scheduler {
     byStorageId.put(replica.config().storageId(), log);
     links.count(log);
     isReluctant = log.core.config().isReluctant(); // the same for all logs
-    maybeEvict(log); // for the entries that it has replayed
+    maybeEvict(log); // Make space for the entries that recovery has replayed.
     log.awaitsElection = links.hasManyLogs && !log.core.peers().isEmpty();
     log.deadlineNanos = log.awaitsElection ? log.core.nextDeadlineNanos() : clock.getAsLong();
     timers.set(log);
@@ -143,12 +151,15 @@ public final class Scheduler {
     }
   }
 
-  /** Any thread. */
+  /** Begins to close all replicas; any thread. */
   public @Nullable ScheduledLog log(String storageId) {
     return byStorageId.get(storageId);
   }
 
-  /** Any thread. A heartbeat without news waits for this node's own next one. */
+  /**
+   * Queues a node-level heartbeat; any thread. If it has no news, the loop is not woken, and
+   * handles it with this node's next heartbeat.
+   */
   public void receive(NodeId from, NodeHeartbeat heartbeat) {
     links.receive(from, heartbeat, clock.getAsLong());
     if (!links.hasManyLogs || !heartbeat.tokens().isEmpty()) {
@@ -156,12 +167,12 @@ public final class Scheduler {
     }
   }
 
-  /** Any thread. */
+  /** Begins to close all replicas; any thread. */
   public void disconnected(NodeId peer) {
     byStorageId.values().forEach(log -> log.replica.disconnected(peer));
   }
 
-  /** Any thread. */
+  /** Begins to close all replicas; any thread. */
   public void beginClose() {
     isClosing = true;
     byStorageId.values().forEach(log -> log.replica.beginClose());
@@ -171,7 +182,7 @@ public final class Scheduler {
     return logs.stream().allMatch(log -> log.replica.isClosed());
   }
 
-  /** Runs one round. After an exception it has to be called again, after a pause. */
+  /** Runs one round. After an exception, the caller must retry after a backoff. */
   public void runRound() {
     long began = clock.getAsLong();
     links.takeArrivals();
@@ -241,7 +252,7 @@ public final class Scheduler {
         timers.set(log);
       }
     } catch (Throwable e) {
-      log.slot.enqueue(); // behind the others
+      log.slot.enqueue(); // Retry this log after the others.
       throw e;
     }
 
@@ -286,7 +297,7 @@ public final class Scheduler {
     }
   }
 
-  /** When {@link #runRound} has to be called although nothing happens. */
+  /** Returns when {@link #runRound} must next be called if no event arrives earlier. */
   public long nextDeadlineNanos() {
     return timers.nextNanos(
         links.isBeating() ? links.nextBeatNanos() : clock.getAsLong() + LONGEST_PAUSE_NANOS);

@@ -14,7 +14,7 @@ public final class Slot {
   /** Null until the replica is recovered. */
   volatile @Nullable ScheduledLog log;
 
-  /** Whether a round has found no replica here yet. Loop thread. */
+  /** Whether the slot was woken before its replica was added. Loop thread only. */
   boolean wasWokenEarly;
 
   Slot(Scheduler scheduler) {

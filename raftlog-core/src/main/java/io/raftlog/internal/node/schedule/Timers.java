@@ -8,7 +8,7 @@ import java.util.function.Consumer;
  * moved only when it fires too early. Owned by the loop thread.
  */
 final class Timers {
-  /** When a log's deadline is looked at. The number orders timers of the same time. */
+  /** The time at which a log's deadline is checked. {@code number} breaks ties. */
   record Timer(long nanos, long number, ScheduledLog log) implements Comparable<Timer> {
     @Override
     public int compareTo(Timer other) {
@@ -21,7 +21,7 @@ final class Timers {
   private final TreeSet<Timer> timers = new TreeSet<>();
   private long lastNumber;
 
-  /** Follows a change of the log's deadline. */
+  /** Updates the timer after the log's deadline has changed. */
   void set(ScheduledLog log) {
     if (log.timer == null || log.deadlineNanos - log.timer.nanos() < 0) {
       move(log);
@@ -30,7 +30,7 @@ final class Timers {
 
   private void move(ScheduledLog log) {
     Timer timer = new Timer(log.deadlineNanos, ++lastNumber, log);
-    timers.add(timer); // first: if memory runs out, the old timer stays
+    timers.add(timer); // Add first, so that the old timer stays if memory runs out.
     cancel(log);
     log.timer = timer;
   }

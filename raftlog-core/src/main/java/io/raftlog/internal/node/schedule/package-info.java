@@ -1,5 +1,5 @@
 /**
- * Decides which replicas of a node run: idle ones sleep, and leaders spread. Start with {@link
+ * Decides which replicas of a node run, suspends idle ones, and balances leaders. Start with {@link
  * io.raftlog.internal.node.schedule.Scheduler}. Deterministic.
  */
 @NullMarked
