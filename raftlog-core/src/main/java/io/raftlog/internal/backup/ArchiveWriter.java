@@ -28,7 +28,7 @@ final class ArchiveWriter {
   /** Never closes the stream. */
   ArchiveWriter(OutputStream out) {
     zip = new ZipOutputStream(new BufferedOutputStream(out, BackupWriter.BUFFER_BYTES));
-    zip.setLevel(Deflater.NO_COMPRESSION); // the processor belongs to the service
+    zip.setLevel(Deflater.NO_COMPRESSION); // Leave the CPU to the running application.
   }
 
   void add(String name, boolean created, @Nullable LogOptions options, Export export)
@@ -44,7 +44,7 @@ final class ArchiveWriter {
             options == null ? null : LogTemplate.ofBackup(options)));
   }
 
-  /** Writes the manifest, without which the bytes are no backup. */
+  /** Writes the manifest, without which the archive is not a valid backup. */
   ClusterBackup finish(String clusterId, List<String> omissions) throws IOException {
     Manifest manifest = new Manifest(clusterId, logs, omissions);
     zip.putNextEntry(new ZipEntry(ClusterArchive.MANIFEST));

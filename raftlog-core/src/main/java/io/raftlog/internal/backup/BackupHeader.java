@@ -3,7 +3,7 @@ package io.raftlog.internal.backup;
 import java.nio.ByteBuffer;
 
 /**
- * What a file has before its entries.
+ * The header of an exported log, which precedes its entries.
  *
  * @param commitIndex the last entry that is known to be committed
  * @param lastIndex the file's last entry

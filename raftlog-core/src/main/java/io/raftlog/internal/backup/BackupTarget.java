@@ -19,7 +19,10 @@ public interface BackupTarget {
     return of(path, partial -> {});
   }
 
-  /** {@code onPartial} gets the temporary name that the file has until it is complete. */
+  /**
+   * A file target. {@code onPartial} receives the temporary name that the file has until it is
+   * complete.
+   */
   static BackupTarget of(Path path, Consumer<Path> onPartial) {
     return content -> {
       try (BackupFile file = new BackupFile(path)) {

@@ -24,7 +24,7 @@ public final class ClusterArchive implements Closeable {
   static final String MANIFEST = "manifest";
   static final String LOG_SUFFIX = ".backup";
 
-  /** Several times the size with the most logs that a cluster can have. */
+  /** Several times the size of the manifest of a cluster with the maximum number of logs. */
   private static final int MAX_MANIFEST_BYTES = 16 << 20;
 
   final Manifest manifest;

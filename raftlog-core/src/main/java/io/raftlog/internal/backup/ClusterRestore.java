@@ -29,9 +29,10 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>Check that the storage has nothing but an earlier restore of this backup.
- *   <li>Put a mark in the place of the node's copy of the catalog. No node starts with that.
- *   <li>Import each log that is missing, a created one under its storage id.
- *   <li>Replace the mark by the list of the created logs.
+ *   <li>Replace the node's copy of the catalog with a marker, which prevents the node from
+ *       starting.
+ *   <li>Import each missing log. A log created at runtime is stored under its storage id.
+ *   <li>Replace the marker with the list of the logs created at runtime.
  * </ol>
  */
 public final class ClusterRestore {
@@ -44,7 +45,10 @@ public final class ClusterRestore {
   private final CatalogState catalog;
   private final Map<String, Opened> opened = new HashMap<>();
 
-  /** Part of each log's formation id, so that members with different backups form no log. */
+  /**
+   * Part of each log's formation id, so that members with different backups cannot bootstrap a log
+   * together.
+   */
   private final long origin;
 
   private ClusterRestore(NodeStorage storage, ClusterArchive archive) {
@@ -102,7 +106,8 @@ public final class ClusterRestore {
   }
 
   /**
-   * Takes and returns logs by their storage ids. Creates none, if the storage can list its logs.
+   * Returns the logs that are not restored yet, by storage id. Creates no log, if the storage can
+   * list its logs.
    */
   private Map<String, Manifest.Log> missing(Map<String, Manifest.Log> logs) {
     Map<String, Manifest.Log> missing = new LinkedHashMap<>(logs);
@@ -138,9 +143,10 @@ public final class ClusterRestore {
   }
 
   /**
-   * The failure otherwise: (1) the source is cut at its end, offset 7; (2) record 7 is appended and
-   * fails; (3) the letters' log is cut with that letter unsettled; (4) after the restore, a new
-   * record gets offset 7, and the consumer passes it to settle the letter.
+   * Removes the retention holds of unsettled dead-letter records. Otherwise a record could be lost:
+   * (1) the source log is backed up at its end, offset 7; (2) record 7 is appended and fails; (3)
+   * the dead-letter log is backed up with that record unsettled; (4) after the restore, a new
+   * record gets offset 7, and the consumer skips it to settle the dead-letter record.
    */
   private static void dropLetterHolds(ReplicatedTables tables) {
     PositionTable positions = tables.positions();

@@ -30,7 +30,10 @@ final class EarlierOffsets {
   /** The offset to store for each slice of the application's subscriptions. */
   private final Map<SubscriptionId, Long> offsets = new HashMap<>();
 
-  /** The earlier table. Its marks follow the later seeks, and are what the backup stores. */
+  /**
+   * A copy of the earlier table. Its {@code GroupMarks} are updated by later seeks, and are stored
+   * in the backup.
+   */
   private final PositionTable captured;
 
   EarlierOffsets(ReplicatedTables earlier) {

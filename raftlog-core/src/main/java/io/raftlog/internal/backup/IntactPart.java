@@ -51,7 +51,7 @@ record IntactPart(BackupHeader header, @Nullable String omission) {
             .formatted(whole.logId(), rewind.last().endOffset(), upToEnd(log, stored), why);
     ByteBuffer checkpoint = whole.checkpoint();
     if (lastIndex < stored.appliedIndex() && stored.marks().base().index() == 0) {
-      checkpoint = ByteBuffer.allocate(0); // the tables follow from the entries
+      checkpoint = ByteBuffer.allocate(0); // The import can rebuild the tables from the entries.
     } else if (lastIndex < stored.appliedIndex()) {
       checkpoint = rewind.checkpoint().encode();
       omission +=

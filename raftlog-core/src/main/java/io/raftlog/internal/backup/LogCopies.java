@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Reads the newest of the copies that stopped nodes have of one log (§5.4.1). Takes a damaged entry
- * from another copy that has the same term at that index (§5.3). Owned by one thread.
+ * Reads the newest of the copies of one log on several stopped nodes (§5.4.1). Replaces a corrupt
+ * entry from another copy that has the same term at that index (§5.3). Owned by one thread.
  */
 final class LogCopies {
   private static final int READ_BYTES = 1 << 20;
@@ -95,7 +95,8 @@ final class LogCopies {
           .filter(entry -> entry.index() <= lastIndex)
           .toList();
     } catch (StorageException | MalformedEntryException e) {
-      // The damage may be in a later entry of that read, so the newest copy is asked again.
+      // The corruption may be in a later entry of that read, so retry with a single entry, starting
+      // with the newest copy.
       for (Copy copy : copies) {
         try {
           if (copy.termAt(index) == newest.termAt(index)) {

@@ -29,13 +29,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores a file as a log that has committed entries, but is not formed. Entries keep their indexes,
- * which identify registrations and claims. Owned by one thread.
+ * Imports a file as a log that has committed entries, but is not bootstrapped. Entries keep their
+ * indexes, which identify registrations and claims. Owned by one thread.
  */
 public final class LogImport {
   private static final Logger LOG = LoggerFactory.getLogger(LogImport.class);
 
-  /** The entries of one write. One write is in progress while the next is read. */
+  /** The bytes of entries per write. One write is in progress while the next is read. */
   private static final int WRITE_BYTES = 4 << 20;
 
   private final BackupReader reader;
@@ -44,7 +44,7 @@ public final class LogImport {
   private final WriteWaiter waiter;
   private long writeId;
 
-  /** The storage is vacant, and reports to the waiter. */
+  /** Creates an import into an empty storage, which must report its writes to {@code waiter}. */
   LogImport(BackupReader reader, LogStorage storage, WriteWaiter waiter) {
     this.reader = reader;
     this.scan = reader.scan;
@@ -117,13 +117,13 @@ public final class LogImport {
   /**
    * Stores the file.
    *
-   * @param ofBackup the origin of the cluster's backup that has the file, or 0
+   * @param ofBackup the origin of the cluster backup that contains the file, or 0
    * @param adjust changes the tables, in the same way for every member
    */
   LogBackup run(long ofBackup, Consumer<ReplicatedTables> adjust) throws IOException {
     storage.write(new StorageWrite(++writeId, ImportState.incomplete(), 1, List.of(), null, 0));
     if (scan.nextIndex() == 1) {
-      reader.readEntry(); // becomes the base: see LogReplay
+      reader.readEntry(); // Entry 1 becomes the base; see LogReplay.
     }
     ShiftedStorage shifted = new ShiftedStorage(storage);
     shifted.jump(scan.replay.base().index(), scan.replay.base().endOffset());
@@ -136,7 +136,8 @@ public final class LogImport {
     Checkpoint end = scan.replay.finish();
     adjust.accept(end.tables());
     long ofFile = origin(backup.checksum()) ^ ofBackup;
-    // No older version can import such a file, so all members get the same origin.
+    // Mark a log with compressed entries. No older version can import such a file, so all members
+    // still compute the same origin.
     long origin = scan.replay.hasCompressed() ? HardState.markMayCompress(ofFile) : ofFile;
     ByteBuffer hardState =
         ImportState.complete(end, backup.lastTerm(), origin, scan.replay.usedLevel());
@@ -157,7 +158,7 @@ public final class LogImport {
     return entries;
   }
 
-  /** Replaces a membership of the old cluster, which a new follower would refuse, by a no-op. */
+  /** Replaces a membership of the old cluster, which a new follower would reject, by a no-op. */
   private static LogEntry withoutMembership(LogEntry entry) {
     EntryHeader old = entry.header();
     if (old.kind() != EntryKind.MEMBERSHIP) {

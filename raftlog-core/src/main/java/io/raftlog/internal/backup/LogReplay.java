@@ -36,7 +36,7 @@ final class LogReplay {
     marks = last.index() == 0 ? new SparseIndex() : from.marks();
   }
 
-  /** Takes the next entry, or throws {@link MalformedEntryException}. */
+  /** Adds the next entry, or throws {@link MalformedEntryException} if it is invalid. */
   void add(LogEntry entry) {
     EntryHeader header = entry.mustBe(last.index() + 1).header();
     if (header.firstOffset() != last.endOffset() || header.term() < lastTerm) {

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Format version 1, in {@link Fields}: "RAFTLOGM", u8 version, the cluster id, the logs, the
  * omissions, and the SHA-256 of all that. A log has its name, its file's checksum as text, u8
- * whether it was created, u8 whether options follow, and those as a {@link LogTemplate}.
+ * whether it was created at runtime, u8 whether options follow, and those as a {@link LogTemplate}.
  */
 record Manifest(String clusterId, List<Log> logs, List<String> omissions) {
   private static final long MAGIC = 0x524146544C4F474DL;
   private static final int VERSION = 1;
 
-  /** One log. A created one has options. */
+  /** One log. A log created at runtime always has options. */
   record Log(String name, String checksum, boolean created, @Nullable LogTemplate options) {
     private void write(DataOutputStream out) throws IOException {
       out.writeUTF(name);
@@ -100,7 +100,7 @@ record Manifest(String clusterId, List<Log> logs, List<String> omissions) {
     return HexFormat.of().formatHex(BackupWriter.newDigest().digest(fields()));
   }
 
-  /** The contents are in the order of {@link #logs}. */
+  /** Describes the backup. {@code contents} must be in the order of {@link #logs}. */
   ClusterBackup describe(List<LogBackup> contents) {
     return new ClusterBackup(
         clusterId,

@@ -61,7 +61,9 @@ public final class RunningBackup {
   private final Supplier<List<Source>> logs;
   private final Map<String, Cut> cuts = new TreeMap<>();
 
-  /** The holds of step 2. The key is no name, since a log may be deleted and created again. */
+  /**
+   * The holds of step 2. They are not keyed by name, since a log may be deleted and created again.
+   */
   private final Map<ExportHolds, HeldLog> captured = new HashMap<>();
 
   private RunningBackup(Supplier<CompletableFuture<?>> catalog, Supplier<List<Source>> logs) {
@@ -92,8 +94,8 @@ public final class RunningBackup {
   }
 
   private void cutAll() throws IOException {
-    // An emptied node learns from the builder's logs that there is a catalog. It shows that only at
-    // the end of the loop's round, so a second read must follow.
+    // A wiped node learns from the statically configured logs that there is a catalog. It publishes
+    // that only at the end of the loop's round, so a second read must follow.
     catchUp(logs.get());
     catchUp(logs.get());
     for (Source source : catchUpWithAll()) {
@@ -152,7 +154,10 @@ public final class RunningBackup {
         target);
   }
 
-  /** A log that was created after step 2 counts as empty at that time. */
+  /**
+   * Returns the cut's checkpoint with the committed offsets of step 2. A log that was created after
+   * step 2 counts as empty at that time.
+   */
   private Checkpoint withCapturedOffsets(Cut cut) throws IOException {
     HeldLog first = captured.get(cut.source().holds());
     Checkpoint earlier = first == null ? Checkpoint.empty() : Checkpoint.decode(first.checkpoint());

@@ -32,7 +32,7 @@ public final class StoppedBackup {
    * @param open is called at most once for each of the ids
    */
   public record Source(Set<String> storageIds, Function<String, LogStorage> open) {
-    /** The storage is open. */
+    /** Creates the source for an open storage. */
     public static Source of(NodeStorage storage) throws IOException {
       return new Source(
           storage
@@ -111,7 +111,7 @@ public final class StoppedBackup {
         .toList();
   }
 
-  /** Only a created log has options. */
+  /** Adds a log to the archive. {@code options} is null unless the log was created at runtime. */
   private void add(String name, String storageId, @Nullable LogOptions options) throws IOException {
     LogCopies copies;
     IntactPart part;

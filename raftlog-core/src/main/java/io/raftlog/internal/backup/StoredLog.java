@@ -30,7 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class StoredLog {
   private static final int READ_BYTES = 1 << 20;
 
-  /** Marks a builder's log whose name a created log has taken. */
+  /**
+   * The suffix for a statically configured log whose name is also used by a log created at runtime.
+   */
   private static final String HIDDEN = "@builder";
 
   private final String name;
@@ -41,7 +43,8 @@ public final class StoredLog {
    * The logs of a node.
    *
    * @param storageIds the storage's id for each name that users know, sorted by name
-   * @param problem why created logs are listed by their storage ids instead, or null
+   * @param problem why the logs created at runtime are listed by storage id instead of by name, or
+   *     null
    */
   public record Names(Map<String, String> storageIds, @Nullable String problem) {}
 
@@ -54,7 +57,10 @@ public final class StoredLog {
       long lastIndex,
       long lastTimestamp) {}
 
-  /** The name is one of {@link #names}. {@code progress} gets a line before each read. */
+  /**
+   * Creates a reader. {@code name} is one of {@link #names}, and {@code progress} receives a line
+   * before each read.
+   */
   public StoredLog(String name, LogStorage storage, Consumer<String> progress) {
     this.name = name;
     this.storage = storage;
@@ -96,9 +102,9 @@ public final class StoredLog {
   }
 
   /**
-   * Checks every retained entry, that each continues the one before, and the index of offsets.
+   * Checks every retained entry, the continuity of the entries, and the offset index.
    *
-   * @throws StorageException when the log is damaged or cannot be read
+   * @throws StorageException when the log is corrupt or cannot be read
    */
   public Extent verify() {
     try {

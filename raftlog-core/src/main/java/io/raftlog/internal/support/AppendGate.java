@@ -35,7 +35,7 @@ public final class AppendGate {
 
     int maxInFlightAppends();
 
-    /** The most bytes that may wait outside the log's own buffers. */
+    /** The maximum bytes that may wait outside the log's own buffers. */
     long maxWaitingBytes();
 
     /** Whether the log rejects records because a disk is full. */
@@ -71,7 +71,10 @@ public final class AppendGate {
   private long nextBarrier;
   private long waitingBytes;
 
-  /** The log's rejection of the first waiting call. New calls get it too, so the queue drains. */
+  /**
+   * The log's rejection of the first waiting call. New calls get the same rejection, so that the
+   * queue drains.
+   */
   private @Nullable BackpressureException backpressure;
 
   private @Nullable Runnable cancelTicks;
@@ -150,7 +153,8 @@ public final class AppendGate {
     } finally {
       lock.unlock();
     }
-    // The last barrier was removed after the caller had checked. The caller may hold a lock.
+    // The last barrier was removed after the caller checked the gate. Send from the callback
+    // thread, because the caller may hold a lock.
     callbacks.execute(() -> update(after -> {}));
     return null;
   }

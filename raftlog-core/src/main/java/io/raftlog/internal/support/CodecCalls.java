@@ -19,7 +19,10 @@ public final class CodecCalls {
     return call(codec::decode, bytes, failure);
   }
 
-  /** A stack overflow is the input's fault: it is cyclic, or nested too deeply. */
+  /**
+   * Calls a codec. A stack overflow is also converted, since it means that the input is cyclic or
+   * nested too deeply.
+   */
   private static <F, T> T call(
       Codec.Conversion<F, T> conversion, F from, Function<Throwable, RuntimeException> failure) {
     try {

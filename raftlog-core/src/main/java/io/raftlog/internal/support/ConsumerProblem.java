@@ -16,7 +16,8 @@ import java.util.OptionalLong;
  * prefixes. Other builds read them too, so they must not change.
  *
  * @param offset the record that an operator may skip; empty if a skip could lose a good record
- * @param isBlocking false if the work continues elsewhere, or at the latest after a dead letter
+ * @param isBlocking false if the work continues elsewhere, or will continue once the record goes to
+ *     the dead-letter log
  */
 public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocking) {
   public static final int MAX_CHARS = 400;
@@ -43,7 +44,9 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
           Map.entry(UNFIT, ProblemKind.INSTANCE),
           Map.entry(UNFIT_STANDBY, ProblemKind.INSTANCE));
 
-  /** A delay is no fault, so it hides no other problem. */
+  /**
+   * The notice for a configured delay. A delay is not a fault, so it never hides another problem.
+   */
   public static final ConsumerProblem DELAY =
       notice(DELAYED + " of the next record, as set with withDelay (delay in Spring)");
 
@@ -103,7 +106,10 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
     return notice(COUNT_CHANGE + "because it cannot change the slice count yet: " + cause);
   }
 
-  /** Any record of a batch may be the cause, so only a single record is offered for a skip. */
+  /**
+   * A hung handler. Any record of a batch may be the cause, so a skip is offered only if the batch
+   * has a single record.
+   */
   public static ConsumerProblem hung(long firstOffset, long lastOffset) {
     String text =
         HUNG
@@ -124,7 +130,10 @@ public record ConsumerProblem(String text, OptionalLong offset, boolean isBlocki
             + cause.getMessage());
   }
 
-  /** An unfit consumer blocks nothing once other consumers have its slices. */
+  /**
+   * A consumer that cannot process records on this instance. It blocks nothing once other consumers
+   * have its slices.
+   */
   public static ConsumerProblem unfit(String cause, boolean hasSlices) {
     return hasSlices ? of(UNFIT + cause) : notice(UNFIT_STANDBY + cause);
   }

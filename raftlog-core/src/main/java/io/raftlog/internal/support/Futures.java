@@ -7,7 +7,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Unwraps failures: a dependent stage wraps them in {@code CompletionException}, but callers shall
+ * Unwraps failures: a dependent stage wraps them in {@code CompletionException}, but callers should
  * get the failure itself.
  */
 public final class Futures {
@@ -18,7 +18,7 @@ public final class Futures {
     return unwrapped(stage, Runnable::run);
   }
 
-  /** The same, completed by a task of an executor. */
+  /** Like {@link #unwrapped(CompletableFuture)}, but completes the future on an executor. */
   public static <T> CompletableFuture<T> unwrapped(CompletableFuture<T> stage, Executor executor) {
     CompletableFuture<T> future = new CompletableFuture<>();
     forward(stage, future, executor);
@@ -40,7 +40,7 @@ public final class Futures {
             executor);
   }
 
-  /** Whether a call was refused at once because too much is in flight. */
+  /** Whether a call was rejected immediately because too much is in flight. */
   public static boolean isRefused(CompletableFuture<?> called) {
     Throwable failure = failureOf(called);
     return failure != null && cause(failure) instanceof BackpressureException;

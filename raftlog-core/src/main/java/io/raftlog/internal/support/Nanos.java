@@ -1,6 +1,6 @@
 package io.raftlog.internal.support;
 
-/** Compares readings of a steady clock, which may overflow between two of them. */
+/** Compares readings of a monotonic clock, which may overflow between two of them. */
 public final class Nanos {
   private Nanos() {}
 

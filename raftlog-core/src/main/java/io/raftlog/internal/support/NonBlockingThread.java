@@ -1,14 +1,14 @@
 package io.raftlog.internal.support;
 
 /**
- * A thread of a node that others wait for: the loop, and those on which futures complete. Code that
- * waits for a future on such a thread may wait for itself.
+ * A thread that must not block, because others wait for it: the event loop, and the threads that
+ * complete futures. Code that waits for a future on such a thread may deadlock.
  */
 public final class NonBlockingThread extends Thread {
   /** Set on a thread of the transport while it runs a round of the loop. */
   private static final ThreadLocal<Boolean> LENT = new ThreadLocal<>();
 
-  /** Makes a daemon thread. */
+  /** Creates a daemon thread. */
   public NonBlockingThread(Runnable task, String name) {
     super(task, name);
     setDaemon(true);
@@ -22,7 +22,7 @@ public final class NonBlockingThread extends Thread {
   /**
    * Checks that the calling thread may wait for a future.
    *
-   * @throws IllegalStateException when it is one of these
+   * @throws IllegalStateException if the calling thread must not block
    */
   public static void checkMayWait() {
     if (isCurrent()) {
@@ -32,12 +32,12 @@ public final class NonBlockingThread extends Thread {
     }
   }
 
-  /** Notes that the calling thread begins a round of the loop. */
+  /** Records that the calling thread begins a round of the loop. */
   public static void lend() {
     LENT.set(true);
   }
 
-  /** Notes that the calling thread has ended a round of the loop. */
+  /** Records that the calling thread has ended a round of the loop. */
   public static void takeBack() {
     LENT.set(false);
   }

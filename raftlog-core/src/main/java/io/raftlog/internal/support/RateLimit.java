@@ -10,23 +10,23 @@ public final class RateLimit {
   private final long intervalNanos;
   private final AtomicLong lastNanos;
 
-  /** The first action is due at once. */
+  /** Creates a limit whose first action is due immediately. */
   public RateLimit(long intervalNanos) {
     this(intervalNanos, NEVER);
   }
 
-  /** The first action is due one interval after the start. */
+  /** Creates a limit whose first action is due one interval after {@code startNanos}. */
   public RateLimit(long intervalNanos, long startNanos) {
     this.intervalNanos = intervalNanos;
     this.lastNanos = new AtomicLong(startNanos);
   }
 
-  /** The usual limit for a warning: the first at once, then one per 10 s. */
+  /** The usual limit for a warning: the first immediately, then one per 10 s. */
   public static RateLimit forWarnings() {
     return new RateLimit(TimeUnit.SECONDS.toNanos(10));
   }
 
-  /** True for one caller in an interval, which then begins anew. */
+  /** Returns true for at most one caller per interval, and then starts the next interval. */
   public boolean isDue(long nowNanos) {
     long last = lastNanos.get();
     return (last == NEVER || nowNanos - last >= intervalNanos)

@@ -1,6 +1,6 @@
 package io.raftlog.internal.support;
 
-/** Refuses the arguments of a client's call through its future. The call had no effect. */
+/** Rejects the arguments of a client's call through its future. The call had no effect. */
 public final class RefusedArgumentException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
 

@@ -13,7 +13,7 @@ public final class SerialTasks implements Executor {
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicInteger unfinished = new AtomicInteger();
 
-  /** Takes a task that never blocks. */
+  /** Runs or queues a task, which must not block. */
   @Override
   public void execute(Runnable task) {
     tasks.add(task);

@@ -14,7 +14,7 @@ public final class WriteWaiter implements StorageListener {
   private volatile @Nullable IOException failure;
   private final String advice;
 
-  /** Takes what the user should do after a failure. */
+  /** Creates a waiter. {@code advice} tells the user what to do after a failure. */
   public WriteWaiter(String advice) {
     this.advice = advice;
   }

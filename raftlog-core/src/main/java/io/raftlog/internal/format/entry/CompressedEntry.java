@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compresses and inflates records entries. A compressed entry has format version 2, of feature
+ * Compresses and decompresses records entries. A compressed entry has format version 2, of feature
  * level 8. Its header is that of {@link EntryLayout}, with the length and the CRC of the compressed
- * form, so damage is found without inflating.
+ * form, so corruption is found without decompressing.
  *
  * <pre>
  * 56  u32  length of the plain entry
@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
  *          one LZ4 block: the whole plain entry, with its own header and CRC
  * </pre>
  *
- * The outline has all that the tables need, so only a reader of records inflates. Any thread.
+ * The outline is a copy of the entry's runs without the record bodies. It has everything that the
+ * tables need, so only readers of records decompress an entry.
  */
 public final class CompressedEntry {
-  /** The longest plain entry that is compressed or inflated: 16 MiB, the largest batch. */
+  /** The longest plain entry that is compressed or decompressed: 16 MiB, the largest batch. */
   public static final int MAX_INFLATED_BYTES = 16 << 20;
 
   private static final int INFLATED_LENGTH = EntryLayout.HEADER_BYTES;
@@ -42,7 +43,7 @@ public final class CompressedEntry {
     if (header.length() > MAX_INFLATED_BYTES || blockAt >= maxBytes) {
       return null;
     }
-    // Room for the longest block, so that the compressor never comes near the array's end.
+    // Allocate for the worst case, so that the compressor never comes near the array's end.
     int mostBytes = Lz4.maxCompressedLength(header.length());
     ByteBuffer room = ByteBuffer.allocate(blockAt + mostBytes);
     int length = blockAt + Lz4.compress(plain, header.length(), room, blockAt);
@@ -51,7 +52,7 @@ public final class CompressedEntry {
     }
     room.position(INFLATED_LENGTH).putInt(header.length()).putInt(outlineBytes);
     putOutline(plain, room);
-    // A copy, since caches keep the whole array.
+    // Copy into an array of the exact size, since caches keep the whole array.
     ByteBuffer entry = ByteBuffer.allocate(length).put(0, room, 0, length);
     EntryLayout.putHeader(entry, header.withLength(length), EntryLayout.COMPRESSED_VERSION);
     return entry;
@@ -105,11 +106,13 @@ public final class CompressedEntry {
   }
 
   /**
-   * Inflates an entry into a new array, so no earlier bytes can show through.
+   * Decompresses an entry into a new array, so that a corrupt block cannot expose a reused array's
+   * old contents.
    *
    * @param entry from position 0 to its limit; its header has been checked
    * @return the plain entry, whose CRC has been checked
-   * @throws MalformedEntryException when the block is not the entry that header and outline state
+   * @throws MalformedEntryException when the block does not decompress to the entry that the header
+   *     and outline describe
    */
   public static ByteBuffer inflate(EntryHeader header, ByteBuffer entry) {
     int length = inflatedLength(header, entry);

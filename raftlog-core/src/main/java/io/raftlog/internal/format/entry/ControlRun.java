@@ -7,17 +7,15 @@ import java.util.stream.Stream;
 
 /**
  * A run that changes the state of a producer or of a durable subscription. The leader checks each
- * one against the tables before it enters the log, so a repeated one has no effect.
+ * one against the tables before it enters the log, so a retried run has no effect.
  */
 public sealed interface ControlRun {
-  /** In place of a confirmed offset: the log does not track the slice's external store. */
+  /**
+   * A special confirmed offset, which means that the log does not track the slice's external store.
+   */
   long UNTRACKED = -1;
 
-  /**
-   * The producer or subscription that the run is about.
-   *
-   * @return the producer or subscription
-   */
+  /** The producer or subscription that the run is about. */
   Subject subject();
 
   /**
@@ -37,9 +35,8 @@ public sealed interface ControlRun {
   RunKind kind();
 
   /**
-   * Registers a new writer as the only one of a producer, in place of the previous writer.
+   * Makes a new writer the only writer for a producer id, and fences the previous writer.
    *
-   * @param producer the producer
    * @param replaces the registration that it replaces, 0 for none
    * @param nonce a random number, not 0, by which the new writer recognises its registration; see
    *     also {@link ClientNonces}
@@ -60,7 +57,7 @@ public sealed interface ControlRun {
    * Removes a registered producer from the producer table, unless the producer has been used since
    * it was selected.
    *
-   * @param registration the registration that must still be in force, not 0
+   * @param registration the registration that must still be current, not 0
    * @param nextSequence the sequence that must still be the producer's next
    */
   record Eviction(ProducerId producer, long registration, long nextSequence) implements ControlRun {
@@ -76,8 +73,8 @@ public sealed interface ControlRun {
   }
 
   /**
-   * Gives registered producers precedence over plain ids in the producer table, from here on. Only
-   * a leader makes this run, once for each log.
+   * From this entry on, the producer table evicts unregistered producers before registered ones.
+   * Only a leader creates this run, once per log.
    */
   record Precedence() implements ControlRun {
     private static final ProducerId NAME = ProducerId.internal("precedence");
@@ -94,27 +91,30 @@ public sealed interface ControlRun {
   }
 
   /**
-   * Changes all slices of a subscription at once, and fences their owners. The seeks of a log
-   * replace each other like the claims of {@link SubscriptionId#SEEKS}, so a repeated one has no
-   * effect.
+   * Changes all slices of a subscription atomically, and fences their owners. Each seek of a log
+   * replaces the previous one, like a claim of {@link SubscriptionId#SEEKS}, so a retried seek has
+   * no effect.
    *
-   * @param replaces the generation of that subscription, 0 for none
+   * @param replaces the current generation of {@link SubscriptionId#SEEKS}, 0 for none
    * @param nonce a random number, not 0, by which the caller recognises its seek
    * @param group the subscription, as the application names it
    * @param slices the new count if the mode {@linkplain Mode#hasSlices has one}, else 0
    */
   record Seek(long replaces, long nonce, SubscriptionId group, Mode mode, int slices, long position)
       implements OfSubscription {
-    /** Bytes between the run's name and that of the group. */
+    /** The bytes between the run's name and the group's name. */
     static final int FIXED_BYTES = 1 + Short.BYTES + Long.BYTES;
 
     /** What happens to the slices. The code is stored and sent. */
     public enum Mode {
-      /** All get the position. */
+      /** Sets the committed offset of all slices. */
       MOVE(0),
-      /** Those at the position pass one record. */
+      /** Skips one record in the slices whose committed offset is the seek's position. */
       SKIP(1),
-      /** Their number changes, and all begin at the lowest position. A new group gets the run's. */
+      /**
+       * Changes the slice count. All new slices start at the lowest committed offset, or for a new
+       * group at the seek's position.
+       */
       SLICE(2),
       REMOVE(3),
       /** The leader assigns none of the group's slices. Fences no owner. Feature level 10. */
@@ -165,11 +165,7 @@ public sealed interface ControlRun {
 
   /** A control run about a subscription. */
   sealed interface OfSubscription extends ControlRun {
-    /**
-     * The subscription.
-     *
-     * @return its id
-     */
+    /** The subscription. */
     SubscriptionId subscription();
 
     @Override
@@ -182,7 +178,6 @@ public sealed interface ControlRun {
    * Makes a client the only owner of a subscription, in place of the previous owner. Creates the
    * subscription if there is none of that name.
    *
-   * @param subscription the subscription
    * @param replaces the generation that it replaces, 0 for none
    * @param nonce a random number, not 0, by which the new owner recognises its claim
    * @param position where a new subscription begins; ignored if the subscription exists
@@ -219,17 +214,17 @@ public sealed interface ControlRun {
   }
 
   /**
-   * Moves a subscription's position forward, and appends the records that its owner has made up to
-   * there. They are part of this run, so no batch can separate them from the position.
+   * An offset commit. It advances a subscription's committed offset, and may append result records
+   * that the owner produced up to that offset. The records are part of this run, so they enter the
+   * log atomically with the commit.
    *
-   * @param subscription the subscription
    * @param generation the owner's generation
    * @param position the offset of the first record that is not processed
    * @param count the number of records, 0 for none
    * @param records their encoded form, from index 0 to the limit; never changed
    * @param mayWait whether the commit may wait briefly to share an entry; not stored
-   * @param confirmed the offset that the external store has confirmed, at most the position; {@link
-   *     #UNTRACKED} to keep the stored value. A commit with records has none
+   * @param confirmed the offset that the external store has confirmed, at most {@code position};
+   *     {@link #UNTRACKED} to keep the stored value. A commit with records has none
    */
   record Position(
       SubscriptionId subscription,
@@ -242,12 +237,12 @@ public sealed interface ControlRun {
       implements OfSubscription {
     private static final ByteBuffer NO_RECORDS = ByteBuffer.allocate(0);
 
-    /** A position without records. */
+    /** Creates a commit without result records. */
     public Position(SubscriptionId subscription, long generation, long position) {
       this(subscription, generation, position, 0, NO_RECORDS);
     }
 
-    /** A position that is appended immediately. */
+    /** Creates a commit that is appended without delay. */
     public Position(
         SubscriptionId subscription,
         long generation,
@@ -267,7 +262,7 @@ public sealed interface ControlRun {
       return new Position(subscription, generation, position, count, records, mayWait, offset);
     }
 
-    /** This position with a copy of the records of several calls. */
+    /** Returns this commit with a copy of the result records of several calls. */
     public Position with(List<RecordBodies> results) {
       long bytes = results.stream().mapToLong(RecordBodies::encodedBytes).sum();
       ByteBuffer encoded = ByteBuffer.allocate(Math.toIntExact(bytes));
@@ -293,7 +288,6 @@ public sealed interface ControlRun {
   /**
    * Removes a subscription.
    *
-   * @param subscription the subscription
    * @param generation the owner's generation
    */
   record Removal(SubscriptionId subscription, long generation) implements OfSubscription {

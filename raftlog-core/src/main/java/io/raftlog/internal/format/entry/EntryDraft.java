@@ -8,7 +8,7 @@ import java.util.Arrays;
  * producer share a run. Owned by the thread that fills it; not thread-safe.
  */
 public final class EntryDraft {
-  /** The smallest array that is made for a draft, in bytes; it grows as needed. */
+  /** The minimum size of a draft's array, in bytes; the array grows as needed. */
   public static final int SMALLEST_ROOM_BYTES = 1024;
 
   private byte[] bytes;
@@ -45,7 +45,7 @@ public final class EntryDraft {
   }
 
   /**
-   * The most bytes of an entry that one append takes.
+   * The maximum bytes that one append adds to an entry.
    *
    * @param producer the producer that appends
    * @param records the records
@@ -74,11 +74,7 @@ public final class EntryDraft {
     return recordsFrom;
   }
 
-  /**
-   * Adds a control run.
-   *
-   * @param run the run
-   */
+  /** Adds a control run. */
   public void append(ControlRun run) {
     reserve(run.encodedBytes());
     ProducerId name = run.subject().name();
@@ -222,11 +218,7 @@ public final class EntryDraft {
     return buffer.position();
   }
 
-  /**
-   * The number of records so far.
-   *
-   * @return the count
-   */
+  /** The number of records so far. */
   public int recordCount() {
     return recordCount;
   }

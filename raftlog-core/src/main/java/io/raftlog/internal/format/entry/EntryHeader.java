@@ -7,7 +7,7 @@ package io.raftlog.internal.format.entry;
  * @param length bytes of the whole entry, header included
  * @param recordCount how many records the body holds
  * @param index the entry's index, from 1
- * @param term the term in which a leader made it
+ * @param term the term in which a leader created the entry
  * @param firstOffset the offset of the first record; for a control entry, the offset of the next
  *     record in the log
  * @param timestamp wall clock, milliseconds since 1970

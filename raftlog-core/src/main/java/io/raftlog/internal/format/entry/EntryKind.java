@@ -9,7 +9,7 @@ public enum EntryKind {
    * terms (§5.4.2).
    */
   NO_OP(2),
-  /** The log's voters and settings; the first such entry forms the log. */
+  /** The log's voters and settings; the first such entry bootstraps the log. */
   MEMBERSHIP(3),
   /** Where the log begins, and its retention: a {@link TrimState}. */
   TRIM(4);

@@ -3,11 +3,11 @@ package io.raftlog.internal.format.entry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the Raft algorithm knows of an entry.
+ * The metadata that the Raft algorithm keeps for an entry.
  *
  * @param index the entry's index
- * @param term the term in which a leader made it
- * @param bytes the whole entry's length; of a compressed entry, that of its plain form
+ * @param term the term in which a leader created the entry
+ * @param bytes the entry's uncompressed length, including its header
  * @param membership the membership in a membership entry, else null
  */
 public record Extent(long index, long term, int bytes, @Nullable Membership membership) {
@@ -16,7 +16,6 @@ public record Extent(long index, long term, int bytes, @Nullable Membership memb
    *
    * @param header the entry's checked header
    * @param entry holds the entry from its position on; the position is not changed
-   * @return the extent
    * @throws MalformedEntryException when a membership, or a length in a compressed entry, is
    *     malformed
    */

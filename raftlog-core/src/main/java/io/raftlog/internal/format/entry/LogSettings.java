@@ -3,8 +3,8 @@ package io.raftlog.internal.format.entry;
 import java.nio.ByteBuffer;
 
 /**
- * The limits of the producer table. All replicas of a log must have the same, so that they forget
- * the same producers. The limits are agreed on when the log is formed.
+ * The limits of the producer table. All replicas of a log must use the same limits, so that they
+ * evict the same producers. The limits are fixed when the log is bootstrapped.
  *
  * @param maxProducers how many producers are remembered
  * @param producerExpiryNanos how much log time without an append makes a producer expire
@@ -37,7 +37,6 @@ public record LogSettings(int maxProducers, long producerExpiryNanos) {
    * Reads the encoded form from the buffer's position.
    *
    * @param from the buffer to read from
-   * @return the settings
    * @throws MalformedEntryException when a value is out of range
    */
   public static LogSettings decode(ByteBuffer from) {

@@ -5,7 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Reads the LZ4 block format. The JVM checks every access, since a block may be damaged. The
+ * Reads the LZ4 block format. The JVM checks every access, since a block may be corrupt. The
  * checked decompressor of lz4-java copies single bytes, and would halve the speed of a reader. Any
  * thread.
  *
@@ -39,7 +39,7 @@ final class Lz4Decompressor {
   private Lz4Decompressor() {}
 
   /**
-   * Inflates the block between two positions.
+   * Decompresses the block between two positions.
    *
    * @return whether it is a block of exactly the length of {@code plain}
    */

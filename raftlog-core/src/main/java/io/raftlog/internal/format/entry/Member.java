@@ -4,7 +4,7 @@ import io.raftlog.NodeId;
 import java.util.UUID;
 
 /**
- * A voter: a node in one of its incarnations. The same node id with an emptied disk is another
+ * A voter: a node in one of its incarnations. The same node id with a wiped disk is another
  * incarnation, which is not this member.
  *
  * @param node the node's id

@@ -15,17 +15,19 @@ import java.util.UUID;
  * @param voters the voters, or during a change the new voters; sorted by node id
  * @param outgoing during a change the old voters, else empty
  * @param settings the limits of the producer table
- * @param planVersion the version of the cluster's plan that these voters carry out; 0 in a cluster
- *     that has none
+ * @param planVersion the version of the cluster's membership plan that these voters implement; 0 if
+ *     the cluster has no plan
  */
 public record Membership(
     List<Member> voters, List<Member> outgoing, LogSettings settings, long planVersion) {
-  /** Most voters of a log; more would make every write slower and nothing safer. */
+  /**
+   * The maximum number of voters of a log; more would make every write slower and nothing safer.
+   */
   public static final int MAX_VOTERS = 31;
 
   /**
    * Set in the encoded number of outgoing voters if a plan version follows them. Older versions
-   * refuse it.
+   * reject it.
    */
   private static final int HAS_PLAN = 0x4000;
 
@@ -44,7 +46,10 @@ public record Membership(
     }
   }
 
-  /** Gives each voter's number, of which {@link #quorumMatch} finds what a quorum has reached. */
+  /**
+   * Supplies a value for each voter, from which {@link #quorumMatch} computes what a quorum has
+   * reached.
+   */
   @FunctionalInterface
   public interface Match {
     /**
@@ -102,7 +107,7 @@ public record Membership(
   }
 
   /**
-   * Whether this very incarnation votes, in either set.
+   * Whether exactly this incarnation votes, in either set.
    *
    * @param member a node's incarnation
    * @return whether it votes
@@ -123,7 +128,7 @@ public record Membership(
   }
 
   /**
-   * Whether a change is under way.
+   * Whether a change is in progress.
    *
    * @return whether there are two sets of voters
    */
@@ -134,7 +139,7 @@ public record Membership(
   /**
    * Begins the change that lets a node vote under its new incarnation.
    *
-   * @param node the node whose storage was emptied
+   * @param node the node whose disk was wiped
    * @param incarnation its new incarnation
    * @return the joint membership
    */
@@ -207,7 +212,6 @@ public record Membership(
    * Reads the encoded form from the buffer's position.
    *
    * @param from the buffer to read from
-   * @return the membership
    * @throws MalformedEntryException when the bytes are not a membership
    */
   public static Membership decode(ByteBuffer from) {

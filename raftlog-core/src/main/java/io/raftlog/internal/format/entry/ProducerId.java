@@ -11,7 +11,10 @@ public final class ProducerId implements Subject {
   /** Equal to no producer's id. */
   static final ProducerId NONE = new ProducerId(new byte[0]);
 
-  /** The first byte of raftlog's own ids. UTF-8 never has it, so no application can use them. */
+  /**
+   * The first byte of raftlog's internal ids. It never occurs in UTF-8, so no application id can
+   * collide with them.
+   */
   private static final byte INTERNAL = (byte) 0xff;
 
   private final byte[] utf8;
@@ -42,7 +45,7 @@ public final class ProducerId implements Subject {
     return new ProducerId(utf8);
   }
 
-  /** An id of raftlog's own. Readers do not see its records. */
+  /** Creates an internal id. Readers do not see its records. */
   public static ProducerId internal(String name) {
     byte[] bytes = encode(" " + name);
     bytes[0] = INTERNAL;
@@ -53,7 +56,7 @@ public final class ProducerId implements Subject {
     return utf8.length > 0 && utf8[0] == INTERNAL;
   }
 
-  /** Encodes a name. Refuses invalid Unicode, since two such names could become the same bytes. */
+  /** Encodes a name. Rejects invalid Unicode, since two such names could become the same bytes. */
   private static byte[] encode(String name) {
     for (int i = 0; i < name.length(); i += Character.charCount(name.codePointAt(i))) {
       if (Character.getType(name.codePointAt(i))

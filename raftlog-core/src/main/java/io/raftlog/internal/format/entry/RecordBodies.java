@@ -15,7 +15,10 @@ import java.util.zip.CRC32C;
  * instance must not change the arrays while the instance is in use.
  */
 public final class RecordBodies {
-  /** Names the header with a command's request id, which also sets the limits of their table. */
+  /**
+   * The name of the header that carries a command's request id and the limits of the request-id
+   * table.
+   */
   public static final String REQUEST_HEADER = "raftlog.request";
 
   /** Never changed. */
@@ -85,11 +88,7 @@ public final class RecordBodies {
     return new RecordBodies(bodies, structured);
   }
 
-  /**
-   * The number of records.
-   *
-   * @return the count
-   */
+  /** The number of records. */
   public int count() {
     return crcs.length;
   }
@@ -147,7 +146,7 @@ public final class RecordBodies {
    *
    * @param maySend whether a client may send a header of this name
    * @throws MalformedEntryException when the bytes are not intact records
-   * @throws IllegalArgumentException when a header is refused
+   * @throws IllegalArgumentException when a header is rejected
    */
   public static RecordBodies parse(ByteBuffer encoded, Predicate<String> maySend) {
     int end = encoded.limit();

@@ -6,9 +6,10 @@ import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 
 /**
- * A retention as it is stored and sent: the age in nanoseconds, the least bytes, and the held
- * bytes. From feature level 6 on, the complement of a ceiling precedes them, if there is one. That
- * number is negative, so an older version refuses it as an age, and cannot overlook the ceiling.
+ * Encodes a retention as it is stored and sent: the age in nanoseconds, {@code minBytes} and {@code
+ * heldBytes}. From feature level 6 on, the bitwise complement of {@code maxBytes} precedes them, if
+ * it is set. That number is negative, so an older version rejects it as an age, and cannot overlook
+ * the limit.
  */
 public final class RetentionCodec {
   private RetentionCodec() {}
@@ -21,7 +22,7 @@ public final class RetentionCodec {
         : kept;
   }
 
-  /** Takes three or four numbers. Throws {@link IllegalArgumentException} if they are invalid. */
+  /** Decodes three or four numbers. Throws {@link IllegalArgumentException} if they are invalid. */
   public static Retention decode(LongSupplier numbers) {
     long first = numbers.getAsLong();
     boolean hasMaxBytes = first < 0;

@@ -320,7 +320,7 @@ public final class RunCursor {
     }
   }
 
-  /** The bytes before the records; all of a run that has none. */
+  /** The bytes of this run before its records, or its whole length if it has no records. */
   private int keptBytes() {
     return (count == 0 ? runEnd : recordsFrom) - runAt;
   }

@@ -63,7 +63,7 @@ public record StructuredBody(@Nullable ByteBuffer key, List<Header> headers, Byt
   }
 
   /**
-   * Throws for the bytes that {@link #decode} refuses, but creates no objects; the position moves.
+   * Throws for the bytes that {@link #decode} rejects, but creates no objects; the position moves.
    */
   static void check(ByteBuffer body) {
     int keyLength = length(body, Integer.BYTES);

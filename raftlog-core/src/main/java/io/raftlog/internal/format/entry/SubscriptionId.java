@@ -1,28 +1,32 @@
 package io.raftlog.internal.format.entry;
 
 /**
- * A durable subscription's name. A subscription that is shared by key, a group, has one position
- * for each slice. Slice 3 of 16 of "mails" has the internal name {@code 16/3/mails}. The only slice
- * of a group is the plain subscription.
+ * A durable subscription's name. A consumer group has one subscription, with its own committed
+ * offset, for each slice. Slice 3 of 16 of "mails" has the internal name {@code 16/3/mails}. A
+ * group with a single slice uses the plain name.
  *
  * @param name the name in its stored form; the rules for producer ids apply
  */
 public record SubscriptionId(ProducerId name) implements Subject {
   /**
-   * Exists once the log has a state machine. Its position is the newest snapshot's offset, or 0.
+   * Exists once the log has a state machine. Its committed offset is the newest snapshot's offset,
+   * or 0.
    */
   public static final SubscriptionId SNAPSHOT = new SubscriptionId(ProducerId.internal("snapshot"));
 
-  /** Its position tells how far a state machine has applied commands, and holds back no trim. */
+  /**
+   * Its committed offset records how far a state machine has applied commands. It does not block
+   * trimming.
+   */
   public static final SubscriptionId APPLIED = new SubscriptionId(ProducerId.internal("applied"));
 
-  /** Exists once the log has a run of {@link RunKind#RESULTS}. It keeps no records from a trim. */
+  /** Exists once the log has a run of {@link RunKind#RESULTS}. It does not block trimming. */
   public static final SubscriptionId RESULTS = new SubscriptionId(ProducerId.internal("results"));
 
-  /** Exists once the log has a run of {@link RunKind#SEEK}. It keeps no records from a trim. */
+  /** Exists once the log has a run of {@link RunKind#SEEK}. It does not block trimming. */
   public static final SubscriptionId SEEKS = new SubscriptionId(ProducerId.internal("seeks"));
 
-  /** Most slices of a group. */
+  /** The maximum number of slices of a group. */
   public static final int MAX_SLICES = 256;
 
   /** The longest name of a group with several slices, in bytes of UTF-8. */
@@ -40,7 +44,7 @@ public record SubscriptionId(ProducerId name) implements Subject {
     return new SubscriptionId(ProducerId.of(name));
   }
 
-  /** Whether a group of this name can have so many slices. */
+  /** Whether a group with this name can have the given number of slices. */
   public boolean canHave(int slices) {
     return slices == 1 || (slices > 1 && slices <= MAX_SLICES && name.length() <= MAX_GROUP_BYTES);
   }

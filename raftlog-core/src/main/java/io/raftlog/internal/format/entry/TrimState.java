@@ -6,19 +6,19 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of a trim entry; the newest one is in force. Big-endian: u64 start offset, u64 revision,
- * u8 whether there is a retention, and its numbers of 64 bits each ({@link RetentionCodec}), or
- * three zeros.
+ * The body of a trim entry; the newest one applies. Big-endian: u64 start offset, u64 revision, u8
+ * whether there is a retention, and its numbers of 64 bits each ({@link RetentionCodec}), or three
+ * zeros.
  *
  * @param startOffset the first record that is retained
  * @param revision 0 before the log's first trim entry, 1 from then on, and one more for each change
  *     of the retention
- * @param retention null while that of the leader's options counts
+ * @param retention the retention stored in the log; null if the leader's options apply
  */
 public record TrimState(long startOffset, long revision, @Nullable Retention retention) {
   public static final TrimState NONE = new TrimState(0, 0, null);
 
-  /** Length of the encoded form without a ceiling. */
+  /** The length of the encoded form if the retention has no maximum size. */
   private static final int BYTES = 5 * Long.BYTES + 1;
 
   /** Whether the log has a trim entry, so that all of its members must be able to trim. */
@@ -26,7 +26,7 @@ public record TrimState(long startOffset, long revision, @Nullable Retention ret
     return revision > 0;
   }
 
-  /** The same with a start that is not before an offset. */
+  /** Returns this state with its start offset raised to at least {@code offset}. */
   public TrimState startingAt(long offset) {
     return new TrimState(Math.max(startOffset, offset), Math.max(1, revision), retention);
   }
@@ -39,7 +39,7 @@ public record TrimState(long startOffset, long revision, @Nullable Retention ret
     return retention == null ? ofOptions : retention;
   }
 
-  /** Whether the stored retention has a ceiling, which takes feature level 6. */
+  /** Whether the stored retention has a maximum size, which needs feature level 6. */
   public boolean hasCeiling() {
     return retention != null && retention.hasMaxBytes();
   }

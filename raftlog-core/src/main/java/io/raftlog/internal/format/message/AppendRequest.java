@@ -12,11 +12,11 @@ import java.util.List;
  * @param prevIndex the index before the first entry
  * @param prevTerm the term of the leader's entry at prevIndex
  * @param commitIndex the leader's commit index
- * @param isDeferrable whether the leader can wait for the response; only for a heartbeat without
- *     news
+ * @param isDeferrable whether the response may be delayed; true only for a heartbeat without new
+ *     information
  * @param acknowledgedIndex the last index that the receiver, in the addressed incarnation, has
  *     acknowledged to this leader in this term; 0 for none, and from versions that do not send it
- * @param isPlanned whether the log's members follow the cluster's catalog
+ * @param isPlanned whether the cluster's catalog controls the log's members
  * @param entries the entries, contiguous from prevIndex + 1; their bytes travel in the frame's
  *     body, so this is empty while a message is encoded
  */

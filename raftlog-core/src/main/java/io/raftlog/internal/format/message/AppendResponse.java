@@ -9,13 +9,14 @@ package io.raftlog.internal.format.message;
  * @param matchIndex on success, the last index up to which the sender's log matches the leader's
  *     and is durable
  * @param rejectedIndex on failure the request's prevIndex, else 0
- * @param conflictIndex on failure prevIndex, or the sender's last index if that is before
+ * @param conflictIndex on failure, the lower of prevIndex and the sender's last index
  * @param conflictTerm on failure the term of the sender's entry at conflictIndex; 0 for none
- * @param conflictFirstIndex on failure the first index that the sender has of conflictTerm
+ * @param conflictFirstIndex on failure, the sender's first index with conflictTerm
  * @param wantsCommit whether an append or a read on the sender's node waits for a commit, so that
- *     the leader should report commits at once
- * @param isDeferrable whether it answers a deferrable request and has no news either
- * @param isReluctant on success, whether the sender leads only if it must
+ *     the leader should report commits immediately
+ * @param isDeferrable whether this responds to a deferrable request, and has no new information
+ *     either
+ * @param isReluctant on success, whether the sender should lead only when no other node can
  */
 public record AppendResponse(
     long term,
@@ -57,7 +58,10 @@ public record AppendResponse(
         false);
   }
 
-  /** The sender has the leader's log up to an index, durably. */
+  /**
+   * Creates a successful response: the sender has durably stored the leader's log up to {@code
+   * index}.
+   */
   public static AppendResponse matched(
       long term,
       long requestId,
@@ -69,7 +73,10 @@ public record AppendResponse(
         term, requestId, true, index, 0, 0, 0, 0, wantsCommit, isIdle && !wantsCommit, isReluctant);
   }
 
-  /** The sender lacks the entry before those of a request of its own term. */
+  /**
+   * Creates a rejection of a request of the current term, because the entry at its prevIndex does
+   * not match.
+   */
   public static AppendResponse conflict(
       AppendRequest to, long index, long term, long first, boolean wantsCommit) {
     return new AppendResponse(
@@ -85,7 +92,7 @@ public record AppendResponse(
         false);
   }
 
-  /** The sender is in a later term than the request. */
+  /** Creates a rejection of a request from an earlier term. */
   public static AppendResponse newerTerm(long term, boolean wantsCommit) {
     return new AppendResponse(term, 0, false, 0, 0, 0, 0, 0, wantsCommit, false);
   }

@@ -4,13 +4,13 @@ import io.raftlog.NodeId;
 import java.util.UUID;
 
 /**
- * A message with its sender and receiver. The receiver checks the formation and the incarnations
- * before any term. Nodes of another formation are ignored. A node whose storage was emptied must
- * not vote or count until it is re-admitted.
+ * A message with its sender and receiver. The receiver checks the formation id and the incarnations
+ * before it looks at any term. It ignores nodes with a different formation id. A node whose disk
+ * was wiped must not vote or count towards a quorum until it is readmitted.
  *
  * @param from the sender
  * @param to the receiver
- * @param formation the formation that the sender belongs to, see {@link #isFormed(UUID)}
+ * @param formation the formation id of the sender's log; see {@link #isFormed(UUID)}
  * @param fromIncarnation the sender's incarnation
  * @param toIncarnation the receiver's incarnation. In a response to a vote or pre-vote request, it
  *     is the one that sent the request. In an append request, it is the one that the leader last
@@ -30,14 +30,14 @@ public record Envelope(
     RaftMessage message,
     int featureLevel,
     DiskReport disks) {
-  /** The formation of a node whose storage is empty. */
+  /** The formation id of a replica whose storage is empty. */
   public static final UUID UNFORMED = new UUID(0, 0);
 
   /** Stands for an incarnation that is not known. */
   public static final UUID NO_INCARNATION = new UUID(0, 0);
 
   /**
-   * An envelope without a feature level and a disk report, which are set when the message leaves.
+   * An envelope without a feature level and a disk report, which are set when the message is sent.
    */
   public Envelope(
       NodeId from,
@@ -62,8 +62,8 @@ public record Envelope(
   }
 
   /**
-   * Whether the id is that of a formed log. Until then its lower half is 0. Its upper half is then
-   * the origin of an imported log, which identifies the file, and otherwise 0 too.
+   * Whether a formation id belongs to a bootstrapped log. Before bootstrap, the lower half is 0.
+   * The upper half is also 0, except in an imported log, where it identifies the imported file.
    */
   public static boolean isFormed(UUID formation) {
     return formation.getLeastSignificantBits() != 0;

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * Asks whether the receiver would vote for the sender (thesis §9.6); changes nothing.
  *
- * @param term the term that the sender would stand in, one more than its own
+ * @param term the term in which the sender would be a candidate, one more than its own
  * @param lastIndex the index of the sender's last entry
  * @param lastTerm the term of the sender's last entry
  * @param members from a node whose storage is empty, the members that it was configured with,

@@ -7,7 +7,7 @@ import io.raftlog.internal.format.entry.TrimState;
  * finds the result in the log.
  *
  * @param term the leader's term
- * @param wanted the least start offset; or a retention, with the revision that it replaces
+ * @param wanted the minimum start offset, or a new retention with the revision that it replaces
  */
 public record TrimRequest(long term, TrimState wanted) implements RaftMessage {
   @Override

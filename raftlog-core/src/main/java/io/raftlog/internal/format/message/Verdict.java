@@ -24,9 +24,7 @@ public record Verdict(
   public enum Kind {
     /** In the leader's log, committed or not, perhaps with another payload. */
     DUPLICATE,
-    /**
-     * Not the producer's next sequence, or a list that has the next sequence but begins before it.
-     */
+    /** The append skips a sequence, or only its first records are already in the log. */
     GAP,
     /**
      * The producer or its registration is not known, and this is not the first append of a new

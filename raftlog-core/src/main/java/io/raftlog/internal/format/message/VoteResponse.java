@@ -1,7 +1,7 @@
 package io.raftlog.internal.format.message;
 
 /**
- * Answers a vote request; leaves the sender only when its term and vote are durable.
+ * Answers a vote request. It is sent only once the sender's term and vote are durable.
  *
  * @param term the sender's term
  * @param granted whether it voted for the candidate in this term

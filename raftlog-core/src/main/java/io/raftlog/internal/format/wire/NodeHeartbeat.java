@@ -10,13 +10,13 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * One heartbeat from a node to another, for all logs. It states a set of tokens, each a hash of a
- * fact about one log.
+ * A node-level heartbeat from one node to another, for all logs. It carries a set of tokens, each a
+ * hash of the state of one log.
  *
  * @param digest the exclusive or of the sender's tokens
  * @param knownDigest the digest of the receiver's tokens that the sender holds
  * @param wantsAnswer whether the receiver should send heartbeats even if it has few logs
- * @param takesLeaders whether leadership may be spread to the sender
+ * @param takesLeaders whether leader balancing may move leaderships to the sender
  * @param isDeaf whether the sender has received no recent heartbeat from the receiver
  * @param reach the number of peers that the sender exchanges heartbeats with in both directions; 0
  *     if the sender should not lead, or runs an older version
@@ -34,7 +34,7 @@ public record NodeHeartbeat(
     OptionalLong stampNanos,
     OptionalLong echoNanos,
     Set<Long> tokens) {
-  /** The most tokens of one heartbeat: 2 MiB of them. */
+  /** The maximum number of tokens in one heartbeat, which is 2 MiB. */
   public static final int MAX_TOKENS = 1 << 18;
 
   private static final byte MARK = 0;

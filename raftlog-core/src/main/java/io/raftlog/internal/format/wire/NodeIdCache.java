@@ -31,8 +31,8 @@ final class NodeIdCache {
     try {
       id = new NodeId(value);
     } catch (IllegalArgumentException e) {
-      // Neither the message nor a cause has the value: the message is logged, and the value is
-      // foreign.
+      // Leave the value out of the message and the cause, because the message is logged and the
+      // value is untrusted.
       throw new MalformedFrameException(
           field + " with " + value.length() + " characters is not a node id");
     }

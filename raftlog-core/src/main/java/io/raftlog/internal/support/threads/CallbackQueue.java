@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Completes a node's futures on its own thread, in order, one at a time. A callback that blocks
- * there, as with {@code join()}, may wait for a future that is completed behind it. So when a
- * callback has blocked for some seconds and others wait, another thread takes over the queue. The
- * blocked thread ends with its callback. Any thread.
+ * Completes a node's futures on a dedicated thread, in order, one at a time. A callback that blocks
+ * there, as with {@code join()}, may be waiting for a future that is queued behind it. So when a
+ * callback has blocked for some seconds while others wait, a new thread takes over the queue. The
+ * blocked thread exits when its callback returns. Any thread.
  */
 public final class CallbackQueue implements Callbacks {
   private static final Logger LOG = LoggerFactory.getLogger(CallbackQueue.class);
@@ -29,13 +29,18 @@ public final class CallbackQueue implements Callbacks {
   /** How long a callback may block while others wait. */
   static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** The same while the node closes, which waits for callbacks. */
+  /** The shorter limit while the node is closing, since the close waits for callbacks. */
   private static final long CLOSING_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The same while another callback blocks: most likely all wait for the same outcome. */
+  /**
+   * The limit while another callback is already blocked, since they probably all wait for the same
+   * outcome.
+   */
   private static final long NEXT_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** Most callbacks that may block at the same time, with a thread each. */
+  /**
+   * The maximum number of callbacks that may be blocked at the same time, each on its own thread.
+   */
   static final int MAX_BLOCKED = 256;
 
   private final NodeId node;
@@ -46,7 +51,7 @@ public final class CallbackQueue implements Callbacks {
   private final RateLimit warnings = RateLimit.forWarnings();
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** The batch that the thread with the queue is running; null when it has nothing to do. */
+  /** The batch that the queue's current thread is running; null when it is idle. */
   private volatile @Nullable Batch running;
 
   private volatile boolean closing;
@@ -62,7 +67,7 @@ public final class CallbackQueue implements Callbacks {
   private long seenSinceNanos;
 
   /**
-   * Makes a queue without a thread.
+   * Creates a queue, which starts its thread on first use.
    *
    * @param onEnd runs when the queue has been closed and no callback is running any more
    */
@@ -124,7 +129,7 @@ public final class CallbackQueue implements Callbacks {
   }
 
   /**
-   * Runs all waiting batches. A call of this is submitted with each batch, so that none is left.
+   * Runs all waiting batches. This method is submitted once for each batch, so that none is missed.
    */
   private void runWaiting() {
     for (Batch next = waiting.poll(); next != null; next = waiting.poll()) {
@@ -156,7 +161,7 @@ public final class CallbackQueue implements Callbacks {
     if (batch == null) {
       seen = null;
       if (!waiting.isEmpty()) {
-        submitTurn(); // no thread could be started for it before
+        submitTurn(); // An earlier attempt could not start a thread.
       }
       return;
     }
@@ -181,10 +186,10 @@ public final class CallbackQueue implements Callbacks {
   }
 
   /**
-   * Lets another thread run the rest of a batch, if its callback waits. A callback that computes,
-   * or waits for a socket, keeps the queue: it ends without the others, and callbacks may rely on
-   * running one at a time. While the node closes, it loses the queue too, since no future may be
-   * left.
+   * Lets another thread run the rest of a batch if the current callback is waiting. A callback that
+   * computes or waits for a socket keeps the queue, because it will finish without the other
+   * callbacks, which may rely on running one at a time. While the node is closing, it loses the
+   * queue too, since every future must complete.
    */
   private void takeOver(Batch batch, int begun) {
     Thread thread = batch.thread;
@@ -228,8 +233,8 @@ public final class CallbackQueue implements Callbacks {
   }
 
   /**
-   * Sizes the pool: one thread for the queue, and one for each blocked callback. A thread too many
-   * ends at once.
+   * Sizes the pool: one thread for the queue, and one for each blocked callback. A surplus thread
+   * exits immediately.
    */
   private void allowThreads() {
     int threads = 1 + blocked;

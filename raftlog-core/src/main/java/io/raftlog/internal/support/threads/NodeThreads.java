@@ -12,19 +12,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 
-/** Makes a node's executors. They start their threads when they are first used. */
+/** Creates a node's executors. They start their threads when they are first used. */
 public final class NodeThreads {
   /**
-   * Most reads that wait for a thread. More are refused; a read for a follower is then repeated
-   * later.
+   * The maximum number of reads waiting for a thread. Further reads are rejected, and a read for a
+   * follower is then retried later.
    */
   private static final int MAX_WAITING_READS = 10_000;
 
   private static final int READ_THREADS = 2;
 
   /**
-   * Threads for callbacks that another executor has refused: each may block, and wait for the
-   * others.
+   * The number of threads for callbacks that another executor has rejected. There are many, since
+   * each callback may block and wait for the others.
    */
   private static final int REFUSED_CALLBACK_THREADS = 16;
 
@@ -34,12 +34,12 @@ public final class NodeThreads {
   /** How long a closing node waits for reads, and for callbacks: they may block. */
   private static final int MOST_SECONDS_TO_END = 5;
 
-  /** How often a closing node looks at callbacks that may block. */
+  /** How often a closing node checks for blocked callbacks. */
   private static final int MEANWHILE_MILLIS = 100;
 
   /**
-   * How often a closing executor looks for further tasks. Callbacks may add tasks for ever, by
-   * repeating a call that is refused.
+   * The maximum number of times a closing executor checks for further tasks. Callbacks could add
+   * tasks forever by retrying a rejected call.
    */
   private static final int MOST_ROUNDS_TO_END = 100;
 
@@ -68,7 +68,7 @@ public final class NodeThreads {
     return pool;
   }
 
-  /** Completes users' futures when the executor for them refuses. */
+  /** Completes users' futures when their own executor rejects the task. */
   static ThreadPoolExecutor refusedCallbacks() {
     return pool(mayBlock("raftlog-callbacks"), REFUSED_CALLBACK_THREADS, Integer.MAX_VALUE);
   }
@@ -86,7 +86,7 @@ public final class NodeThreads {
     return pool("raftlog-" + node + "-catch-up", 1, MAX_WAITING_READS);
   }
 
-  /** Asks the application about the tokens of clients. */
+  /** Runs the application's checks of client tokens. */
   public static ThreadPoolExecutor accessChecks(NodeId node, int maxRunning) {
     return pool(mayBlock("raftlog-" + node + "-access"), maxRunning, maxRunning);
   }
@@ -115,7 +115,7 @@ public final class NodeThreads {
 
   /**
    * Runs a task as soon as the pool can. If no further thread can be started, the task waits for
-   * one that the pool has. If the pool has none, the task is refused, and the caller may try again
+   * one that the pool has. If the pool has none, the task is rejected, and the caller may try again
    * later.
    */
   public static void executeOrRefuse(ThreadPoolExecutor pool, Runnable task) {
@@ -157,7 +157,10 @@ public final class NodeThreads {
     awaitEnd(pool, () -> {});
   }
 
-  /** The same; meanwhile runs a task every {@value #MEANWHILE_MILLIS} ms. */
+  /**
+   * Like {@link #awaitEnd(ExecutorService)}, and runs a task every {@value #MEANWHILE_MILLIS} ms
+   * while it waits.
+   */
   static void awaitEnd(ExecutorService pool, Runnable meanwhile) {
     if (NonBlockingThread.isCurrent()) {
       return;
@@ -177,10 +180,7 @@ public final class NodeThreads {
     void await() throws InterruptedException;
   }
 
-  /**
-   * Waits to the end, in spite of interrupts. If there was one, the thread is interrupted
-   * afterwards.
-   */
+  /** Waits until the end, ignoring interrupts. Restores the thread's interrupt flag afterwards. */
   public static void uninterruptibly(Wait wait) {
     boolean interrupted = false;
     for (boolean over = false; !over; ) {
@@ -196,7 +196,7 @@ public final class NodeThreads {
     }
   }
 
-  /** Makes threads for code of the application, which may block. */
+  /** Returns a factory of threads for application code, which may block. */
   public static ThreadFactory mayBlock(String name) {
     return numbered(
         name,

@@ -70,7 +70,7 @@ public final class NodeTimer implements TaskTimer {
   /** Holds a task on its way into {@link #scheduled}, which may lack the memory to grow. */
   private @Nullable Task unscheduled;
 
-  /** Starts the thread at once: it is needed most when no other thread can be started. */
+  /** Starts the thread immediately: it is needed most when no other thread can be started. */
   public NodeTimer(NodeId node) {
     thread = new NonBlockingThread(this::run, "raftlog-" + node + "-timer");
     thread.start();
@@ -86,7 +86,7 @@ public final class NodeTimer implements TaskTimer {
   }
 
   /**
-   * Runs a task once. After {@link #shutdown} it runs at once, on the calling thread.
+   * Runs a task once. After {@link #shutdown} it runs immediately, on the calling thread.
    *
    * @param task never blocks
    */
@@ -108,7 +108,7 @@ public final class NodeTimer implements TaskTimer {
    * Runs a task periodically until {@link #shutdown}, even if it throws.
    *
    * @param task never blocks
-   * @return ends the repetition earlier
+   * @return an action that cancels the task
    */
   @Override
   public Runnable repeat(Runnable task, long intervalNanos) {

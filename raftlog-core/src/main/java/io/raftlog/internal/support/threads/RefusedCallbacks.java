@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Completes futures when their executor refuses, since no future may stay open. Usually the
- * executor was shut down, or cannot start a thread. Any thread.
+ * Completes futures when their executor rejects the task, since no future may stay incomplete.
+ * Usually the executor was shut down, or cannot start a thread. Any thread.
  */
 final class RefusedCallbacks {
   private static final Logger LOG = LoggerFactory.getLogger(RefusedCallbacks.class);
@@ -18,7 +18,7 @@ final class RefusedCallbacks {
   private final RateLimit warnings = RateLimit.forWarnings();
 
   /**
-   * Runs a turn on a spare thread, or on the calling thread if there is none. Never throws.
+   * Runs a task on a spare thread, or on the calling thread if there is none. Never throws.
    *
    * @param turn takes tasks from a queue, so it does no harm if the executor runs it too
    * @param refusal the executor's exception; null if it is expected and needs no warning

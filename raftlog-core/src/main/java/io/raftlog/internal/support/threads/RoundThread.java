@@ -17,7 +17,9 @@ public final class RoundThread {
   private final LongSupplier round;
   private final AtomicBoolean isStarted = new AtomicBoolean();
 
-  /** Set apart from the thread's permit, which any lock in a round may use up. */
+  /**
+   * A separate flag, because any lock that a round waits for may consume the thread's park permit.
+   */
   private final AtomicBoolean isWoken = new AtomicBoolean();
 
   private volatile boolean isEnabled;
@@ -25,12 +27,15 @@ public final class RoundThread {
   /** The pause before the next round. Owned by the thread, once it has started. */
   private long pauseNanos;
 
-  /** The round returns the longest pause before the next one, in nanoseconds; it may be endless. */
+  /**
+   * Creates the thread. {@code round} returns the longest pause before the next round, in
+   * nanoseconds, which may be unlimited.
+   */
   public RoundThread(String name, LongSupplier round) {
     this(task -> new NonBlockingThread(task, name), round);
   }
 
-  /** The same, on a thread of another kind. */
+  /** Creates the thread with a custom factory. */
   public RoundThread(ThreadFactory factory, LongSupplier round) {
     this.thread = factory.newThread(this::run);
     this.round = round;
@@ -83,7 +88,8 @@ public final class RoundThread {
 
   /** Pauses; returns false if the thread should end. */
   private boolean awaitRound() {
-    Thread.interrupted(); // an interrupt by the application's code would end every pause at once
+    Thread
+        .interrupted(); // an interrupt by the application's code would end every pause immediately
     if (isEnabled && !isWoken.get()) {
       LockSupport.parkNanos(this, pauseNanos);
     }
@@ -91,19 +97,22 @@ public final class RoundThread {
     return isEnabled;
   }
 
-  /** Lets the present round be the last one. Does not wait. */
+  /** Lets the current round be the last one. Does not wait. */
   public void end() {
     isEnabled = false;
     LockSupport.unpark(thread);
   }
 
-  /** Waits for the end of the present round, after which there is none. */
+  /** Stops after the current round, and waits for it to end. */
   public void stop() throws InterruptedException {
     end();
     thread.join();
   }
 
-  /** Waits for the thread's end until a deadline, then interrupts it. The thread itself returns. */
+  /**
+   * Waits for the thread to end until a deadline, then interrupts it. Returns immediately if called
+   * on that thread.
+   */
   public void awaitEnd(long deadlineNanos) {
     if (!Thread.currentThread().equals(thread)) {
       NodeThreads.uninterruptibly(

@@ -17,9 +17,10 @@ import org.slf4j.LoggerFactory;
  * itself, so that a callback may wait for a future that another task completes. With one thread the
  * tasks keep their order.
  *
- * <p>A thread that takes a task first makes sure that another turn follows for the next one. So the
- * log's loop calls the executor once, however many tasks there are; all further calls come from the
- * executor's own threads. The executor never holds more turns than there are tasks.
+ * <p>Each submission to the executor, a <i>turn</i>, runs one task. A thread that takes a task
+ * first makes sure that another turn is submitted for the next task. So the log's loop calls the
+ * executor once, however many tasks there are, and all further calls come from the executor's own
+ * threads. The executor never holds more turns than there are tasks.
  */
 public final class SharedCallbacks implements Callbacks {
   private static final Logger LOG = LoggerFactory.getLogger(SharedCallbacks.class);
@@ -112,9 +113,9 @@ public final class SharedCallbacks implements Callbacks {
   }
 
   /**
-   * Runs the next task when the executor runs it. An executor may do that at once, on the
-   * submitting thread. Then the turn only notes it: otherwise each task would run the next one
-   * within itself.
+   * Runs the next task when the executor runs this turn. An executor may do that directly on the
+   * submitting thread. The turn then only sets a flag, because otherwise the tasks would nest
+   * recursively.
    */
   private final class Turn implements Runnable {
     private final Thread submitter = Thread.currentThread();

@@ -1,5 +1,5 @@
 /**
- * A node's threads. {@code NodeThreads} makes the executors; {@code CallbackQueue} completes the
+ * A node's threads. {@code NodeThreads} creates the executors; {@code CallbackQueue} completes the
  * application's futures.
  */
 @NullMarked
