@@ -106,8 +106,8 @@ public final class MachineMutants {
                   "the state is kept after an exception",
                   "an exception in apply was logged, and the node went on",
                   "machine/MachineFeed.java",
-                  "state = null; // first",
-                  "if (step == Step.COMMAND) { return; } // first"),
+                  "state = null; // Drop",
+                  "if (step == Step.COMMAND) { return; } // Drop"),
               Mutant.of(
                   "a command is skipped despite a later snapshot",
                   "replicas diverged after a repair by hand",
@@ -143,8 +143,8 @@ public final class MachineMutants {
                   "a start does not ask the cluster for its newest snapshot",
                   "an emptied node replayed old commands with new code",
                   "machine/Restore.java",
-                  "log.awaitCurrent();\n    long start = log.startOffset(); // first",
-                  "if (log.startOffset() > log.snapshotOffset()) { log.awaitCurrent(); } long start = log.startOffset(); // first"),
+                  "log.awaitCurrent();\n    // Read the start",
+                  "if (log.startOffset() > log.snapshotOffset()) { log.awaitCurrent(); } // Read the start"),
               Mutant.of(
                   "a silent member counts as consenting to a skip",
                   "a timeout was taken for consent",
