@@ -77,7 +77,7 @@ final class TableOutbox implements Outbox {
     ConsumerFeed joined =
         group.log().consumeBatches(group.name(), election, this::holdBackRetention);
     var unused = joined.subscribed().thenRun(() -> denial = "");
-    var alsoUnused = joined.ended().whenComplete((ended, failure) -> feedEnded(failure));
+    var unusedEnd = joined.ended().whenComplete((ended, failure) -> feedEnded(failure));
     return joined;
   }
 

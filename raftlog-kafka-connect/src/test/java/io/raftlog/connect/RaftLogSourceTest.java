@@ -19,9 +19,7 @@ import io.raftlog.StartAt;
 import io.raftlog.Subscription;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.TypedStateMachine;
-import io.raftlog.internal.format.entry.ControlRun;
-import io.raftlog.internal.format.entry.SubscriptionId;
-import io.raftlog.internal.handles.NodeLog;
+import io.raftlog.internal.handles.RawClaims;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.netty.NettyClients;
@@ -355,10 +353,7 @@ class RaftLogSourceTest implements SourceTaskContext, OffsetStorageReader {
 
   @Test
   void shouldResumeFromThePinnedFormatsOfTheOffsetAndTheClaim() throws Exception {
-    ((NodeLog) log)
-        .append(
-            new ControlRun.Claim(SubscriptionId.of("connect/copy"), 0, 0x5a3c_96e1_7b2d_48f1L, 2))
-        .join();
+    RawClaims.create(log, "connect/copy", 0x5a3c_96e1_7b2d_48f1L, 2);
     stored = offsetAt(1);
 
     SourceRecord record = startAndPoll(1).get(0);

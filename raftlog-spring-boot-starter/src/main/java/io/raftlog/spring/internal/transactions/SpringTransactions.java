@@ -151,7 +151,8 @@ public final class SpringTransactions implements ListenerTransactions {
         && TransactionSynchronizationManager.getResource(database.dataSource())
             instanceof ConnectionHolder holder
         && holder.getDeadline() != null
-        && holder.getDeadline().getTime() - System.currentTimeMillis() < timeoutSeconds * 500L) {
+        && holder.getDeadline().toInstant().toEpochMilli() - System.currentTimeMillis()
+            < timeoutSeconds * 500L) {
       throw new RetryLaterException(
           "the transaction spent over half of its timeout of %d s waiting for the database"
               .formatted(timeoutSeconds),
